@@ -45,10 +45,22 @@ function formatLesson(lesson) {
     about,
     '## Steps',
     'Use the terminal in which you ran the `export` line of `frontdesk learn`. In any other, kubectl acts on your own cluster.',
-    ...steps.flatMap(({ before, command, after, etcdctl }) => [
+    ...steps.flatMap(({ before, prediction, command, after, etcdctl }) => [
       before,
+      ...(prediction
+        ? [
+            `**Predict:** ${prediction.question}`,
+            prediction.choices.map((choice) => `- ${choice}`).join('\n'),
+          ]
+        : []),
       codeBlock(command),
-      after,
+      ...(prediction
+        ? [
+            '<details><summary>Answer</summary>',
+            `${prediction.choices[prediction.answer] ?? ''} ${after}`,
+            '</details>',
+          ]
+        : [after]),
       ...(etcdctl ? [etcdctl.purpose, codeBlock(etcdctl.command)] : []),
     ]),
     '## Recap',

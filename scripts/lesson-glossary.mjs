@@ -7,19 +7,30 @@ export const glossary = {
     Authentication: 'Establishing which user sent a request.',
     Authorization:
       'Deciding whether that user may make the request, usually by role-based access control (RBAC).',
+    ConfigMap: 'An object that holds configuration data as named values.',
     Controller: 'A program that watches objects and works to make the cluster match them.',
+    Deployment:
+      'An object that asks for a number of identical Pods, which it manages through ReplicaSets.',
+    kubelet: 'The agent on each node that runs its Pods and reports their status.',
     Kubernetes: 'A system that runs containers on a group of machines, called a cluster.',
+    Label: 'A key-value pair on an object, by which clients select objects.',
     Namespace: 'A named group of objects.',
     Node: 'A machine that runs Pods.',
     Object: 'A record in the API, such as a Pod or a ConfigMap.',
     'Optimistic concurrency':
       'Updating without locks. An update with a stale resourceVersion fails with 409 Conflict.',
     Pod: 'An object that describes one or more containers that run together.',
+    ReplicaSet: 'An object that asks for a number of Pods from one template.',
     Resource: 'A type of object as it is named in URLs and keys, such as `pods`.',
     resourceVersion:
       'The version of an object. It comes from the revision of the object’s last change.',
+    Scheduler: 'The program that assigns each new Pod to a node.',
+    'Stale cache':
+      'A client’s copy of objects that lacks recent changes, because their watch events have not arrived.',
     Validation: 'Checking that the fields of an object have allowed values.',
     Watch: 'A request that stays open and receives an event for each change.',
+    'Watch cache':
+      'The API server’s in-memory copy of objects and their recent changes, which serves lists and watches.',
   },
   etcd: {
     Compaction: 'Discarding old revisions. A watch from a compacted revision fails with 410 Gone.',

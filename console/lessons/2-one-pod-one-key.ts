@@ -12,14 +12,23 @@ export const onePodOneKey: Lesson = {
       before: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
       until: { type: 'put', plural: 'pods', version: 1 },
-      after: `The stored Pod includes the fields that were added. No container starts, because this cluster has no [node](${links.node}), a machine that runs Pods.`,
+      after: `The stored Pod includes the fields that were added. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
       before: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
+      prediction: {
+        question: 'What will the store write?',
+        choices: [
+          'Only the label, under a new key.',
+          'Only the label, under the Pod’s key.',
+          'The whole Pod, under the same key.',
+        ],
+        answer: 2,
+      },
       command: 'kubectl label pod web color=blue',
       until: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
       after:
-        'The whole Pod was written again under the same key. Its previous value stays in the history.',
+        'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history.',
     },
     {
       before: 'List the Pods.',

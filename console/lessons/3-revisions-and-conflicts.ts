@@ -30,6 +30,15 @@ export const revisionsAndConflicts: Lesson = {
     },
     {
       before: 'As the first client, write your copy back.',
+      prediction: {
+        question: 'What happens to your copy?',
+        choices: [
+          'It overwrites the new price.',
+          'It is merged with the new price.',
+          'It is rejected.',
+        ],
+        answer: 2,
+      },
       command: 'kubectl replace -f price.yaml',
       until: { type: 'response', verb: 'update', plural: 'configmaps', code: 409 },
       after:

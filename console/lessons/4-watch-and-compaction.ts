@@ -14,7 +14,7 @@ export const watchAndCompaction: Lesson = {
     {
       before:
         'Open another terminal, paste the `export` line there too, and watch the ConfigMaps. Leave the command running.',
-      command: 'kubectl get configmaps --watch',
+      command: 'kubectl get configmaps --watch --output-watch-events',
       keepsRunning: true,
       until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       after: 'The watch is open. The console shows it as a row above the keys.',
@@ -42,19 +42,23 @@ export const watchAndCompaction: Lesson = {
         'It received both changes, in order, as one line of JSON each. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
-      before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now.`,
+      before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now. This command also clears the watch cache, in which the API server keeps recent changes.`,
       command: 'frontdesk learn compact',
       control: { type: 'compact', revision: 0 },
       until: { type: 'compacted' },
       after: 'The current objects are unchanged. Only their earlier values were discarded.',
     },
     {
-      before:
-        'The API server still has the latest changes in memory, in its watch cache. Ask for older ones: watch from revision 1.',
-      command: watchFrom('1'),
+      before: 'Repeat your watch from the revision in `rv`.',
+      prediction: {
+        question: 'What will it receive this time?',
+        choices: ['The same two changes.', 'Only the latest change.', 'An error.'],
+        answer: 2,
+      },
+      command: watchFrom('$rv'),
       until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
       after:
-        'The watch receives an error with the code 410 (Gone), because the changes that it needs were compacted. Press Ctrl-C in the other terminal to stop the first watch.',
+        'The watch receives an error with the code 410 (Gone), because a change that it needs was compacted, and a watch never skips one. The message names your revision and, in parentheses, that of the compaction. Press Ctrl-C in the other terminal to stop the first watch.',
     },
   ],
   recap:

@@ -66,10 +66,15 @@ export const replicationAndQuorum: Lesson = {
     },
     {
       before: 'Try a read.',
+      prediction: {
+        question: 'The remaining member has all the data. Will the read succeed?',
+        choices: ['Yes, reads need no quorum.', 'No, it fails too.'],
+        answer: 1,
+      },
       command: 'kubectl get configmaps',
       until: { type: 'response', verb: 'list', code: { atLeast: 500 } },
       after:
-        'It fails too. The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
+        'The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
     },
     {
       before: 'Restart both members. They take several seconds to start and elect a leader.',

@@ -4,10 +4,10 @@ import { links } from './links.js';
 export const leaderElection: Lesson = {
   title: 'Leader election',
   minutes: 3,
-  focus: 'raft',
+  focus: 'election',
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
   about:
-    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log.',
+    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log, and shows the term, a numbered period with at most one leader.',
   needs: 'members',
   steps: [
     {
@@ -28,15 +28,20 @@ export const leaderElection: Lesson = {
         { type: 'put', plural: 'configmaps' },
       ],
       after:
-        'The winner leads for a new term, a numbered period with at most one leader. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
+        'The winner leads for a new term, whose start is marked in the log. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
     },
     {
       before: 'Restart the old leader.',
+      prediction: {
+        question: 'Which role will it have?',
+        choices: ['Leader, as before.', 'Follower.'],
+        answer: 1,
+      },
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
       until: { type: 'member', state: 'running', unhealthy: 0 },
       after:
-        'It rejoins as a follower and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
+        'It learns of the newer term, follows that term’s leader, and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
   ],
   recap:

@@ -34,6 +34,15 @@ export const backupAndRestore: Lesson = {
     {
       before:
         'Restore the snapshot. All members stop, rebuild their data from the file, and restart. This takes several seconds.',
+      prediction: {
+        question: 'At which revision will the store continue?',
+        choices: [
+          'At the revision of the snapshot.',
+          'At a higher revision than ever before.',
+          'At revision 1.',
+        ],
+        answer: 1,
+      },
       command: 'frontdesk learn restore backup.db',
       until: { type: 'restored' },
       after:

@@ -12,10 +12,11 @@ export const writeLatency: Lesson = {
   measures: true,
   steps: [
     {
-      before: 'Create a small object as a baseline.',
-      command: 'kubectl create configmap all-fast',
-      until: { type: 'put', plural: 'configmaps' },
-      after: 'This is the latency with three fast disks.',
+      before:
+        'Measure a baseline. A server’s first write is slow, because it loads code, so create two small objects.',
+      command: 'kubectl create configmap warm-up && kubectl create configmap all-fast',
+      until: { type: 'response', verb: 'create', plural: 'configmaps', code: 201, times: 2 },
+      after: '`all-fast` is your baseline: the latency with three fast disks.',
     },
     {
       before: 'Slow down the disk of one follower. This adds 400 ms to each of its log writes.',
@@ -26,9 +27,18 @@ export const writeLatency: Lesson = {
     },
     {
       before: 'Write again.',
+      prediction: {
+        question: 'How long will the write take?',
+        choices: [
+          'About as long as the baseline.',
+          'About 130 ms longer.',
+          'At least 400 ms longer.',
+        ],
+        answer: 0,
+      },
       command: 'kubectl create configmap one-slow',
-      until: { type: 'put', plural: 'configmaps' },
-      after: 'The latency is about the same, because the two fast members form a quorum.',
+      until: { type: 'response', verb: 'create', plural: 'configmaps', code: 201 },
+      after: 'The two fast members form a quorum, so the commit did not wait for the slow disk.',
     },
     {
       before: 'Slow down the other follower’s disk.',
@@ -76,5 +86,5 @@ export const writeLatency: Lesson = {
   realCluster:
     'Members communicate over a network, so each commit also takes a network round trip. etcd reports its disk latency in the metric `etcd_disk_wal_fsync_duration_seconds`.',
   cleanup:
-    'kubectl delete configmap all-fast one-slow two-slow big {serial,parallel}-{1..5}; rm -f big.txt',
+    'kubectl delete configmap warm-up all-fast one-slow two-slow big {serial,parallel}-{1..5}; rm -f big.txt',
 };

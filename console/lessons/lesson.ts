@@ -4,8 +4,11 @@
 import type { ControlCommand } from '../events.js';
 import type { LessonAction } from './action-detector.js';
 
-/** The part of a write's path that a lesson is about. The other parts get no captions. */
-export type LessonFocus = 'api-server' | 'store' | 'raft';
+/**
+ * The part of a write's path that a lesson is about. The other parts get no captions. `election` is
+ * like `raft` but stays on the timeline, and `controllers` opens the controller view.
+ */
+export type LessonFocus = 'api-server' | 'store' | 'raft' | 'election' | 'controllers';
 
 export interface Lesson {
   readonly title: string;
@@ -32,6 +35,8 @@ export interface Lesson {
 export interface LessonStep {
   /** Explains what is about to happen and what to look at. */
   readonly before: string;
+  /** A question about the result, which the learner answers before running the command. */
+  readonly prediction?: Prediction;
   /** A one-line shell command. */
   readonly command: string;
   /** The equivalent control command, which the UI offers as a button. */
@@ -44,6 +49,13 @@ export interface LessonStep {
   readonly etcdctl?: { readonly purpose: string; readonly command: string };
   /** Explains the result. It must be true however the step was completed. */
   readonly after: string;
+}
+
+export interface Prediction {
+  readonly question: string;
+  readonly choices: readonly string[];
+  /** The index of the correct choice. The step's `after` text explains it. */
+  readonly answer: number;
 }
 
 /** Matches one value, any of several values, or a number with a lower bound. */

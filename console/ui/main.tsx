@@ -13,6 +13,7 @@ import { createTimelineContext } from './components/timeline/context.js';
 import { RequestFlow } from './components/request-flow/request-flow.js';
 import { Timeline } from './components/timeline/timeline.js';
 import { FaultControls } from './components/fault-buttons.js';
+import { ControllerView } from './components/controller-view.js';
 import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 
@@ -21,14 +22,23 @@ function Page({ app }: { readonly app: AppState }) {
   const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
   return (
     <main style={style}>
-      {app.isFlowView.value ? <RequestFlow app={app} /> : <Timeline app={app} />}
+      <Diagram app={app} />
       <CaptionArea app={app} />
-      <FaultControls {...createTimelineContext(app)} />
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
       <Legend app={app} />
       <PlaybackBar app={app} lessons={lessons} />
     </main>
+  );
+}
+
+function Diagram({ app }: { readonly app: AppState }) {
+  if (app.isControllerView.value && !app.isFlowView.value) return <ControllerView app={app} />;
+  return (
+    <>
+      {app.isFlowView.value ? <RequestFlow app={app} /> : <Timeline app={app} />}
+      <FaultControls {...createTimelineContext(app)} />
+    </>
   );
 }
 
@@ -111,13 +121,26 @@ addEventListener('resize', fit);
 effect(fit);
 effect(() => {
   app.focus.value = lessons.now.value?.progress.lesson.focus;
+  app.chartSince.value = lessons.now.value?.beganAt ?? 0;
   app.controls.introduced.value = lessons.introduced.value;
+});
+effect(() => {
+  app.isControllerView.value = app.focus.value === 'controllers';
+});
+// A new lesson does not wait for the rest of the previous one to be played.
+app.chartSince.subscribe(() => {
+  app.goLive();
 });
 const updateUrl = createUrlUpdater(app);
 const frame = (at: number): void => {
   app.onAnimationFrame(at);
+  lessons.revealUpTo(app.frame.value.real);
   updateUrl(at);
   requestAnimationFrame(frame);
 };
 requestAnimationFrame(frame);
-connectEventSource(app, lessons);
+// The server replays its buffered events on each connection, so the timeline is built anew.
+effect(() => {
+  app.showsBackground.valueOf();
+  return connectEventSource(app, lessons);
+});

@@ -25,3 +25,13 @@ export const isWrite = ({ verb }: RequestRecord): boolean => writeVerbs.has(verb
 
 export const isBackgroundNoise = ({ plural, path }: RequestRecord): boolean =>
   noisyResources.has(plural) || plural.endsWith('reviews') || path.includes('dryRun=All');
+
+/** Returns true for the users of the API server, its controllers, the scheduler and the kubelets. */
+export const isBuiltInUser = (user: string): boolean =>
+  /^system:(?:apiserver$|kube-|node:|serviceaccount:kube-system:)/.test(user);
+
+/** Shortens the name of a ServiceAccount or of a built-in user. */
+export const shortUserName = (user: string): string =>
+  user.startsWith('system:node:')
+    ? 'kubelet'
+    : user.replace(/^system:(?:serviceaccount:[^:]+:|(?=kube-|apiserver$))/, '');

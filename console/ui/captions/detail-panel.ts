@@ -14,7 +14,8 @@ export interface PanelLine {
 }
 
 export interface DetailPanel {
-  readonly size: 'small' | 'big';
+  /** `commands` is small too, but wraps long lines instead of truncating them. */
+  readonly size: 'small' | 'big' | 'commands';
   readonly columns: readonly (readonly PanelLine[])[];
 }
 

@@ -1,5 +1,5 @@
 // Formats users, kinds, objects, durations and sizes for captions.
-import { isInteractive, clientNameOf } from './client-kinds.js';
+import { isInteractive, clientNameOf, shortUserName } from './client-kinds.js';
 import type { RequestRecord } from '../state/records.js';
 import { isResponsive, type MemberView } from '../view-model/members.js';
 
@@ -34,15 +34,13 @@ const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word
 export const kindOf = (plural: string): string => kinds[plural] ?? capitalize(singular(plural));
 
 /**
- * Returns a display name for the requester: the user name if it looks like a person's, or else the
- * ServiceAccount or client name.
+ * Returns a display name for the requester, which is its user. The commands of the default
+ * administrator are named after their client, such as kubectl.
  */
 export function requesterName(request: RequestRecord): string {
   const { user, agent } = request;
-  if (isInteractive(request))
-    return user !== undefined && /^[a-z]{2,20}$/.test(user) ? user : clientNameOf(agent);
-  const account = /^system:serviceaccount:[^:]+:(.+)$/.exec(user ?? '')?.[1];
-  return account ?? clientNameOf(agent);
+  const isOwnCommand = isInteractive(request) && user === 'kubernetes-admin';
+  return user === undefined || isOwnCommand ? clientNameOf(agent) : shortUserName(user);
 }
 
 /**
@@ -52,7 +50,9 @@ export function requesterName(request: RequestRecord): string {
 export function subjectOf(request: RequestRecord): string {
   const requester = requesterName(request);
   if (!isInteractive(request)) return 'A controller';
-  return requester === request.user ? capitalize(requester) : requester;
+  return requester === request.user && /^[a-z]+$/.test(requester)
+    ? capitalize(requester)
+    : requester;
 }
 
 /**

@@ -1,7 +1,11 @@
 // Selects the caption for a frame. The first template whose scene and condition match is used.
 // Captions use short, plain English, with real names, keys, revisions and times.
+import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import type { Hello } from '../state/api-types.js';
 import { revisionOf } from '../state/entry-revisions.js';
-import { big, dim, inColumns, plain } from './detail-panel.js';
+import { describeAction } from '../view-model/controller-chart.js';
+import { actionCaption } from './actions.js';
+import { big, dim, plain } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { leaderOf, membersAt } from '../view-model/members.js';
 import { pluralize } from './format.js';
@@ -12,22 +16,35 @@ import { requestCaptions } from './request-events.js';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 
+/** The addresses that a terminal needs. */
+type Endpoints = Pick<Hello, 'kubeconfig' | 'etcdEndpoint'>;
+
+const exportCommand = ({ kubeconfig = '', etcdEndpoint }: Endpoints): string =>
+  `export KUBECONFIG=${shellQuote(kubeconfig)}${etcdEndpoint === undefined ? '' : ` ETCDCTL_ENDPOINTS=${etcdEndpoint}`}`;
+
 /** The caption before any event, which explains the view and suggests a first command. */
-const introCaption = (frame: Frame, kubeconfig?: string): Caption => ({
+const introCaption = (frame: Frame, endpoints?: Endpoints): Caption => ({
   headline: 'How Kubernetes stores its data',
   description:
     'A request passes through the API server into a key-value store that works like etcd. The store replicates each write through a Raft log.',
   panel:
-    kubeconfig === undefined
+    endpoints?.kubeconfig === undefined
       ? big(dim(pluralize(frame.others.count + frame.rows.length, 'key')))
-      : inColumns([plain(`$ export KUBECONFIG=${kubeconfig}`), plain(`$ ${firstCommand}`)]),
+      : {
+          size: 'commands',
+          columns: [[plain(`$ ${exportCommand(endpoints)}`), plain(`$ ${firstCommand}`)]],
+        },
 });
 
-/** `kubeconfig` is the path to show in the suggested command. */
-export function selectCaption(eventStore: EventStore, frame: Frame, kubeconfig?: string): Caption {
+export function selectCaption(
+  eventStore: EventStore,
+  frame: Frame,
+  endpoints?: Endpoints,
+): Caption {
   const { cue } = frame;
   if (frame.real === 0 && frame.revision > 0 && frame.shown < 0) return historyCaption(frame);
-  if (cue === undefined) return introCaption(frame, kubeconfig);
+  if (cue === undefined) return introCaption(frame, endpoints);
+  if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
   const members = membersAt(eventStore, frame.real);
   const context: CaptionContext = { eventStore, cue, frame, members, leader: leaderOf(members) };
   const request = eventStore.requests.get(cue.request ?? '');

@@ -15,7 +15,10 @@ import {
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { shortKey, formatBytes, requesterName } from './format.js';
+import { shortKey, formatBytes } from './format.js';
+import { causeOf, writerOf } from '../state/authors.js';
+import { describeChange } from './actions.js';
+import { nameInKey } from './key-kinds.js';
 import type { Column } from '../state/records.js';
 import type { Caption } from './types.js';
 
@@ -58,21 +61,21 @@ export const collapseVerboseFields = (yaml: string): string =>
     })
     .replace(/^( *kubectl\.kubernetes\.io\/last-applied-configuration: ).*(?:\n {6,}.*)*/m, '$1…');
 
-const nameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
-
 type Change = Pick<KeyResponse['history'][number], 'type' | 'changes'>;
 
 /** Returns true if the change creates the object, in which case there is no diff to show. */
 const isCreation = ({ type, changes }: Change): boolean =>
   type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
 
-function describeEntry(eventStore: EventStore, column: Column | undefined): string {
-  if (column === undefined) return 'Written before the page was opened.';
-  const request = eventStore.requests.get(column.request ?? '');
-  const by = request ? `Changed by ${requesterName(request)}` : 'Changed by frontdesk itself';
-  return column.index === undefined
-    ? 'Written before the page was opened.'
-    : `${by}, in Raft log entry ${column.index}, term ${column.term}.`;
+function describeRevision(eventStore: EventStore, revision: number): string {
+  const { index, term = 0 } =
+    eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity) ?? {};
+  const user = eventStore.authors.get(revision)?.user;
+  const cause = causeOf(eventStore, revision);
+  if (user === undefined && index === undefined) return 'Written before the page was opened.';
+  const by = user === undefined ? '' : ` by \`${user}\``;
+  const entry = index === undefined ? '' : ` in Raft log entry ${index}, term ${term}`;
+  return `Written${by}${entry}${cause ? `, because ${describeChange(eventStore, cause)}` : ''}.`;
 }
 
 export function changeCaption(
@@ -95,8 +98,8 @@ export function changeCaption(
     plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
   ]);
   return {
-    headline: `${nameOf(key)} at revision ${revision}`,
-    description: describeEntry(eventStore, column),
+    headline: `${nameInKey(key)} at revision ${revision}`,
+    description: describeRevision(eventStore, revision),
     next: [{ label: 'Show the key', selection: { type: 'key', key } }, ...requestOf(column)],
     // A short diff uses one column, so that the command stays on one line.
     panel: known.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
@@ -113,9 +116,8 @@ export function keyCaption(
   const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
   const leased = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
   const attribution = (revision: number): string => {
-    const column = eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity);
-    const request = eventStore.requests.get(column?.request ?? '');
-    return request ? ` by ${requesterName(request)}` : '';
+    const writer = writerOf(eventStore, revision);
+    return writer === undefined ? '' : ` by ${writer}`;
   };
   const past = [...history].reverse().map(({ revision, type, changes }) => {
     const isCreated = revision === create || isCreation({ type, changes });
@@ -165,7 +167,7 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
   }
   return {
     headline: `Revision ${revision}`,
-    description: describeEntry(eventStore, column),
+    description: describeRevision(eventStore, revision),
     panel,
     next: requestOf(column),
   };

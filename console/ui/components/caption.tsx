@@ -3,6 +3,7 @@
 import { formatRequestLine } from '../captions/http.js';
 import type { AppState } from '../state/app-state.js';
 import { type DetailPanel } from '../captions/detail-panel.js';
+import { actionCaption } from '../captions/actions.js';
 import { FaultButtons } from './fault-buttons.js';
 import { helpCaption } from '../captions/keyboard-help.js';
 import { PausedWriteControls } from './paused-write.js';
@@ -51,11 +52,15 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
   }
 }
 
+const isControllerView = (app: AppState): boolean =>
+  app.isControllerView.value && !app.isFlowView.value;
+
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
   const frame = app.frame.value;
   const selection = selectionCaption(app);
   if (selection) return selection;
+  if (isControllerView(app)) return actionCaption(eventStore, app.currentAction.value);
   const filter = app.filter.value;
   if (filter !== undefined) {
     const count = eventStore.registry.countAt(frame.revision).toLocaleString('en');
@@ -73,7 +78,7 @@ function currentCaption(app: AppState): SelectionCaption {
   const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
   return isPast
     ? historyCaption(frame, app.hello.value?.oldestRevision)
-    : selectCaption(eventStore, frame, app.hello.value?.kubeconfig);
+    : selectCaption(eventStore, frame, app.hello.value);
 }
 
 export function CaptionArea({ app }: { readonly app: AppState }) {
@@ -82,12 +87,15 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   useKeyDetails(app);
   const caption = currentCaption(app);
   const top = isNarrow ? 18 : places.client - 18;
-  const hasSheet = caption.sheet !== undefined;
+  // The controller view has no room for a selection above it.
+  const hasSheet =
+    caption.sheet !== undefined || (isControllerView(app) && app.selection.value !== undefined);
   const showsFlow = app.isFlowView.value && !app.selection.value;
   const isOpen = app.filter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
-  const captionWidth = isNarrow || hasSheet || showsFlow ? width - 2 * pad : now - pad - 90;
+  const captionWidth =
+    isNarrow || hasSheet || showsFlow || isControllerView(app) ? width - 2 * pad : now - pad - 90;
   const end = hasSheet ? bar : (watchers[0] ?? ruler);
   const style = {
     left: `${pad}px`,
@@ -99,7 +107,10 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   return (
     <>
       <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
-        <h1 aria-live="polite" style={{ fontSize: `${hasSheet ? headline * 0.7 : headline}px` }}>
+        <h1
+          aria-live="polite"
+          style={{ fontSize: `${app.selection.value ? headline * 0.7 : headline}px` }}
+        >
           {caption.headline}
         </h1>
         <p style={{ fontSize: `${description}px` }}>
@@ -166,7 +177,7 @@ function DetailPanelView({ app, panel }: { readonly app: AppState; readonly pane
   return (
     <div
       class={`panel ${panel.size}`}
-      style={{ fontSize: `${panel.size === 'small' ? code : terminal}px` }}
+      style={{ fontSize: `${panel.size === 'big' ? terminal : code}px` }}
     >
       {panel.columns.map((lines, n) => (
         <Lines key={n} lines={lines} />

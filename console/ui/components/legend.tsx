@@ -1,5 +1,6 @@
-// The line above the playback bar: the legend of the current view, the switch that shows all
-// controls, and the help button.
+// The line above the playback bar: the legend of the current view, the switches for what it
+// shows, and the help button.
+import type { Signal } from '@preact/signals';
 import type { AppState } from '../state/app-state.js';
 
 /** The class of each symbol, and its meaning. */
@@ -7,9 +8,18 @@ type Items = readonly (readonly [string, string])[];
 
 const timelineItems: Items = [
   ['write', 'write'],
+  ['fresh', 'latest'],
   ['deletion', 'deletion'],
   ['entry', 'log entry'],
   ['no-revision', 'entry that changes no key'],
+];
+
+const controllerItems: Items = [
+  ['write', 'write'],
+  ['fresh', 'described above'],
+  ['deletion', 'deletion'],
+  ['watch', 'watch event'],
+  ['conflict', 'rejected'],
 ];
 
 const flowItems: Items = [
@@ -22,29 +32,20 @@ const flowItems: Items = [
 export function Legend({ app }: { readonly app: AppState }) {
   const { pad, bar, isNarrow } = app.layout.value;
   if (isNarrow) return null;
-  const { showsAll } = app.controls;
+  const items = app.isControllerView.value ? controllerItems : timelineItems;
   return (
     <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${bar - 30}px` }}>
       <ul aria-label="Legend">
-        {(app.isFlowView.value ? flowItems : timelineItems).map(([symbol, meaning]) => (
+        {(app.isFlowView.value ? flowItems : items).map(([symbol, meaning]) => (
           <li key={meaning}>
             <i class={symbol} />
             {meaning}
           </li>
         ))}
       </ul>
+      <Checkbox label="Leases and Events" checked={app.showsBackground} />
       {app.hello.value?.mayControl === true && (
-        <label>
-          <input
-            type="checkbox"
-            checked={showsAll.value}
-            onChange={({ currentTarget }) => {
-              showsAll.value = currentTarget.checked;
-              currentTarget.blur();
-            }}
-          />
-          Show all controls
-        </label>
+        <Checkbox label="Show all controls" checked={app.controls.showsAll} />
       )}
       <button
         type="button"
@@ -57,3 +58,23 @@ export function Legend({ app }: { readonly app: AppState }) {
     </div>
   );
 }
+
+export const Checkbox = ({
+  label,
+  checked,
+}: {
+  readonly label: string;
+  readonly checked: Signal<boolean>;
+}) => (
+  <label>
+    <input
+      type="checkbox"
+      checked={checked.value}
+      onChange={({ currentTarget }) => {
+        checked.value = currentTarget.checked;
+        currentTarget.blur();
+      }}
+    />
+    {label}
+  </label>
+);

@@ -1,5 +1,5 @@
 // The lesson drawer, which shows the list of lessons or the steps of one lesson. The user runs each
-// step's command in a terminal, and the next step appears when the server reports its effect.
+// step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import { lessons as all } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
@@ -124,6 +124,7 @@ function LessonView({ app, lessons }: DrawerProps) {
         <FinishedStep
           key={n}
           step={step}
+          choice={now.choice}
           isLast={n === now.step - 1}
           isSkipped={now.skipped.includes(n)}
         />

@@ -1,7 +1,7 @@
 // Renders a lesson step: its explanation, a command to copy, and an optional button with the same
 // effect.
 import { useRef, useState } from 'preact/hooks';
-import type { LessonStep } from '../../lessons/lesson.js';
+import type { LessonStep, Prediction } from '../../lessons/lesson.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { formatDuration } from '../captions/format.js';
@@ -14,7 +14,10 @@ interface CurrentStepProps {
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
-  const { control, command, before } = step;
+  const { control, command, before, prediction } = step;
+  if (lessons.unrevealed.value.length > 0) return <RunningStep app={app} step={step} />;
+  const choice = lessons.now.value?.choice;
+  const isAsking = prediction !== undefined && choice === undefined;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
@@ -23,7 +26,8 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
       <p>
         <InlineMarkdown text={before} />
       </p>
-      {showsCommand && <CopyableCommand text={command} />}
+      {prediction && <Question lessons={lessons} prediction={prediction} />}
+      {showsCommand && !isAsking && <CopyableCommand text={command} />}
       {control && !mayControl && (
         <p class="error">
           This console is read-only. To enable its controls, start the server with
@@ -31,7 +35,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
         </p>
       )}
       <p class="step-actions">
-        {control && mayControl && (
+        {control && mayControl && !isAsking && (
           <button type="button" class="here" onClick={() => void app.sendCommand(control)}>
             {showsCommand ? 'or run it from here' : 'Run it from here'}
           </button>
@@ -49,18 +53,79 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   );
 }
 
+/** Stands in for a completed step until playback has shown it. */
+const RunningStep = ({ app, step }: Omit<CurrentStepProps, 'lessons'>) => (
+  <section class="running">
+    <p>
+      <InlineMarkdown text={step.before} />
+    </p>
+    <pre class="summary">▸ {step.command}</pre>
+    <p class="step-actions">
+      {app.isPlaying.value ? 'Watch the console.' : 'Playback is paused.'}
+      <button
+        type="button"
+        class="here"
+        onClick={() => {
+          app.goLive();
+        }}
+      >
+        Jump to the result
+      </button>
+    </p>
+  </section>
+);
+
+interface QuestionProps {
+  readonly lessons: LessonsState;
+  readonly prediction: Prediction;
+}
+
+const Question = ({ lessons, prediction: { question, choices } }: QuestionProps) => (
+  <div class="prediction" role="group" aria-label="Prediction">
+    <p>
+      <b>Predict:</b> <InlineMarkdown text={question} />
+    </p>
+    {choices.map((text, n) => (
+      <button
+        key={text}
+        type="button"
+        aria-pressed={n === lessons.now.value?.choice}
+        onClick={() => {
+          lessons.predict(n);
+        }}
+      >
+        <InlineMarkdown text={text} />
+      </button>
+    ))}
+  </div>
+);
+
+function describeAnswer({ choices, answer }: Prediction, choice: number | undefined): string {
+  const correct = choices[answer] ?? '';
+  if (choice === answer) return `You predicted correctly: ${correct}`;
+  const own = choice === undefined ? '' : `You predicted: ${choices[choice] ?? ''} `;
+  return `${own}The answer is: ${correct}`;
+}
+
 interface FinishedStepProps {
+  /** The learner's choice in the lesson's prediction. */
+  readonly choice: number | undefined;
   readonly step: LessonStep;
   readonly isLast: boolean;
   readonly isSkipped: boolean;
 }
 
 /** Renders a finished step. Its conclusion is omitted if the step was skipped. */
-export const FinishedStep = ({ step, isLast, isSkipped }: FinishedStepProps) => (
+export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepProps) => (
   <section class={isLast && !isSkipped ? 'done last' : 'done'}>
     <pre class="summary">
       {isSkipped ? '–' : '✓'} {step.command}
     </pre>
+    {step.prediction && !isSkipped && (
+      <p class="answer">
+        <InlineMarkdown text={describeAnswer(step.prediction, choice)} />
+      </p>
+    )}
     <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.after} />}</p>
     {isLast && step.etcdctl && (
       <>

@@ -111,6 +111,17 @@ function DisplayOptions({ app, lessons }: PlaybackBarProps) {
       >
         Follow
       </button>
+      <button
+        type="button"
+        title="Show each write with its user and its cause"
+        aria-pressed={app.isControllerView.value}
+        onClick={() => {
+          app.open(undefined);
+          app.isControllerView.value = !app.isControllerView.value;
+        }}
+      >
+        Controllers
+      </button>
       {!app.layout.value.isNarrow && (
         <button
           type="button"

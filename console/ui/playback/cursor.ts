@@ -2,6 +2,7 @@
 // while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
 // backlog, so that narration can drop detail under load.
 import type { Time } from '../../events.js';
+import { isCustomResourceKey } from '../captions/key-kinds.js';
 import { Schedule, type CaptionCue } from './schedule.js';
 
 /** An idle period takes at most this many seconds of playback. */
@@ -16,8 +17,12 @@ const knotEveryMs = 50;
  */
 const minKnotGapMs = 0.01;
 
+/** The maximum number of keys with their own row. */
+const maxRows = 6;
+
 export class PlaybackCursor {
   readonly schedule = new Schedule();
+  readonly #userKeys = new Set<string>();
   #real: Time = 0;
   #shown = 0;
   #dwellSeconds = 0;
@@ -63,10 +68,23 @@ export class PlaybackCursor {
     this.schedule.cues.push({ ...cue, from: this.shown, at: this.#eventTime });
   }
 
-  /** Gives the key its own row from now on. */
-  touch(key: string): void {
+  /**
+   * Offers the key its own row from now on. Rows go to custom resources first, then to the keys that
+   * users wrote, and among equals to the most recently written. A `narrated` key comes before all.
+   */
+  touch(key: string, reason: 'narrated' | 'user' | 'controller'): void {
     const { rows } = this.schedule;
-    rows.push({ from: this.shown, keys: withKey(rows.at(-1)?.keys ?? [], key) });
+    if (reason !== 'controller') this.#userKeys.add(key);
+    const before = rows.at(-1)?.keys ?? [];
+    if (before[0] === key) return;
+    const rankOf = (each: string): number => {
+      if (each === key && reason === 'narrated') return 3;
+      return isCustomResourceKey(each) ? 2 : Number(this.#userKeys.has(each));
+    };
+    const keys = [key, ...before.filter((other) => other !== key)];
+    keys.sort((one, other) => rankOf(other) - rankOf(one));
+    for (const evicted of keys.splice(maxRows)) this.#userKeys.delete(evicted);
+    if (keys.some((each, n) => each !== before[n])) rows.push({ from: this.shown, keys });
   }
 
   /** Scrolls the timeline until this column is at `now`. */
@@ -100,11 +118,3 @@ export class PlaybackCursor {
     this.schedule.knot(this.#real, shown);
   }
 }
-
-/** The maximum number of keys with their own row. The least recently written key is evicted. */
-const maxRows = 4;
-
-const withKey = (keys: readonly string[], key: string): readonly string[] => [
-  key,
-  ...keys.filter((other) => other !== key).slice(0, maxRows - 1),
-];

@@ -12,7 +12,13 @@ import type { RequestRecord } from '../state/records.js';
  * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.
  * A lesson's focus shows only the stages that the lesson is about.
  */
-export type DetailLevel = 'first' | 'later' | 'hurried' | 'brief' | 'read' | LessonFocus;
+export type DetailLevel =
+  | 'first'
+  | 'later'
+  | 'hurried'
+  | 'brief'
+  | 'read'
+  | Exclude<LessonFocus, 'election' | 'controllers'>;
 
 /**
  * Dwell times in seconds, for the first write and for later ones. If a dwell is too short to read,
@@ -106,12 +112,15 @@ export function chooseDetailLevel(
   const { behind, isBusy, rows, isFirst, focus } = now;
   if (behind > maxBacklogSeconds.brief || isBackgroundNoise(request) || request.plural === '')
     return undefined;
+  // ControllerNarrator describes the writes of these lessons.
+  if (focus === 'controllers') return undefined;
   if (!isWrite(request)) return shouldNarrateRead(request, now) && !isBusy ? 'read' : undefined;
   if (!isInteractive(request)) {
     const isKnown = rows.some((key) => key.endsWith(`/${request.name}`));
     return behind < maxBacklogSeconds.program && isKnown && !isBusy ? 'brief' : undefined;
   }
   if (isBusy) return 'brief';
+  if (focus === 'election') return 'raft';
   if (focus !== undefined) return focus === 'api-server' && isFirst ? 'first' : focus;
   if (behind > maxBacklogSeconds.whole) return 'hurried';
   return isFirst ? 'first' : 'later';

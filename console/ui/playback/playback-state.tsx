@@ -26,9 +26,12 @@ export class PlaybackState {
   /** True if playback is paused only while a selection is open. */
   #shouldResume = false;
 
-  /** Advances playback and returns true if it has reached the end of the schedule. */
-  run(schedule: Schedule, seconds: number): boolean {
-    const mode = { speed: this.speed.value, isLive: this.isLive.value };
+  /**
+   * Advances playback and returns true if it has reached the end of the schedule.
+   * @param catchesUp Lets live playback speed up when it falls behind.
+   */
+  run(schedule: Schedule, seconds: number, catchesUp: boolean): boolean {
+    const mode = { speed: this.speed.value, isLive: catchesUp && this.isLive.value };
     const next = advancePlayback(schedule, this.#at, seconds, mode);
     if (next >= this.#stopAt) {
       this.#seek(this.#stopAt);

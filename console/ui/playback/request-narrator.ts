@@ -3,6 +3,7 @@
 import { requestStages, type ConsoleEvent } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import { isInteractive, isWrite } from '../captions/client-kinds.js';
+import { keyOfRequest } from '../captions/http.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
 import {
@@ -79,14 +80,21 @@ export class RequestNarrator {
     this.#startNarration(request, detailLevel);
     // A watch stays open, so only its start is narrated, like any other read.
     if (request.verb === 'watch') this.#closesAt = this.#cursor.now + afterResponseMs;
+    if (request.verb === 'list' && this.#focus !== undefined) this.#showListedKeys(request);
     if (detailLevel === 'first') this.#hasNarratedWrite = true;
     this.#narrate(detailLevel === 'read' ? 'read' : 'request');
+  }
+
+  #showListedKeys(request: RequestRecord): void {
+    const prefix = keyOfRequest(request);
+    for (const { key, exists } of this.#eventStore.registry.keys.values())
+      if (exists && key.startsWith(prefix)) this.#cursor.touch(key, 'narrated');
   }
 
   #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
     const { shown } = this.#cursor;
     const path: RequestTrack['path'] = [{ from: shown, place: 'client' }];
-    const showsFlow = flowLevels.includes(detailLevel);
+    const showsFlow = flowLevels.includes(detailLevel) && this.#focus !== 'election';
     const track: RequestTrack = {
       request: request.id,
       from: shown,
@@ -110,7 +118,7 @@ export class RequestNarrator {
     const request = this.#eventStore.requests.get(event.id);
     if (request === undefined) return false;
     // A key that a user writes gets its own row, even if the request is not narrated.
-    if (event.type === 'txn' && isInteractive(request)) this.#cursor.touch(event.key);
+    if (event.type === 'txn' && isInteractive(request)) this.#cursor.touch(event.key, 'narrated');
     if (event.type === 'held') {
       this.#switchToPausedWrite(request);
       return true;
@@ -178,7 +186,7 @@ export class RequestNarrator {
   }
 
   #onTransaction(key: string): void {
-    this.#cursor.touch(key);
+    this.#cursor.touch(key, 'narrated');
     // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
     this.#moveTo('key');

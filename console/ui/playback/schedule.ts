@@ -59,6 +59,7 @@ export type Scene =
   | 'compacted'
   | 'snapshot'
   | 'restored'
+  | 'action'
   | 'busy';
 
 /** The next location after each stage, and the scene that is narrated there. */
@@ -77,7 +78,21 @@ export interface CaptionCue {
   readonly member?: string;
   /** The revision of a compaction or a snapshot. */
   readonly revision?: number;
+  readonly action?: Action;
   readonly restore?: Extract<ConsoleEvent, { type: 'restored' }>;
+}
+
+/** One column of the controller view. */
+export interface Action {
+  readonly from: number;
+  readonly at: Time;
+  /** A committed write, a write that got 409 Conflict, or a watch event that arrived late. */
+  readonly type: 'write' | 'conflict' | 'late event';
+  readonly key: string;
+  /** The revision that was written or reported. It is 0 for a conflict. */
+  readonly revision: number;
+  /** The ID of the rejected write or of the watch. */
+  readonly request?: string;
 }
 
 interface Shift {
@@ -103,6 +118,7 @@ export class Schedule {
   readonly cues: CaptionCue[] = [];
   readonly tracks: RequestTrack[] = [];
   readonly shifts: Shift[] = [];
+  readonly actions: Action[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
   readonly #knots: { readonly real: Time; readonly shown: number }[] = [];

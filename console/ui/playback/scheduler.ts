@@ -1,6 +1,7 @@
 // Maps events from real time onto playback time. It first sorts the events of all members.
 // Scheduled events never move, so a playback position always shows the same state.
 import type { ConsoleEvent, Time } from '../../events.js';
+import { ControllerNarrator } from './controller-narrator.js';
 import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
@@ -19,13 +20,13 @@ export const lookAheadMs = 120;
 const busyMs = 2500;
 const quietDwellSeconds = 0.7;
 const announcementSeconds = 3;
-const workloadKey = /^\/registry\/(?:deployments|replicasets|pods)\//;
 
 export class PlaybackScheduler {
   readonly eventStore: EventStore;
   readonly #cursor = new PlaybackCursor();
   readonly #requestNarrator: RequestNarrator;
   readonly #memberNarrator: MemberNarrator;
+  readonly #controllerNarrator: ControllerNarrator;
   #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
   #compacted: number | undefined;
@@ -35,6 +36,7 @@ export class PlaybackScheduler {
   constructor(eventStore: EventStore) {
     this.eventStore = eventStore;
     this.#requestNarrator = new RequestNarrator(eventStore, this.#cursor);
+    this.#controllerNarrator = new ControllerNarrator(eventStore, this.#cursor);
     this.#memberNarrator = new MemberNarrator(eventStore, this.#cursor);
   }
 
@@ -45,7 +47,9 @@ export class PlaybackScheduler {
   /** Limits the narration of later writes to the subject of a lesson. */
   setFocus(focus: LessonFocus | undefined): void {
     this.#requestNarrator.setFocus(focus);
-    this.#memberNarrator.narratesElections = focus === undefined || focus === 'raft';
+    this.#memberNarrator.narratesElections =
+      focus === undefined || focus === 'raft' || focus === 'election';
+    this.#controllerNarrator.dwells = focus === 'controllers';
   }
 
   /** Tells the scheduler where live playback is, so that it drops detail only if that is behind. */
@@ -98,7 +102,7 @@ export class PlaybackScheduler {
         this.#onLogEvent(event);
         return;
       case 'changed':
-        this.#showWorkloadKeys(event);
+        this.#controllerNarrator.changed(event);
         if (!this.eventStore.hasLog)
           this.#onColumnApplied(this.eventStore.placeOfRevision(event.revision));
         return;
@@ -130,14 +134,9 @@ export class PlaybackScheduler {
       case 'armed':
         return;
       default:
+        if (event.type === 'response') this.#controllerNarrator.responded(event);
         this.#requestNarrator.handleEvent(event);
     }
-  }
-
-  /** Gives rows to the objects that controllers write for a Deployment. Such writes have no `id`. */
-  #showWorkloadKeys({ id, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
-    if (id !== undefined || this.#isBusy) return;
-    for (const { key } of changes) if (workloadKey.test(key)) this.#cursor.touch(key);
   }
 
   /** Announces a compaction once, although every member reports it. */
@@ -196,7 +195,8 @@ export class PlaybackScheduler {
     this.#next = place + 1;
     if (this.#requestNarrator.place !== undefined) return;
     this.#cursor.shiftTo(this.#next);
-    if (this.#cursor.behind < 1 && !this.#isBusy) this.#cursor.dwell(quietDwellSeconds);
+    if (this.#cursor.behind < 1 && !this.#isBusy && !this.#controllerNarrator.dwells)
+      this.#cursor.dwell(quietDwellSeconds);
   }
 
   #advanceTimeline(): void {

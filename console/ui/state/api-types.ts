@@ -17,7 +17,9 @@ export interface Hello {
   /** The current time in the members' clock. */
   readonly now?: number;
   readonly kubeconfig?: string;
-  readonly keepsBytes?: number;
+  readonly etcdEndpoint?: string;
+  /** When the console was started. It tells a restart from a reconnect. */
+  readonly startedAt?: number;
 }
 
 export interface ListedKeys {

@@ -6,6 +6,8 @@ import { Controls } from '../components/controls.js';
 import { PlaybackScheduler } from '../playback/scheduler.js';
 import { initialRows } from '../view-model/key-rows.js';
 import { layoutFor } from '../view-model/timeline-layout.js';
+import { computeControllerChart } from '../view-model/controller-chart.js';
+import { BackgroundFilter, filterDelayMs } from './background-filter.js';
 import { EventStore } from './event-store.js';
 import { positionAt, playbackTimeOfColumn } from '../playback/animation.js';
 import { shortKey } from '../captions/format.js';
@@ -40,6 +42,15 @@ export class AppState {
    * timeline.
    */
   readonly isFlowView = signal(false);
+  /** True if the controller view replaces the timeline. */
+  readonly isControllerView = signal(false);
+  /** The column of the controller view that is under the pointer. */
+  readonly pointedAction = signal<number | undefined>(undefined);
+  /** The controller view starts at this time, which is the start of the open lesson. */
+  readonly chartSince = signal(0);
+  /** Shows Events and Lease renewals. A change takes effect with the next event stream. */
+  readonly showsBackground = signal(false);
+  #backgroundFilter: BackgroundFilter | undefined;
   readonly registry = new KeyBrowserState();
   readonly filter = this.registry.filter;
   readonly isProjector = signal(false);
@@ -89,6 +100,15 @@ export class AppState {
 
   readonly revision = computed(() => this.frame.value.revision);
 
+  readonly controllerChart = computed(() =>
+    computeControllerChart(this.scheduler, this.frame.value.shown, this.chartSince.value),
+  );
+
+  /** The action that the controller view explains. */
+  readonly currentAction = computed(() =>
+    this.controllerChart.value.actions.at(this.pointedAction.value ?? -1),
+  );
+
   #listed(shown: number, rows: number): readonly KeyListItem[] {
     const { eventStore, schedule } = this.scheduler;
     const place = Math.round(positionAt(schedule, shown)) - 1;
@@ -102,6 +122,7 @@ export class AppState {
   open(filter: string | undefined): void {
     this.selection.value = undefined;
     this.isFlowView.value = false;
+    if (filter !== undefined) this.isControllerView.value = false;
     this.registry.open(filter);
   }
 
@@ -124,7 +145,9 @@ export class AppState {
 
   /** Resets the state for a new event stream. It does not depend on a server connection. */
   begin(hello: Hello): void {
-    this.scheduler = new PlaybackScheduler(new EventStore());
+    const hidesBackground = !this.showsBackground.value;
+    this.scheduler = new PlaybackScheduler(new EventStore(hidesBackground));
+    this.#backgroundFilter = hidesBackground ? new BackgroundFilter() : undefined;
     // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.scheduler.eventStore.member(name);
     // Only `frontdesk learn` introduces the controls step by step.
@@ -137,6 +160,8 @@ export class AppState {
   }
 
   list({ keys }: ListedKeys): void {
+    // The key list must not hide the details of earlier revisions that have already arrived.
+    this.#releaseEvents();
     const { eventStore, schedule } = this.scheduler;
     eventStore.list(keys.flat());
     schedule.rows[0] = { from: -Infinity, keys: initialRows(eventStore, 3) };
@@ -147,7 +172,8 @@ export class AppState {
     const last = events.at(-1);
     if (last === undefined) return;
     this.#clockOffsetMs = Math.max(this.#clockOffsetMs, last.at - performance.now());
-    this.scheduler.handleEvents(events);
+    if (this.#backgroundFilter) this.#backgroundFilter.add(events);
+    else this.scheduler.handleEvents(events);
     for (const event of events) if (event.type === 'armed') this.controls.handleEvent(event);
     // Rendering is deferred to the next frame, because hundreds of messages can arrive per second.
     this.#isDirty = true;
@@ -160,12 +186,23 @@ export class AppState {
     this.goLive();
   }
 
+  /** The current time in the members' clock. */
+  get #now(): number {
+    return performance.now() + this.#clockOffsetMs;
+  }
+
+  #releaseEvents(): void {
+    this.scheduler.handleEvents(this.#backgroundFilter?.take(this.#now) ?? []);
+  }
+
   #scheduleEvents(): void {
     this.scheduler.setFocus(this.focus.value);
-    this.scheduler.scheduleUpTo(performance.now() + this.#clockOffsetMs);
+    this.#releaseEvents();
+    this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
     this.#memberCount.value = this.scheduler.eventStore.memberCount;
     // Events that are too recent to schedule must be rendered later, even if no more arrive.
-    this.#isDirty = this.scheduler.hasPendingEvents;
+    this.#isDirty =
+      this.scheduler.hasPendingEvents || this.#backgroundFilter?.hasPendingEvents === true;
     this.#version.value++;
   }
 
@@ -177,9 +214,11 @@ export class AppState {
     if (this.isLive.value && this.isPlaying.value) this.scheduler.setLivePosition(this.shown.value);
     if (this.#isDirty) this.#scheduleEvents();
     else if (this.#clockOffsetMs > -Infinity)
-      this.scheduler.scheduleUpTo(performance.now() + this.#clockOffsetMs);
+      this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
     if (!this.isPlaying.value) return;
-    const isAtEnd = this.#playback.run(this.scheduler.schedule, seconds);
+    // Controllers write in bursts, and the first writes of a burst matter most.
+    const catchesUp = this.focus.value !== 'controllers';
+    const isAtEnd = this.#playback.run(this.scheduler.schedule, seconds, catchesUp);
     this.#followWrite();
     // Keep rendering at the end of playback while a timer is displayed, as for a paused write or a
     // silent leader.
@@ -201,7 +240,11 @@ export class AppState {
     if (id === this.#flowRequestId) return;
     this.#flowRequestId = id;
     if (this.isFlowTemporary) this.isFlowView.value = false;
-    this.isFlowTemporary = isFollowed && !this.isFlowView.value && this.filter.value === undefined;
+    this.isFlowTemporary =
+      isFollowed &&
+      !this.isFlowView.value &&
+      !this.isControllerView.value &&
+      this.filter.value === undefined;
     if (this.isFlowTemporary) this.isFlowView.value = true;
   }
 

@@ -6,7 +6,8 @@ import type { AppState } from './app-state.js';
 import type { LessonsState } from './lessons.js';
 import type { Hello, ListedKeys } from './api-types.js';
 
-export function connectEventSource(app: AppState, lessons: LessonsState): void {
+/** Returns a function that disconnects. */
+export function connectEventSource(app: AppState, lessons: LessonsState): () => void {
   const source = new EventSource('events');
   source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
@@ -29,6 +30,9 @@ export function connectEventSource(app: AppState, lessons: LessonsState): void {
   source.addEventListener('error', () => {
     app.isConnected.value = false;
   });
+  return () => {
+    source.close();
+  };
 }
 
 async function loadKeys(app: AppState): Promise<void> {

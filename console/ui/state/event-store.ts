@@ -1,6 +1,8 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
-import type { ConsoleEvent } from '../../events.js';
+import type { ConsoleEvent, KeyChange } from '../../events.js';
+import { isBackgroundChange } from '../captions/key-kinds.js';
+import { AuthorIndex } from './authors.js';
 import { evictOldestRequest, applyRequestEvent } from './request-history.js';
 import {
   firstRevisionOfEntry,
@@ -27,6 +29,10 @@ export class EventStore {
   readonly members = new Map<string, MemberRecord>();
   readonly revisions = new Map<number, RevisionRecord>();
   readonly registry = new KeyHistoryIndex();
+  readonly authors = new AuthorIndex();
+  readonly #hidesBackground: boolean;
+  /** The last revision of an applied entry that has no column. */
+  #hiddenRevision = 0;
   readonly #placeOfIndex = new Map<number, number>();
   readonly #placeOfRevision = new Map<number, number>();
   /** Rate events in arrival order. */
@@ -38,6 +44,21 @@ export class EventStore {
   #older: Column[] = [];
   /** True if Raft log events are available. They are not for an external etcd. */
   hasLog = false;
+
+  /** @param hidesBackground Gives no column to a revision that only writes Events or renews Leases. */
+  constructor(hidesBackground = false) {
+    this.#hidesBackground = hidesBackground;
+  }
+
+  /** Returns true if the timeline leaves this change out. */
+  isHidden(change: KeyChange): boolean {
+    return this.#hidesBackground && isBackgroundChange(change);
+  }
+
+  #isHiddenRevision(revision: number): boolean {
+    const changes = this.revisions.get(revision)?.changes ?? [];
+    return changes.length > 0 && changes.every((change) => this.isHidden(change));
+  }
 
   /** The number of members to draw, which is zero if no Raft log is visible. */
   get memberCount(): number {
@@ -63,7 +84,10 @@ export class EventStore {
       !this.revisions.has(revision) && revision < (first ?? Infinity);
     for (const record of revisionsOf(keys, isUnknown)) this.revisions.set(record.revision, record);
     const past = [...this.revisions.keys()].filter(
-      (revision) => revision < (first ?? Infinity) && !this.#placeOfRevision.has(revision),
+      (revision) =>
+        revision < (first ?? Infinity) &&
+        !this.#placeOfRevision.has(revision) &&
+        !this.#isHiddenRevision(revision),
     );
     const older = past.sort((a, b) => b - a).slice(0, maxColumns);
     this.#older = older.map((revision, n) => {
@@ -140,7 +164,11 @@ export class EventStore {
         this.member(event.member).states.push(event);
         return;
       case 'written':
+        this.authors.add(event.revision, event);
+        return;
       case 'reconciled':
+        this.authors.addCause(event);
+        return;
       case 'armed':
       case 'snapshot':
       case 'restored':
@@ -214,10 +242,14 @@ export class EventStore {
   #onApplied({ index, revision, at, member }: Extract<ConsoleEvent, { type: 'applied' }>): void {
     this.member(member).applied.reach(index, at);
     const column = this.column(this.#placeOfIndex.get(index) ?? Infinity);
-    if (column === undefined) return;
+    if (column === undefined) {
+      this.#hiddenRevision = Math.max(this.#hiddenRevision, revision ?? 0);
+      return;
+    }
     column.appliedAt = Math.min(at, column.appliedAt ?? at);
     if (revision === undefined || column.revision !== undefined) return;
-    const before = this.revisionUpTo(column.place - 1);
+    const hidden = this.#hiddenRevision <= revision ? this.#hiddenRevision : 0;
+    const before = Math.max(this.revisionUpTo(column.place - 1), hidden);
     // The entry changed no key.
     if (revision === before) return;
     column.revision = revision;
@@ -227,7 +259,8 @@ export class EventStore {
   }
 
   #onChanged(event: Extract<ConsoleEvent, { type: 'changed' }>): void {
-    const { revision, changes, at, id } = event;
+    const { revision, changes, at, id, user } = event;
+    if (user !== undefined) this.authors.add(revision, { user });
     const known = this.revisions.get(revision);
     // Several members may report the same change, but only one knows the request that caused it.
     if (known !== undefined && known.changes.length > 0 && known.changes.length >= changes.length) {
@@ -236,7 +269,8 @@ export class EventStore {
     }
     this.revisions.set(revision, { ...known, ...event });
     for (const change of changes) this.registry.change(revision, change);
-    if (this.hasLog || this.#placeOfRevision.has(revision)) return;
+    if (this.hasLog || this.#placeOfRevision.has(revision) || this.#isHiddenRevision(revision))
+      return;
     const column = this.#addColumn({ revision, term: 0, bytes: 0, at, appliedAt: at });
     this.#placeOfRevision.set(revision, column.place);
     if (id === undefined) return;

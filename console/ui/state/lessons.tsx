@@ -1,20 +1,27 @@
-// The UI's lesson state: the open lesson, its progress and the completed lessons. It is saved in
-// localStorage if that is available. Steps advance automatically as events arrive.
+// The UI's lesson state: the open lesson, its progress and the completed lessons. A step completes
+// as soon as its events arrive, but its result is shown only when playback has reached them.
 import { signal } from '@preact/signals';
 import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ActionDetector } from '../../lessons/action-detector.js';
-import type { ConsoleEvent } from '../../events.js';
+import type { ConsoleEvent, Time } from '../../events.js';
 import type { Hello } from './api-types.js';
 
-/** The format in localStorage. */
+interface OpenLesson extends LessonPosition {
+  readonly beganAt: Time;
+  /** The index of the learner's choice in the lesson's prediction. */
+  readonly choice?: number | undefined;
+}
+
 interface SavedLessons {
   /** The titles of the completed lessons. */
   readonly done: readonly string[];
   /** The types of the control commands that a step has offered. */
   readonly introduced: readonly string[];
-  readonly now?: LessonPosition & { readonly title: string };
+  readonly now?: (OpenLesson & { readonly title: string }) | undefined;
+  /** The cluster in which the steps of the open lesson were made. */
+  readonly cluster?: Pick<Hello, 'kubeconfig' | 'startedAt'> | undefined;
 }
 
 const storageKey = 'frontdesk-lessons';
@@ -24,24 +31,28 @@ const minPageWidth = 760;
 
 export class LessonsState {
   readonly isOpen = signal(false);
-  /** The open lesson, or undefined while the list is shown. */
-  readonly now = signal<(LessonPosition & { readonly progress: LessonProgress }) | undefined>(
+  /** The open lesson at the position that is shown, or undefined while the list is shown. */
+  readonly now = signal<(OpenLesson & { readonly progress: LessonProgress }) | undefined>(
     undefined,
   );
+  /** The positions after completed steps that playback has not reached yet. */
+  readonly unrevealed = signal<readonly LessonPosition[]>([]);
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<readonly WriteLatency[]>([]);
   #detector = new ActionDetector();
   #latency = new WriteLatencyTracker();
+  #cluster: SavedLessons['cluster'];
   /** The time of the newest event, in the members' clock. */
   #latest = 0;
 
   constructor() {
-    const { done, introduced, now } = load();
+    const { done, introduced, now, cluster } = load();
     this.introduced.value = new Set(introduced);
     this.done.value = new Set(done);
+    this.#cluster = cluster;
     const lesson = lessons.find(({ title }) => title === now?.title);
-    if (lesson && now) this.#show(new LessonProgress(lesson, now));
+    if (lesson && now) this.now.value = { ...now, progress: new LessonProgress(lesson, now) };
   }
 
   /** Returns the width that the drawer takes from a window of the given width. */
@@ -54,68 +65,119 @@ export class LessonsState {
   }
 
   /** Resets the detectors, because the server replays its buffered events on every connection. */
-  begin({ now = 0, canKill }: Hello): void {
+  begin({ now = 0, canKill, kubeconfig = '', startedAt = 0 }: Hello): void {
     // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
     if (canKill && this.#latest === 0) this.isOpen.value = true;
     this.#latest = Math.max(this.#latest, now);
     this.#detector = new ActionDetector();
     this.#latency = new WriteLatencyTracker();
+    const [before, open] = [this.#cluster, this.now.value];
+    this.#cluster = { kubeconfig, startedAt };
+    if (open === undefined || before?.startedAt === startedAt) return;
+    const { lesson, place } = open.progress;
+    // A restarted console replays the store's history, which must not complete any step. A new
+    // cluster lacks the objects of the earlier steps.
+    const isSameCluster = before?.kubeconfig === kubeconfig;
+    const position = { ...(isSameCluster ? place : { step: 0, skipped: [] }), since: now };
+    const choice = isSameCluster ? open.choice : undefined;
+    this.now.value = {
+      ...position,
+      beganAt: now,
+      choice,
+      progress: new LessonProgress(lesson, position),
+    };
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
+    const progress = this.now.value?.progress;
     for (const event of events) {
       this.#latest = Math.max(this.#latest, event.at);
       this.#latency.handleEvent(event);
-      for (const action of this.#detector.handleEvent(event))
-        if (this.now.value?.progress.handleAction(action) === true)
-          this.#show(this.now.value.progress);
+      for (const action of this.#detector.handleEvent(event)) {
+        if (progress?.handleAction(action) !== true) continue;
+        this.unrevealed.value = [...this.unrevealed.value, progress.place];
+        this.#save();
+      }
     }
-    this.measured.value = this.#latency.rows;
+  }
+
+  /** Shows the steps and measurements that were complete at this time. */
+  revealUpTo(time: Time): void {
+    const measured = this.#latency.rows.filter(({ from, ms }) => from + ms <= time);
+    const last = measured.at(-1);
+    if (
+      last &&
+      last.from >= (this.measured.value.at(-1)?.from ?? 0) &&
+      last !== this.measured.value.at(-1)
+    )
+      this.measured.value = measured;
+    const reached = this.unrevealed.value.findLast(({ since }) => since <= time);
+    if (reached === undefined) return;
+    this.unrevealed.value = this.unrevealed.value.filter(({ since }) => since > time);
+    this.#update(reached);
   }
 
   /** Opens a lesson, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
+    const progress = lesson && LessonProgress.begin(lesson, this.#latest);
     this.#latency = new WriteLatencyTracker();
     this.measured.value = [];
-    this.#show(lesson && LessonProgress.begin(lesson, this.#latest));
+    this.unrevealed.value = [];
+    this.now.value = progress && { ...progress.place, beganAt: this.#latest, progress };
+    this.#update({});
+  }
+
+  predict(choice: number): void {
+    this.#update({ choice });
   }
 
   skip(): void {
     const progress = this.now.value?.progress;
     progress?.skip(this.#latest);
-    this.#show(progress);
+    this.#update(progress?.place ?? {});
   }
 
-  #show(progress: LessonProgress | undefined): void {
-    this.now.value = progress && { progress, ...progress.place };
+  #update(changes: Partial<OpenLesson>): void {
+    const now = this.now.value && { ...this.now.value, ...changes };
+    this.now.value = now;
+    const control = now?.progress.lesson.steps[now.step]?.control;
+    if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
+    this.#save();
+  }
+
+  #save(): void {
+    const { progress, beganAt = 0, choice } = this.now.value ?? {};
     if (progress?.isOver === true && progress.place.skipped.length === 0)
       this.done.value = new Set([...this.done.value, progress.lesson.title]);
-    const control = progress?.lesson.steps[progress.place.step]?.control;
-    if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
+    const { step = 0, skipped = [], since = 0 } = progress?.place ?? {};
     save({
       done: [...this.done.value],
       introduced: [...this.introduced.value],
-      ...(progress && { now: { title: progress.lesson.title, ...progress.place } }),
+      now: progress && { title: progress.lesson.title, step, skipped, since, beganAt, choice },
+      cluster: this.#cluster,
     });
   }
 }
 
 function load(): SavedLessons {
   try {
+    const cookie = new RegExp(`(?:^|; )${storageKey}=([^;]*)`).exec(document.cookie)?.[1];
+    // Release 0.1 saved the progress in localStorage.
+    const text =
+      cookie === undefined ? localStorage.getItem(storageKey) : decodeURIComponent(cookie);
     // Safe because `save` wrote it, though possibly in an older version.
-    const saved = JSON.parse(localStorage.getItem(storageKey) ?? '') as Partial<SavedLessons>;
-    const { done = [], introduced = [], now } = saved;
-    return now?.skipped === undefined ? { done, introduced } : { done, introduced, now };
+    const saved = JSON.parse(text ?? '') as Partial<SavedLessons>;
+    const { done = [], introduced = [], now, cluster } = saved;
+    return { done, introduced, cluster, now: cluster && now };
   } catch {
     return { done: [], introduced: [] };
   }
 }
 
+/** Uses a cookie, because localStorage belongs to one port and each start has another. */
 function save(saved: SavedLessons): void {
-  try {
-    localStorage.setItem(storageKey, JSON.stringify(saved));
-  } catch {
-    // localStorage is unavailable, so progress lasts only for this visit.
-  }
+  const value = encodeURIComponent(JSON.stringify(saved));
+  const yearSeconds = 365 * 24 * 3600;
+  document.cookie = `${storageKey}=${value}; Max-Age=${yearSeconds}; SameSite=Strict`;
 }

@@ -4,6 +4,7 @@ import { changesIn } from '../state/entry-revisions.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
 import { formatBytes } from '../captions/format.js';
+import { isCustomResourceKey } from '../captions/key-kinds.js';
 import type { View } from './types.js';
 import type { KeyListItem } from './key-list.js';
 import type { Schedule } from '../playback/schedule.js';
@@ -62,7 +63,7 @@ export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowC
           : rowOf(eventStore, listed.key, 1, context),
       )
     : [...sizes.keys()]
-        .sort()
+        .sort(byCreation(eventStore))
         .map((key) => rowOf(eventStore, key, sizes.get(key) ?? 1, context))
         .filter(
           ({ state, dots, key }) => state !== undefined || dots.length > 0 || key === pendingKey,
@@ -70,6 +71,13 @@ export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowC
   const own = new Set(rows.map(({ key }) => key));
   const existingCount = rows.filter(({ state }) => state !== undefined).length;
   return { rows, others: othersAt(eventStore, own, { revision, first, existingCount, step }) };
+}
+
+/** An object is created after the one that caused it, so this also sorts owners before dependents. */
+function byCreation(eventStore: EventStore): (one: string, other: string) => number {
+  const createdAt = (key: string): number =>
+    eventStore.key(key)?.states[0]?.revision ?? Number.MAX_SAFE_INTEGER;
+  return (one, other) => createdAt(one) - createdAt(other) || (one < other ? -1 : 1);
 }
 
 function sizesAt({ rows }: Schedule, shown: number, view: View): Map<string, number> {
@@ -160,7 +168,9 @@ function othersAt(
     const at = column?.revision;
     if (column === undefined || at === undefined) continue;
     const written = changesIn(eventStore, column);
-    const others = written.changes.filter(({ key }) => !own.has(key));
+    const others = written.changes.filter(
+      (change) => !own.has(change.key) && !eventStore.isHidden(change),
+    );
     const changes = written.more + others.length;
     lastKey = others[0]?.key ?? lastKey;
     if (changes > 0) dots.push({ place, revision: at, changes: changes * step });
@@ -173,15 +183,16 @@ function othersAt(
 }
 
 /**
- * Picks the initial rows: the most recently changed objects of common kinds in the default
- * namespace.
+ * Picks the initial rows: the most recently changed custom resources, and then objects of common
+ * kinds in the default namespace.
  */
 export function initialRows(eventStore: EventStore, max: number): readonly string[] {
   const names =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
   return [...eventStore.registry.keys.values()]
-    .filter(({ key, exists }) => exists && names.test(key))
+    .filter(({ key, exists }) => exists && (names.test(key) || isCustomResourceKey(key)))
     .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
-    .slice(0, max)
-    .map(({ key }) => key);
+    .map(({ key }) => key)
+    .sort((a, b) => Number(isCustomResourceKey(b)) - Number(isCustomResourceKey(a)))
+    .slice(0, max);
 }

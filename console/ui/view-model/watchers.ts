@@ -1,8 +1,9 @@
-// Computes the watcher rows by grouping open watches by client and resource. Only a few fit, so
+// Computes the watcher rows by grouping open watches by user and resource. Only a few fit, so
 // interactive clients come first, followed by watches on the displayed keys.
 import { revisionsIn } from '../state/entry-revisions.js';
 import type { Time } from '../../events.js';
-import { isInteractive, clientNameOf } from '../captions/client-kinds.js';
+import { isInteractive } from '../captions/client-kinds.js';
+import { requesterName } from '../captions/format.js';
 import type { TimelineRow } from './key-rows.js';
 import type { EventStore } from '../state/event-store.js';
 import type { ColumnView } from './types.js';
@@ -35,7 +36,7 @@ interface Group {
 export function watchersAt(eventStore: EventStore, context: WatcherContext) {
   const groups = new Map<string, Group>();
   for (const watch of watchesAt(eventStore, context.real)) {
-    const name = `${clientNameOf(watch.agent)} ${watch.plural}`;
+    const name = `${requesterName(watch)} ${watch.plural}`;
     const known = groups.get(name);
     if (known) known.ids.add(watch.id);
     else
@@ -73,7 +74,7 @@ function watcherOf(
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';
     last = `${type} ${change.key.slice(change.key.lastIndexOf('/') + 1)}`;
   }
-  const name = clientNameOf(first.agent).replace(/^kube-(.+?)(?:-manager)?$/, '$1');
+  const name = requesterName(first);
   // Omit the verb after a long name, which already identifies a controller.
   const does = name.length > 12 ? first.plural : `watches ${first.plural}`;
   return { id: first.id, name, does, delivered, last };

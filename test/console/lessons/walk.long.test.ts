@@ -16,8 +16,8 @@ const hasEtcdctl = spawnSync('etcdctl', ['version']).status === 0;
 let learn: LearnProcess;
 let viewer: Viewer;
 let stream: ViewerStream;
-async function start(flags = []) {
-  learn = await LearnProcess.start(flags);
+async function start() {
+  learn = await LearnProcess.start();
   viewer = await Viewer.login(learn.link);
   stream = await viewer.look();
 }
@@ -31,8 +31,7 @@ afterAll(stop, timeoutMs);
 it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
   '%s',
   async (_, lesson) => {
-    const [flag] = /--simulated-nodes=\d+/.exec(lesson.about) ?? [];
-    if (flag !== undefined) await stop().then(() => start([flag]));
+    expect(lesson.steps.filter(({ prediction }) => prediction)).toHaveLength(1);
     const detector = new ActionDetector();
     const progress = LessonProgress.begin(lesson, systemClock.now());
     let handled = 0;

@@ -1,6 +1,8 @@
 // The timeline's key rows, with one dot per change. All other keys share one row, which opens the
 // key browser.
 import type { AppState } from '../../state/app-state.js';
+import { writerOf } from '../../state/authors.js';
+import type { KeyState } from '../../state/records.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
 import { truncateToWidth, truncateKey } from '../truncate-text.js';
 import { keyOfRequest } from '../../captions/http.js';
@@ -78,11 +80,17 @@ function KeyRow(all: RowProps) {
       <Dots {...all} />
       {!isNarrow && state !== undefined && (
         <text class="muted" x={right} y={y} font-size={text}>
-          {truncateToWidth(state.summary, width - right - pad, text)}
+          {truncateToWidth(describeValue(app, state), width - right - pad, text)}
         </text>
       )}
     </g>
   );
+}
+
+/** Returns the value's summary, after its writer unless that is the viewer's own kubectl. */
+function describeValue({ scheduler, filter }: AppState, { revision, summary }: KeyState): string {
+  const writer = filter.value === undefined ? writerOf(scheduler.eventStore, revision) : undefined;
+  return [writer === 'kubectl' ? '' : writer, summary].filter(Boolean).join(' · ');
 }
 
 const freshSeconds = 2.5;
@@ -125,7 +133,7 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
             app.openKey(key, dot.revision);
           }}
         >
-          <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}`}</title>
+          <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}, by ${writerOf(app.scheduler.eventStore, dot.revision) ?? 'an unknown user'}`}</title>
         </circle>
       ))}
     </>

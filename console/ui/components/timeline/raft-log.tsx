@@ -3,7 +3,7 @@
 import { truncateToWidth } from '../truncate-text.js';
 import type { MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/types.js';
-import type { TimelineContext } from './context.js';
+import { bottomOf, type TimelineContext } from './context.js';
 
 const maxSquareSize = 15;
 
@@ -20,6 +20,7 @@ export function TimelineRaftLogs(all: TimelineContext) {
       {frame.members.map((member, n) => (
         <Member key={member.name} {...all} member={member} n={n} />
       ))}
+      {frame.members.length > 1 && !layout.isNarrow && <Terms {...all} />}
       {frame.deaths.map(({ member, place }) => (
         <path
           key={`${member} ${place}`}
@@ -27,6 +28,29 @@ export function TimelineRaftLogs(all: TimelineContext) {
           d="M-5-5 5 5M5-5-5 5"
           transform={`translate(${x(place)} ${layout.members[member] ?? 0})`}
         />
+      ))}
+    </g>
+  );
+}
+
+/** Shows the current term, and marks the first entry of each new one. */
+function Terms({ layout, frame, x, fade }: TimelineContext) {
+  const { right, log, small } = layout;
+  const bottom = bottomOf(layout);
+  const term = Math.max(...frame.members.map((member) => member.term));
+  const firstEntries = frame.columns
+    .map(({ column }) => column)
+    .filter((column, n, all) => column.term > (all[n - 1]?.term || Infinity));
+  return (
+    <g font-size={small}>
+      {term > 0 && <text class="strong" x={right} y={log}>{`term ${term}`}</text>}
+      {firstEntries.map(({ place, term: next }) => (
+        <g key={place} transform={`translate(${x(place - 0.5)})`} opacity={fade(place)}>
+          <line class="compaction-boundary" y1={log + 12} y2={bottom + 12} />
+          <text class="halo" x={-6} y={bottom + 4} font-size={small - 2} text-anchor="end">
+            {`term ${next} starts`}
+          </text>
+        </g>
       ))}
     </g>
   );

@@ -177,9 +177,11 @@ function ColumnLabel({
     app.select({ type: 'column', place: column.place });
   };
   const { revision, firstRevision = revision } = column;
-  const hasSpace = `${firstRevision ?? ''}–${revision ?? ''}`.length * text * 0.7 < layout.column;
+  const hasSpace =
+    `${firstRevision ?? ''}–${revision ?? ''}`.length * (text - 3) * 0.62 < layout.column;
   const isShared = firstRevision !== revision && frame.density === 1 && hasSpace;
   const label = isShared ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
+  const sizeChange = isShared ? -3 : (isNew && isApplied) || isLast ? 3 : 1;
   const isMuted = revision === undefined || revision < frame.compacted;
   return (
     <g class="clickable" opacity={fade(column.place)} onClick={select} text-anchor="middle">
@@ -188,13 +190,7 @@ function ColumnLabel({
           class={`halo ${isNew ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
           x={at}
           y={ruler}
-          font-size={
-            column.revision === undefined
-              ? small
-              : (isNew && isApplied) || isLast
-                ? text + 3
-                : text + 1
-          }
+          font-size={revision === undefined ? small : text + sizeChange}
         >
           {label}
         </text>

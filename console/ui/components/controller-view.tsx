@@ -1,0 +1,202 @@
+// The controller view. Each column is a write, drawn from its user's row down to its key's row. A
+// dashed line leads from the change that the user's watch reported up to the user.
+import { actionCaption } from '../captions/actions.js';
+import { shortKey } from '../captions/format.js';
+import type { AppState } from '../state/app-state.js';
+import type { ActionView, ControllerChart } from '../view-model/controller-chart.js';
+import { chartLimits } from '../view-model/controller-chart.js';
+import { Region, titleOffset } from './region.js';
+import { truncateKey, truncateToWidth } from './truncate-text.js';
+
+const captionHeight = 150;
+const headerHeight = 48;
+const maxColumnWidth = 56;
+
+function computeGeometry(app: AppState, { actions, users, keys }: ControllerChart) {
+  const { pad, width, bar, left, text, isNarrow } = app.layout.value;
+  const rowHeight =
+    (bar - 44 - captionHeight - 2 * headerHeight) / (chartLimits.users + chartLimits.keys);
+  const keysTop = captionHeight + headerHeight + rowHeight * chartLimits.users + 6;
+  const first = isNarrow ? width / 3 : left + 2 * text;
+  const right = isNarrow ? width - pad : width - pad - 15 * text;
+  const column = Math.min(maxColumnWidth, (right - first - 12) / actions.length);
+  return {
+    left: first,
+    right,
+    column,
+    keysTop,
+    bottom: bar - 38,
+    x: (index: number): number => first + column * (index + 0.5),
+    userY: (user: string): number =>
+      captionHeight + headerHeight + rowHeight * users.findIndex(({ name }) => name === user) + 4,
+    keyY: (key: string): number => keysTop + headerHeight + rowHeight * keys.indexOf(key) + 4,
+  };
+}
+
+interface ChartProps {
+  readonly app: AppState;
+  readonly chart: ControllerChart;
+  readonly geometry: ReturnType<typeof computeGeometry>;
+}
+
+export function ControllerView({ app }: { readonly app: AppState }) {
+  const { width, height, pad, text } = app.layout.value;
+  const chart = app.controllerChart.value;
+  const props = { app, chart, geometry: computeGeometry(app, chart) };
+  const { keysTop, bottom } = props.geometry;
+  const frame = { left: pad - 12, right: width - pad + 12, fontSize: text };
+  return (
+    <svg
+      id="diagram"
+      viewBox={`0 0 ${width} ${height}`}
+      role="group"
+      aria-label="Writes and their causes"
+      font-size={text}
+    >
+      <Region
+        {...frame}
+        title="Clients and controllers"
+        top={captionHeight}
+        bottom={keysTop - 12}
+      />
+      <Region {...frame} title="Key-value store" top={keysTop} bottom={bottom} />
+      <UserRows {...props} />
+      <KeyRows {...props} />
+      {chart.actions.map((action, index) => (
+        <ActionLines key={index} {...props} action={action} index={index} />
+      ))}
+      {chart.actions.map((action, index) => (
+        <ActionMarks key={index} {...props} action={action} index={index} />
+      ))}
+    </svg>
+  );
+}
+
+function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) {
+  const { pad, width, text, small } = app.layout.value;
+  const current = app.currentAction.value?.user;
+  return (
+    <g>
+      {chart.users.map(({ name, watches }) => (
+        <g key={name} class="user-row" transform={`translate(0 ${userY(name)})`}>
+          <line class="rail" x1={left} x2={right - 12} />
+          <text class={name === current ? 'strong active' : 'strong'} x={pad}>
+            {truncateToWidth(name, left - pad - 14, text, 600)}
+          </text>
+          {watches.length > 0 && (
+            <text class="muted" x={right} font-size={small - 2}>
+              {truncateToWidth(`watches ${watches.join(', ')}`, width - right - pad + 8, small - 2)}
+            </text>
+          )}
+        </g>
+      ))}
+    </g>
+  );
+}
+
+function KeyRows({ app, chart: { keys, actions }, geometry: { left, right, keyY } }: ChartProps) {
+  const { pad, width, text, small } = app.layout.value;
+  return (
+    <g>
+      {keys.map((key) => {
+        const [prefix, name] = truncateKey(shortKey(key), left - pad - 6, text);
+        const { state } =
+          actions.findLast((each) => each.type === 'write' && each.key === key) ?? {};
+        return (
+          <g key={key} class="key-row" transform={`translate(0 ${keyY(key)})`}>
+            <line class="rail" x1={left} x2={right - 12} />
+            <text
+              class="clickable"
+              x={pad}
+              onClick={() => {
+                app.openKey(key);
+              }}
+            >
+              <tspan class="muted">{prefix}</tspan>
+              <tspan class="strong">{name}</tspan>
+            </text>
+            <text class="muted" x={right} font-size={small}>
+              {truncateToWidth(
+                state?.isDeleted ? 'deleted' : (state?.summary ?? ''),
+                width - right - pad + 8,
+                small,
+              )}
+            </text>
+          </g>
+        );
+      })}
+    </g>
+  );
+}
+
+type ActionProps = ChartProps & { readonly action: ActionView; readonly index: number };
+
+function ActionLines({ app, chart, geometry, action, index }: ActionProps) {
+  const { type, user, key, cause } = action;
+  const [x, y] = [geometry.x(index), geometry.userY(user)];
+  const tone = action === app.currentAction.value ? 'current' : '';
+  const causeIndex = chart.actions.findIndex(
+    (each) => each.type === 'write' && each.key === cause?.key && each.revision === cause.revision,
+  );
+  const [fromX, fromY] = [geometry.x(causeIndex), geometry.keyY(cause?.key ?? '')];
+  const bend = fromX + geometry.column / 2;
+  return (
+    <g class={tone}>
+      {causeIndex >= 0 && (
+        <path
+          class="watch-event"
+          d={`M${fromX} ${fromY}Q${bend} ${fromY} ${bend} ${fromY - 14}V${y + 14}Q${bend} ${y} ${Math.min(x, bend + 12)} ${y}H${x}`}
+        />
+      )}
+      {type !== 'late event' && <path class="write-line" d={`M${x} ${y}V${geometry.keyY(key)}`} />}
+    </g>
+  );
+}
+
+function ActionMarks({ app, geometry, action, index }: ActionProps) {
+  const { type, user, key, revision, state } = action;
+  const { userY, keyY, keysTop, column } = geometry;
+  const { dot, small } = app.layout.value;
+  const isCurrent = action === app.currentAction.value;
+  const fill = isCurrent ? 'fill-active' : 'fill-ink';
+  const hasLabel = isCurrent || column > String(revision).length * small * 0.62;
+  return (
+    <g
+      class="action"
+      transform={`translate(${geometry.x(index)})`}
+      aria-label={actionCaption(app.scheduler.eventStore, action).headline}
+      onPointerEnter={() => (app.pointedAction.value = index)}
+      onPointerLeave={() => (app.pointedAction.value = undefined)}
+    >
+      <rect
+        class="hit-area"
+        x={-column / 2}
+        width={column}
+        y={captionHeight}
+        height={geometry.bottom - captionHeight}
+      />
+      <rect
+        class={type === 'late event' ? 'tentative' : fill}
+        x={-6}
+        y={userY(user) - 6}
+        width={12}
+        height={12}
+        rx={2}
+      />
+      {type === 'conflict' && <path class="cross" d={`M-6 ${keyY(key) - 6}l12 12m0-12-12 12`} />}
+      {type === 'write' && (
+        <circle class={state?.isDeleted ? 'dot deletion' : fill} cy={keyY(key)} r={dot - 1} />
+      )}
+      {type === 'write' && hasLabel && (
+        <text
+          class={isCurrent ? 'halo strong active' : 'halo muted'}
+          y={keysTop + titleOffset}
+          font-size={small - 1}
+          text-anchor="middle"
+        >
+          {revision}
+        </text>
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,56 @@
+// Follows the writes of all users, including built-in controllers, which make no HTTP requests. It
+// gives their keys rows and schedules the columns of the controller view.
+import type { ConsoleEvent } from '../../events.js';
+import { isBackgroundNoise, isBuiltInUser } from '../captions/client-kinds.js';
+import { keyOfRequest } from '../captions/http.js';
+import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/key-kinds.js';
+import type { EventStore } from '../state/event-store.js';
+import type { PlaybackCursor } from './cursor.js';
+import type { Action } from './schedule.js';
+
+const maxActions = 10_000;
+const dwellSeconds = 2.4;
+/** Most updates of an owner only count its Pods, and need less time. */
+const statusDwellSeconds = 0.9;
+
+export class ControllerNarrator {
+  readonly #eventStore: EventStore;
+  readonly #cursor: PlaybackCursor;
+  /** True in a lesson about controllers, where each action gets time for its caption. */
+  dwells = false;
+
+  constructor(eventStore: EventStore, cursor: PlaybackCursor) {
+    this.#eventStore = eventStore;
+    this.#cursor = cursor;
+  }
+
+  changed({ revision, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
+    const author = this.#eventStore.authors.get(revision);
+    const change = changes.find(({ key }) => key === author?.key) ?? changes[0];
+    if (change === undefined || this.#eventStore.isHidden(change)) return;
+    const { key, version } = change;
+    const isByUser = author !== undefined && !isBuiltInUser(author.user);
+    if (isByUser || isWorkloadKey(key) || isCustomResourceKey(key))
+      this.#cursor.touch(key, isByUser ? 'user' : 'controller');
+    // The API server's upkeep of its own objects has nothing to do with the user's.
+    else if (author === undefined || author.user === 'system:apiserver') return;
+    const isStatus = version > 1 && resourceInKey(key) !== 'pods';
+    this.#add({ type: 'write', key, revision }, isStatus ? statusDwellSeconds : dwellSeconds);
+  }
+
+  responded({ id, code }: Extract<ConsoleEvent, { type: 'response' }>): void {
+    const request = this.#eventStore.requests.get(id);
+    if (code !== 409 || request === undefined || isBackgroundNoise(request)) return;
+    const key = request.txn?.key ?? keyOfRequest(request);
+    this.#add({ type: 'conflict', key, revision: 0, request: id }, dwellSeconds);
+  }
+
+  #add(fields: Omit<Action, 'from' | 'at'>, seconds: number): void {
+    const { schedule, shown, now } = this.#cursor;
+    const action = { ...fields, from: shown, at: now };
+    if (schedule.actions.push(action) > maxActions) schedule.actions.splice(0, maxActions >> 1);
+    if (!this.dwells) return;
+    this.#cursor.addCue({ scene: 'action', action });
+    this.#cursor.dwell(seconds);
+  }
+}

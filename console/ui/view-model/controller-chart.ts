@@ -1,0 +1,68 @@
+// Computes the controller view: the latest actions, with one row per user and one per key. Both are
+// sorted by first appearance, which is the order of cause.
+import type { Time } from '../../events.js';
+import { requesterName } from '../captions/format.js';
+import { resourceInKey } from '../captions/key-kinds.js';
+import type { Action } from '../playback/schedule.js';
+import { causeOf, writerOf, type KeyRevision } from '../state/authors.js';
+import type { EventStore } from '../state/event-store.js';
+import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { KeyState } from '../state/records.js';
+import type { PlaybackData } from './frame.js';
+
+export interface ActionView extends Action {
+  readonly user: string;
+  /** The change that the user's watch reported. */
+  readonly cause: KeyRevision | undefined;
+  /** The key's state at the action's revision. */
+  readonly state: KeyState | undefined;
+}
+
+export interface ControllerChart {
+  readonly actions: readonly ActionView[];
+  /** Each user, with the resources whose changes it responded to. */
+  readonly users: readonly { readonly name: string; readonly watches: readonly string[] }[];
+  readonly keys: readonly string[];
+}
+
+export const chartLimits = { actions: 24, users: 5, keys: 6 };
+
+export function describeAction(eventStore: EventStore, action: Action): ActionView {
+  const { type, key, revision } = action;
+  const request = eventStore.requests.get(action.request ?? '');
+  const user = request ? requesterName(request) : writerOf(eventStore, revision);
+  const cause = type === 'late event' ? { key, revision } : causeOf(eventStore, revision);
+  const state = eventStore.key(key)?.states.findLast((each) => each.revision === revision);
+  return { ...action, user: user ?? 'unknown', cause, state };
+}
+
+/** Returns as many of the actions between `since` and the playback time as fit. */
+export function computeControllerChart(
+  { eventStore, schedule }: PlaybackData,
+  shown: number,
+  since: Time,
+): ControllerChart {
+  const end = lastIndexAtMost(schedule.actions, shown, ({ from }) => from) + 1;
+  const actions = schedule.actions
+    .slice(Math.max(0, end - chartLimits.actions), end)
+    .filter(({ at }) => at > since)
+    .map((action) => describeAction(eventStore, action));
+  const distinct = (field: 'user' | 'key'): string[] => [
+    ...new Set(actions.map((action) => action[field])),
+  ];
+  while (distinct('user').length > chartLimits.users || distinct('key').length > chartLimits.keys)
+    actions.shift();
+  const createdAt = (key: string): number => eventStore.key(key)?.states[0]?.revision ?? 0;
+  const watchesOf = (name: string): string[] => [
+    ...new Set(
+      actions.flatMap(({ user, cause }) =>
+        user === name && cause ? resourceInKey(cause.key) : [],
+      ),
+    ),
+  ];
+  return {
+    actions,
+    users: distinct('user').map((name) => ({ name, watches: watchesOf(name) })),
+    keys: distinct('key').sort((one, other) => createdAt(one) - createdAt(other)),
+  };
+}
