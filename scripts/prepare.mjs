@@ -7,11 +7,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fromRoot, readJson, root } from './project.mjs';
+import { fromRoot, readJson, root, sourceDirectories } from './project.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, optional?: true }> }} Lockfile */
 
-const sourceDirectories = ['apiserver', 'console', 'store', 'runtime', 'cli'];
 const transpiledDirectories = [...sourceDirectories, 'test'];
 
 /**

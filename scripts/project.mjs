@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
+export const sourceDirectories = ['apiserver', 'console', 'store', 'runtime', 'cli'];
+
 /** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
 export const entryPoints = {
   index: 'apiserver/index.ts',

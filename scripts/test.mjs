@@ -1,30 +1,108 @@
 // Builds what the tests need and runs Jest: `node scripts/test.mjs PROJECT [JEST_ARGUMENT ...]`.
-// The project `default` selects the fast projects. If paths are given, it also selects `e2e`.
-// Without paths, the fast projects skip the tests that are declared with itSlow().
-import { execFileSync } from 'node:child_process';
-import { fromRoot } from './project.mjs';
+// The project `default` selects the fast projects. If paths are given, it also selects `e2e`, and
+// `long` if one of them names a long test. Without paths, the fast projects skip the tests that are
+// declared with itSlow().
+//
+// Jest's own --watch and --coverage need its module loader, so this script provides them.
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { watch } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fromRoot, root, sourceDirectories } from './project.mjs';
 
 const [project = 'default', ...args] = process.argv.slice(2);
 
-try {
-  execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
-    stdio: 'inherit',
-  });
-} catch {
-  // The build has already printed its error.
-  process.exit(1);
+/** @param {RegExp} flag */
+const commandWithout = (flag) => [
+  fromRoot('scripts/test.mjs'),
+  project,
+  ...args.filter((arg) => !flag.test(arg)),
+];
+
+const watchFlag = /^--watch(All)?$/;
+const coverageFlag = /^--coverage$/;
+
+/** Each run is a new process, because Node.js cannot reload a module. */
+async function runOnEachChange() {
+  const changes = new EventTarget();
+  let changeCount = 0;
+  for (const directory of [...sourceDirectories, 'test'])
+    watch(fromRoot(directory), { recursive: true }, () => {
+      changeCount += 1;
+      changes.dispatchEvent(new Event('change'));
+    });
+  for (;;) {
+    const countAtStart = changeCount;
+    await once(spawn(process.execPath, commandWithout(watchFlag), { stdio: 'inherit' }), 'exit');
+    console.error('\nWaiting for a file to change. Press Ctrl-C to stop.');
+    if (changeCount === countAtStart) await once(changes, 'change');
+    // An editor or a formatter often writes several files.
+    await sleep(100);
+  }
 }
 
-const hasPaths = args.some((arg) => !arg.startsWith('-') || arg.startsWith('--testPathPatterns'));
-const defaults = ['unit', 'integration', 'smoke', ...(hasPaths ? ['e2e'] : [])];
-const projects = project === 'default' ? defaults : project.split(',');
-if (!hasPaths && ['default', 'unit', 'integration'].includes(project))
-  process.env['FRONTDESK_SKIP_SLOW_TESTS'] = '1';
+/** Reports the source files that the tests' own processes load, and not the bundled program. */
+function runWithCoverage() {
+  const c8 = [
+    fromRoot('node_modules/c8/bin/c8.js'),
+    ...sourceDirectories.map((directory) => `--include=dist/${directory}/**`),
+    ...['--reporter=text-summary', '--reporter=html', '--merge-async'],
+  ];
+  // A worker writes its coverage when it exits, which takes longer than Jest would wait.
+  const jest = [...commandWithout(coverageFlag), '--workerGracefulExitTimeout=60000'];
+  const { status } = spawnSync(process.execPath, [...c8, process.execPath, ...jest], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  console.error('The report of each file is in coverage/index.html.');
+  process.exitCode = status ?? 1;
+}
 
-// These projects start processes, which can take long while other tests share the cores.
-const startsProcesses = projects.includes('e2e') || projects.includes('long');
-const timeout = startsProcesses ? ['--testTimeout=120000'] : [];
+/**
+ * Translates the path of a test's source to the file that Jest runs.
+ *
+ * @param {string} arg
+ */
+function toTranspiledPath(arg) {
+  if (!arg.endsWith('.test.ts')) return arg;
+  const file = relative(root, resolve(process.env['INIT_CWD'] ?? '', arg)).replaceAll('\\', '/');
+  return (file.startsWith('test/') ? `dist/${file}` : arg).replace(/ts$/, 'js');
+}
 
-// Jest is imported here because the build may have just installed it.
-const { run } = await import('jest');
-await run([...timeout, ...args, '--selectProjects', ...projects]);
+async function runJest() {
+  // Jest is imported here because the build may have just installed it.
+  const { buildArgv, run } = await import('jest');
+  const jestArgs = args.map(toTranspiledPath);
+  const { _: positionals, testPathPatterns = [] } = await buildArgv(jestArgs);
+  const paths = [...positionals, ...testPathPatterns].map(String);
+  const defaults = [
+    ...['unit', 'integration', 'smoke'],
+    ...(paths.length > 0 ? ['e2e'] : []),
+    ...(paths.some((path) => path.includes('.long.')) ? ['long'] : []),
+  ];
+  const projects = project === 'default' ? defaults : project.split(',');
+  if (paths.length === 0 && ['default', 'unit', 'integration'].includes(project))
+    process.env['FRONTDESK_SKIP_SLOW_TESTS'] = '1';
+
+  // These projects start processes, which can take long while other tests share the cores.
+  const startsProcesses = projects.includes('e2e') || projects.includes('long');
+  const timeout = startsProcesses ? ['--testTimeout=120000'] : [];
+  await run([...timeout, ...jestArgs, '--selectProjects', ...projects]);
+}
+
+function build() {
+  try {
+    execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
+      stdio: 'inherit',
+    });
+  } catch {
+    // The build has already printed its error.
+    process.exit(1);
+  }
+}
+
+if (args.some((arg) => watchFlag.test(arg))) await runOnEachChange();
+build();
+if (args.some((arg) => coverageFlag.test(arg))) runWithCoverage();
+else await runJest();
