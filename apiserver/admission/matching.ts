@@ -2,12 +2,7 @@
 // With `matchPolicy: Equivalent`, a rule for one version of a resource also matches its other
 // versions.
 import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.js';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-  type KubeObject,
-} from '../apimachinery/kube-object.js';
+import { type Json, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import { getObjects, getString, getStrings } from '../kinds/validation/field-accessors.js';
 import type { AdmissionRequest } from './chain.js';
@@ -144,5 +139,3 @@ export async function matchesNamespaceSelector(
   if (namespace === undefined || namespace === '') return true;
   return namespaces.matches(await labelsOfNamespace(namespace));
 }
-
-export const isObject = (value: Json | undefined): value is JsonObject => isJsonObject(value);

@@ -44,9 +44,6 @@ const maxExponent = 400;
 /** Matches most quantities (`100m`, `64Mi`, `2`). A match is both valid and canonical. */
 const commonQuantity = /^[1-9]\d{0,2}(?:[mkMGT]|[KMGT]i)?$/;
 
-export const isQuantity = (text: string): boolean =>
-  commonQuantity.test(text) || typeof readText(text) !== 'string';
-
 /** Trims the spaces around a quantity, which objects allow and CEL expressions do not. */
 export const trimQuantity = (value: Json): Json =>
   typeof value === 'string' && !commonQuantity.test(value)

@@ -35,6 +35,3 @@ export interface SchemaNode {
   }[];
   readonly [keyword: string]: unknown;
 }
-
-/** Follows `$ref`s until a node without one; every consumer goes through it. */
-export type ResolveSchema = (node: SchemaNode) => SchemaNode;

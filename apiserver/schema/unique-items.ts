@@ -16,10 +16,6 @@ export function identityOf(value: Json): string {
   return `{${fields.join(',')}}`;
 }
 
-/** Compares items by `field`, or as a whole if it is ''. Items without the field are skipped. */
-export const hasRepeats = (list: readonly Json[], field: string): boolean =>
-  list.length > 1 && repeatedItems(list, field, 1).length > 0;
-
 export interface Repeated {
   readonly index: number;
   readonly value: Json;

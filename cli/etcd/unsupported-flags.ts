@@ -112,10 +112,6 @@ export function currentName(name: string): string {
   return renamed.includes(bare) ? bare : name;
 }
 
-export const legacyFlagNames: readonly string[] = renamed.map(
-  (name) => `${experimentalPrefix}${name}`,
-);
-
 export const unsupportedFlags: FlagTable = {
   ...defineFlags({ ...ignoredFlags, ...becameGates }, (value, name) =>
     ignoredFlag(value, ignoredFlagHelp[name]),

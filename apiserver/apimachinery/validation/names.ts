@@ -156,9 +156,6 @@ export function isPathSegment(value: string): readonly string[] {
 export const isPathSegmentPrefix: NameCheck = (value) =>
   ['/', '%'].filter((part) => value.includes(part)).map((part) => `may not contain '${part}'`);
 
-/** Names like `system:node`, used by RBAC. */
-export const isRbacName: NameCheck = isPathSegment;
-
 /** An IANA service name, as container and service ports carry. */
 export function isPortName(value: string): string[] {
   const errors: string[] = [];
@@ -172,14 +169,6 @@ export function isPortName(value: string): string[] {
   return errors;
 }
 
-const inclusive = (low: number, high: number): string =>
-  `must be between ${low} and ${high}, inclusive`;
-
-export const isPortNumber = (value: number): string[] =>
-  value >= 1 && value <= 65535 ? [] : [inclusive(1, 65535)];
-export const isInRange = (value: number, low: number, high: number): string[] =>
-  value >= low && value <= high ? [] : [inclusive(low, high)];
-
 const configKeyShape = shape(
   "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
   '[-._a-zA-Z0-9]+',
@@ -192,17 +181,6 @@ export const isConfigMapKey: NameCheck = (value) => [
   ...dotSegmentErrors(value),
 ];
 
-const envVarShape = shape(
-  "a valid environment variable name must consist of alphabetic characters, digits, '_', '-', or '.', and must not start with a digit",
-  '[-._a-zA-Z][-._a-zA-Z0-9]*',
-  'my.env-name',
-  'MY_ENV.NAME',
-  'MyEnvName1',
-);
-export const isStrictEnvVarName: NameCheck = (value) => [
-  ...checkShape(value, envVarShape),
-  ...dotSegmentErrors(value),
-];
 /** Validates an environment variable name by the relaxed rules of Kubernetes 1.34. */
 export function isEnvVarName(value: string): string[] {
   const errors: string[] = [];

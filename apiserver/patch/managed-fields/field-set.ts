@@ -50,8 +50,6 @@ export function childSet(set: FieldSet, element: string): FieldSet {
   return set[element] ?? emptySet;
 }
 
-export const hasElement = (set: FieldSet, element: string): boolean => isMember(set[element]);
-
 export function childElements(set: FieldSet): string[] {
   const elements = Object.keys(set);
   return self in set ? elements.filter((element) => element !== self) : elements;
