@@ -196,6 +196,21 @@ export const mayImport = {
     'apiserver/http',
     'store/index',
   ],
+  'apiserver/test-controls': [
+    ...apiBase,
+    'apiserver/storage',
+    'apiserver/kinds',
+    'apiserver/auth',
+    'apiserver/rest',
+    'apiserver/http',
+    'apiserver/controllers/framework/reconcile/objects',
+    'apiserver/simulated-nodes',
+    'apiserver/server/cluster-error',
+    'apiserver/server/initial-objects/reset',
+    'apiserver/server/keep-process-alive',
+    'apiserver/server/settle',
+    'store/index',
+  ],
   'apiserver/tracing': [...apiBase, 'apiserver/flags', 'console', 'apiserver/http'],
   // These import the clock from `runtime` directly, because the published type declarations must
   // include everything that a file imports, transitively.

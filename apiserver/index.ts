@@ -1,28 +1,33 @@
 // The entry point of the `frontdesk` package: runs a cluster inside the calling process, mainly for
 // testing operators and controllers.
+import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
 import { groupsOrDefault, withImpliedGroups } from './auth/authentication/implied-groups.js';
 import { asClusterError, ClusterError } from './server/cluster-error.js';
 import { formatClusterEvent } from './server/raft-event-messages.js';
-import { createInitialObjects } from './server/initial-objects/initial-objects.js';
 import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
 import { createLogger, type LogLine } from './server/logger.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
-import type { ResetPoint } from './server/initial-objects/reset.js';
+import { admin } from './server/serving/test-controls.js';
 import { keepProcessAlive } from './server/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { bindMethods } from './apimachinery/bind-methods.js';
 import type { LocalClient, ObjectRef } from './apimachinery/local-client-types.js';
-import { authenticatedGroup, mastersGroup, type UserInfo } from './apimachinery/user-info.js';
-import { adminName } from './pki/pki.js';
 import type {
   PodBehavior,
   PodBehaviorFunction,
   PodBehaviorRule,
   PodFailure,
 } from './simulated-nodes/behaviors/types.js';
-import type { Controls } from './simulated-nodes/controls.js';
+import type { TestControls } from './test-controls/test-controls.js';
+import type {
+  FaultHandle,
+  FaultRule,
+  RequestQuery,
+  RequestRecord,
+  UnmatchedRule,
+} from './test-controls/types.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
 import {
   aClock,
@@ -59,6 +64,7 @@ export type {
 } from './apimachinery/local-client-types.js';
 export type { KubeObject, ObjectMeta } from './apimachinery/kube-object.js';
 export type * from './simulated-nodes/behaviors/types.js';
+export type * from './test-controls/types.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 
 /** The options of {@link startCluster}: one for each server flag, plus those below. */
@@ -75,7 +81,7 @@ export interface ClusterOptions extends FlagOptions {
   readonly objects?: ManifestSource | readonly ManifestSource[] | undefined;
   /**
    * Receives the server's log lines, and each distinct API warning once. `console.error` works as a
-   * value. Default: no logging.
+   * value. Default: no logging, except that rules that never matched go to `console.warn`.
    */
   readonly log?: ((line: LogLine) => void) | undefined;
   /**
@@ -160,19 +166,48 @@ export interface Cluster {
   /**
    * Restores the state that the cluster had when startCluster resolved, including `crds` and
    * `objects`. The URL and kubeconfigs stay valid. Open watches receive an event for each changed
-   * object and continue.
+   * object and continue. It also removes all injected rules and empties the request log.
    * @throws ClusterError if the cluster is stopped or is not in memory.
    */
   reset(): Promise<void>;
   /**
    * Resolves when nothing has been written for `quietMs` and no simulated work is due within that
-   * time. Lease renewals and writes that change nothing do not count. It needs no simulated nodes.
+   * time. Lease renewals and writes that change nothing do not count. A client that repeats a
+   * rejected write does, and so do lagging watch events. It needs no simulated nodes.
    * @throws ClusterError on timeout, with a report of the writers and the objects that they change.
    * @example
    *   await cluster.client().create(website);
    *   await cluster.settled();
    */
   settled(options?: SettledOptions): Promise<void>;
+  /**
+   * Returns the open HTTPS requests and the last 10,000 finished ones, oldest first. Calls of
+   * in-process clients are not logged.
+   * @throws ClusterError if the query is invalid.
+   * @example
+   *   const denied = cluster.requests({ user: 'operator', code: 403 });
+   */
+  requests(query?: RequestQuery): RequestRecord[];
+  /**
+   * Adds a fault rule for requests over HTTPS. In-process clients are not affected.
+   * @throws ClusterError if the rule is invalid or the cluster is stopped.
+   * @example
+   *   const fault = cluster.inject({
+   *     match: { verb: 'create', resource: 'configmaps' },
+   *     times: 1,
+   *     action: { type: 'lost-response' },
+   *   });
+   *   await fault.applied();
+   */
+  inject(rule: FaultRule): FaultHandle;
+  /** Returns the rules that were added since the last reset and have affected nothing. */
+  unmatchedRules(): UnmatchedRule[];
+  /**
+   * Returns lines that may explain a failed test: recent rejections, requests that a rule holds,
+   * Pods that are not ready, and rules that never matched.
+   * @throws ClusterError if the cluster is stopped.
+   */
+  diagnose(): Promise<string[]>;
   /**
    * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
@@ -241,7 +276,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   checkOptions(options);
   const { crds = [], objects = [], log, clock = systemClock, random, signal, ...rest } = options;
   const { podBehavior, podBehaviorRules, ...flags } = rest;
-  const write = log ?? (() => undefined);
+  const write = log ?? warnOfUnmatchedRule;
   const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
   try {
@@ -250,6 +285,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       ...(random && { random }),
       podBehavior,
       podBehaviorRules,
+      initialObjects: { crds: [crds].flat(), objects: [objects].flat() },
+      alwaysHasTestControls: true,
       log: logger,
       onWarning: deduplicate((warning) => {
         logger('API warning returned to client', { warning });
@@ -263,10 +300,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     server.failed.catch((error: unknown) => {
       logger('the store failed', {}, error);
     });
-    const input = { crds: [crds].flat(), objects: [objects].flat() };
-    await createInitialObjects(server.client(admin), input, signal);
     signal?.throwIfAborted();
-    return bindMethods(new LocalCluster(server, await server.captureResetPoint()));
+    return bindMethods(new LocalCluster(server));
   } catch (error) {
     await server?.stop();
     signal?.throwIfAborted();
@@ -274,12 +309,9 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   }
 }
 
-const admin: UserInfo = {
-  name: adminName,
-  uid: '',
-  groups: [mastersGroup, authenticatedGroup],
-  extra: {},
-};
+function warnOfUnmatchedRule({ message, rule }: LogLine): void {
+  if (rule !== undefined) console.warn(`frontdesk: ${message}: ${rule}`);
+}
 
 function checkOptions(options: unknown): void {
   if (typeof options !== 'object' || options === null)
@@ -321,39 +353,16 @@ function checkUser(user: User): void {
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
-/** Validates options that are all milliseconds, and fills in the defaults. */
-function readDurations<K extends string>(
-  method: string,
-  options: unknown,
-  defaults: Record<K, number>,
-): Record<K, number> {
-  if (typeof options !== 'object' || options === null)
-    throw new ClusterError(
-      `${method}() expects an options object, not ${formatOptionValue(options)}`,
-    );
-  const given = Object.entries(options).filter(
-    ([name, value]) => name in defaults && value !== undefined,
-  );
-  for (const [name, value] of given)
-    if (!Number.isFinite(value) || value < 0)
-      throw new ClusterError(`${name} must be milliseconds, not ${formatOptionValue(value)}`);
-  return { ...defaults, ...Object.fromEntries(given) };
-}
-
-/** Long enough for a rollout of several thousand Pods. */
-const idleTimeoutMs = 60_000;
-const maxAdvanceMs = 3660 * 24 * 3600_000;
-
 class LocalCluster implements Cluster {
   readonly #server: RunningServer;
-  readonly #start: ResetPoint | undefined;
+  readonly #controls: TestControls;
   readonly #file: KubeconfigFile;
-  readonly #stopped = new AbortController();
   #stopping: Promise<void> | undefined;
 
-  constructor(server: RunningServer, start: ResetPoint | undefined) {
+  constructor(server: RunningServer) {
+    assert(server.testControls);
     this.#server = server;
-    this.#start = start;
+    this.#controls = server.testControls;
     this.#file = new KubeconfigFile(() => this.kubeconfig);
   }
 
@@ -368,7 +377,7 @@ class LocalCluster implements Cluster {
   get kubeconfigPath(): string {
     if (this.#server.kubeconfigPath !== undefined) return this.#server.kubeconfigPath;
     // A file created after stop() would never be removed.
-    this.#checkRunning();
+    this.#controls.checkRunning();
     return this.#file.path;
   }
 
@@ -386,73 +395,47 @@ class LocalCluster implements Cluster {
   }
 
   async reset(): Promise<void> {
-    if (this.#start === undefined) {
-      throw new ClusterError(
-        'reset() requires an in-memory cluster, but dataDir or etcdServers is set',
-      );
-    }
-    // During shutdown the store still accepts writes, but the watch caches no longer follow it.
-    this.#checkRunning();
-    try {
-      const restore = this.#start.restore.bind(this.#start);
-      await (this.#server.simulation?.reset(restore) ?? restore());
-    } catch (error) {
-      this.#checkRunning(error);
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new ClusterError(`the cluster was not reset: ${reason}`, { cause: error });
-    }
+    await this.#controls.reset();
   }
 
-  async settled(options: SettledOptions = {}): Promise<void> {
-    this.#checkRunning();
-    // The default timeout is shorter than that of test frameworks, so that its report is shown.
-    const durations = readDurations('settled', options, { quietMs: 200, timeoutMs: 4000 });
-    await this.#server.settled({ ...durations, signal: this.#stopped.signal });
+  settled(options?: SettledOptions): Promise<void> {
+    return this.#controls.settled(options);
   }
 
-  async advanceTime(ms: number, options: AdvanceTimeOptions = {}): Promise<void> {
-    const simulation = this.#simulation('advanceTime');
-    if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
-      throw new ClusterError(
-        `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
-      );
-    const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
-    await simulation.advanceTime(ms, () => this.#idle(timeoutMs));
+  requests(query?: RequestQuery): RequestRecord[] {
+    return this.#controls.requests(query);
   }
 
-  async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
-    await this.#controls('setPodBehavior').setPodBehavior(pod, behavior);
+  inject(rule: FaultRule): FaultHandle {
+    return this.#controls.inject(rule);
   }
 
-  async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
-    await this.#controls('failPod').failPod(pod, failure);
+  unmatchedRules(): UnmatchedRule[] {
+    return this.#controls.unmatchedRules();
   }
 
-  async stopNode(name: string): Promise<void> {
-    await this.#controls('stopNode').setNodeStopped(name, true);
+  diagnose(): Promise<string[]> {
+    return this.#controls.diagnose();
   }
 
-  async startNode(name: string): Promise<void> {
-    await this.#controls('startNode').setNodeStopped(name, false);
+  advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void> {
+    return this.#controls.advanceTime(ms, options);
   }
 
-  #idle(timeoutMs = idleTimeoutMs): Promise<void> {
-    return this.#server.idle({ timeoutMs, signal: this.#stopped.signal });
+  setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
+    return this.#controls.setPodBehavior(pod, behavior);
   }
 
-  #controls(method: string): Controls {
-    return this.#simulation(method).controls(this.client(), () => this.#idle());
+  failPod(pod: ObjectRef | string, failure?: PodFailure): Promise<void> {
+    return this.#controls.failPod(pod, failure);
   }
 
-  #simulation(method: string): NonNullable<RunningServer['simulation']> {
-    this.#checkRunning();
-    const { simulation } = this.#server;
-    if (simulation !== undefined) return simulation;
-    throw new ClusterError(`${method}() requires the option simulatedNodes`);
+  stopNode(name: string): Promise<void> {
+    return this.#controls.stopNode(name);
   }
 
-  #checkRunning(cause?: unknown): void {
-    if (this.#stopping !== undefined) throw new ClusterError('the cluster is stopped', { cause });
+  startNode(name: string): Promise<void> {
+    return this.#controls.startNode(name);
   }
 
   stop(): Promise<void> {
@@ -461,7 +444,6 @@ class LocalCluster implements Cluster {
   }
 
   async #end(): Promise<void> {
-    this.#stopped.abort(new ClusterError('the cluster is stopped'));
     try {
       await this.#server.stop();
     } finally {

@@ -3,7 +3,13 @@
 import { join } from 'node:path';
 import { isGateEnabled } from './feature-gates.js';
 import { servesHttp2ByDefault } from './http2-default.js';
-import { requireFlag, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
+import {
+  envVariableName,
+  requireFlag,
+  parseArguments,
+  UsageError,
+  type FlagValues,
+} from './parser/parse.js';
 import { auditConfig, type AuditConfig } from './audit-flags.js';
 import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
 import { servesStorageMigration } from './runtime-config.js';
@@ -76,6 +82,12 @@ export interface Config {
   /** The items of --controllers. */
   readonly controllers: readonly string[];
   readonly simulation: SimulationConfig;
+  readonly testControls: {
+    readonly servesRoutes: boolean;
+    /** 0 means no lag. */
+    readonly watchLagMs: number;
+    readonly rulesFile: string | undefined;
+  };
 }
 
 /** The configuration of simulated workloads. */
@@ -113,6 +125,8 @@ export interface FrontProxyConfig {
 export interface ProcessConfig {
   readonly readyFormat: 'text' | 'json';
   readonly exitWith: ExitWith;
+  readonly crds: readonly string[];
+  readonly objects: readonly string[];
   /** If undefined, the web console is disabled. */
   readonly console: { readonly mayControl: boolean; readonly port: number } | undefined;
   readonly tracingConfigFile: string | undefined;
@@ -146,6 +160,10 @@ export function parseFlags(argv: readonly string[], env: Environment = {}): Conf
   const [positional] = positionals;
   if (positional !== undefined)
     throw new UsageError(`unexpected argument: ${JSON.stringify(positional)}`);
+  // A variable that was left in the environment must not inject faults into a real server.
+  for (const name of ['watch-lag', 'test-rules-file'] as const)
+    if (values[name] && values['enable-test-controls'] !== true)
+      throw new UsageError(`--${name} (${envVariableName(name)}) requires --enable-test-controls`);
   return buildProcessConfig(values);
 }
 
@@ -153,6 +171,8 @@ export function parseFlags(argv: readonly string[], env: Environment = {}): Conf
 export function buildProcessConfig(values: FlagValues<typeof flags>): Config & ProcessConfig {
   return {
     ...buildConfig(values),
+    crds: values.crds ?? [],
+    objects: values.objects ?? [],
     readyFormat: requireFlag(values, 'ready-format'),
     console: values.console && {
       mayControl: values.console === 'control',
@@ -220,6 +240,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     allowPrivileged: requireFlag(values, 'allow-privileged'),
     controllers: requireFlag(values, 'controllers'),
     simulation: simulation(values),
+    testControls: testControls(values),
     keyRoot: requireFlag(values, 'etcd-prefix'),
     compactEveryMs: requireFlag(values, 'etcd-compaction-interval'),
     eventTtlMs: requireFlag(values, 'event-ttl'),
@@ -234,6 +255,12 @@ const simulation = (values: Values): SimulationConfig => ({
   nodeCount: requireFlag(values, 'simulated-nodes'),
   isStrict: requireFlag(values, 'simulation-strict'),
   behaviorFile: values['pod-behavior-file'],
+});
+
+const testControls = (values: Values): Config['testControls'] => ({
+  servesRoutes: requireFlag(values, 'enable-test-controls'),
+  watchLagMs: Math.ceil(requireFlag(values, 'watch-lag')),
+  rulesFile: values['test-rules-file'],
 });
 
 const accountTokens = (values: Values): ServiceAccountTokenConfig => ({

@@ -1,6 +1,6 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
 import type { FlagTable } from './parser/parse.js';
-import { boolean, consoleMode, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
+import { boolean, consoleMode, integerIn, list, nonEmpty, oneOf } from './parser/value-parsers.js';
 
 export const processFlags = {
   'ready-format': {
@@ -8,6 +8,20 @@ export const processFlags = {
     fallback: 'text',
     help: 'Format of the readiness message on stdout: text, or json for one line with url, kubeconfig and pid.',
     parse: oneOf('text', 'json'),
+  },
+  crds: {
+    value: 'LIST',
+    isRepeated: true,
+    fallback: undefined,
+    help: 'Files, directories or globs with CRDs to install before the server is ready. Other kinds are skipped.',
+    parse: list,
+  },
+  objects: {
+    value: 'LIST',
+    isRepeated: true,
+    fallback: undefined,
+    help: 'Files, directories or globs with objects to create or update, with their status, before the server is ready.',
+    parse: list,
   },
   console: {
     value: '',

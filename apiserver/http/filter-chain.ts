@@ -15,11 +15,19 @@ import { breakpoint } from './filters/breakpoint.js';
 import { impersonate } from './filters/impersonate.js';
 import { rejectHistoricalWrites, parseRevisionPrefix } from './filters/time-travel.js';
 import { failureReply, type FailureLog } from './filters/error-to-status.js';
-import { parseRequestInfo } from './filters/request-info.js';
+import { parseRequestInfo, testControlsPrefix } from './filters/request-info.js';
 import { recordMetrics, type RequestMetrics } from './filters/request-metrics.js';
 import { parseTraceParent } from './trace-parent.js';
 
+/** The fields are set when the request log and the test controls are switched on. */
+export interface TestHooks {
+  onRequest?: (context: RequestContext) => void;
+  /** Serves the paths under /test-controls/. */
+  routes?: Handler;
+}
+
 export interface FilterChainDeps {
+  readonly testHooks?: TestHooks | undefined;
   readonly authenticator: Authenticator;
   readonly anonymous: AnonymousMode;
   readonly authorizer: Authorizer;
@@ -35,7 +43,7 @@ export interface FilterChainDeps {
 
 /** The returned handler never rejects. */
 export function createFilterChain(deps: FilterChainDeps, handler: Handler): Handler {
-  const { trace, failures, faultInjector } = deps;
+  const { trace, failures, faultInjector, testHooks } = deps;
   const filters = inOrder({
     metrics: recordMetrics(deps.metrics),
     'request info': readRequestInfo,
@@ -69,7 +77,9 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
   const serve = async (context: RequestContext): Promise<void> => {
     try {
       await runFilters(context);
-      context.setReply(await handler(context));
+      const controls = testHooks?.routes;
+      const isControl = controls !== undefined && context.rawPath.startsWith(testControlsPrefix);
+      context.setReply(await (isControl ? controls : handler)(context));
     } catch (error) {
       // Errors after the deadline are dropped, because the client already has its response.
       if (!context.hasReply) context.setReply(replyTo(context, error, failures));
@@ -79,6 +89,7 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
   return (context) =>
     new Promise((resolve) => {
       context.onReply(resolve);
+      testHooks?.onRequest?.(context);
       if (trace.mark !== undefined) context.isTraced = startTracing(context, trace);
       void serve(context);
     });

@@ -10,6 +10,7 @@ import { anonymous, type UserInfo } from '../apimachinery/user-info.js';
 import type { Clock } from '../../store/index.js';
 import type { HttpRequest, HttpResponse } from './transport/types.js';
 import type { Ticket } from './flow-control/priority-level.js';
+import type { Rest, RestReply, RestRequest } from '../rest/rest-request.js';
 import type { ListPage } from '../storage/cache/watch-cache-types.js';
 import type { ListLayout } from './response/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
@@ -22,6 +23,7 @@ export type Reply =
       readonly type: 'bytes';
       /** The message of an error response, for traces. */
       readonly errorMessage?: string;
+      readonly errorReason?: string;
       readonly code: number;
       readonly contentType: string;
       readonly body: Uint8Array;
@@ -111,6 +113,8 @@ export class RequestContext {
   tokenNotes: TokenNotes | undefined;
   /** Undefined if the request is not audited. */
   record: AuditRecorder | undefined;
+  /** Runs a resource request in place of `rest.handle`. It is set while the request log is on. */
+  intercept: ((call: RestRequest, rest: Rest) => Promise<RestReply>) | undefined;
   /** The HTTP status code, or 0 until the reply is known. */
   code = 0;
   /** True if the path matches a served route, so that its segments are safe as metric labels. */

@@ -27,6 +27,9 @@ export class ClusterError extends Error {
   }
 }
 
+/** A wait that ran out of time. Its message includes a report. */
+export class WaitTimeoutError extends ClusterError {}
+
 /** Maps a listen error code to the flag to change and a description. */
 const listenFailures: Readonly<Record<string, ['portFlag' | 'addressFlag', string]>> = {
   EADDRINUSE: ['portFlag', 'is in use by another program'],

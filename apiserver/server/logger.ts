@@ -9,6 +9,8 @@ export const logMessages = {
   'admission plugin is not implemented': 'warn',
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
+  'test controls are enabled': 'warn',
+  'rule never matched': 'warn',
   'API warning returned to client': 'warn',
   'request failed': 'error',
   'response failed': 'error',

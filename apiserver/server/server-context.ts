@@ -3,6 +3,8 @@ import type { Clock, ClusterEvent, FaultInjector, Trace } from '../../store/inde
 import type { PodBehaviorFunction, PodBehaviorRule } from '../simulated-nodes/behaviors/types.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import type { Timeline } from '../storage/revision-timeline.js';
+import type { Rules } from '../test-controls/rules-file.js';
+import type { InitialObjects } from './initial-objects/initial-objects.js';
 import type { AdmissionSetup } from './admission/enabled-plugins.js';
 import type { ShutdownStack } from './shutdown-stack.js';
 import type { Log } from './logger.js';
@@ -25,6 +27,10 @@ export interface ServerDeps {
   readonly podBehavior?: PodBehaviorFunction | undefined;
   /** They precede the rules of --pod-behavior-file. */
   readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
+  /** They are created before the server is ready, and a reset restores them. */
+  readonly initialObjects?: InitialObjects | undefined;
+  /** Starts the test controls, without their routes, even if no flag asks for them. */
+  readonly alwaysHasTestControls?: boolean | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {
@@ -42,4 +48,6 @@ export interface ServerContext extends OpenStore, ServerDeps {
   readonly timeline: Timeline;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation?: Simulation | undefined;
+  /** Undefined unless a flag asks for test controls. */
+  readonly testRules?: Rules | undefined;
 }

@@ -30,7 +30,6 @@ import { systemClock, Trace } from '../../store/index.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import { createApi } from './create-api.js';
 import { selectControllers } from './enabled-controllers.js';
-import { ResetPoint } from './initial-objects/reset.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
 import { ShutdownStack } from './shutdown-stack.js';
 import { settle, waitUntilIdle, type SettleOptions, type WaitOptions } from './settle.js';
@@ -45,6 +44,7 @@ import {
 } from './serving/console.js';
 import { serveEtcdClients } from './serving/etcd-listener.js';
 import { serveApi, type ServedApi } from './serving/serve-api.js';
+import { prepareForTests, readTestRules, type TestSupport } from './serving/test-controls.js';
 import { openEncryption } from './storage-backend/encryption.js';
 import { openStore } from './storage-backend/open-store.js';
 import { MemberRemovedError } from './storage-backend/types.js';
@@ -66,17 +66,13 @@ import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
 import { createAuthenticators } from './auth/authenticators.js';
 import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
 
-export interface RunningServer {
+export interface RunningServer extends TestSupport {
   readonly url: string;
   /** The path of the admin kubeconfig, or undefined if none was written. */
   readonly kubeconfigPath: string | undefined;
   readonly kubeconfigs: Kubeconfigs;
   /** Returns an in-process client that acts as the user. */
   client(user: UserInfo): LocalClient;
-  /**
-   * Captures the current state for a later reset. Returns undefined unless the store is in memory.
-   */
-  captureResetPoint(): Promise<ResetPoint> | undefined;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation: Simulation | undefined;
   /** Resolves when the cluster is at rest. Rejects with a ClusterError on timeout. */
@@ -136,6 +132,7 @@ export async function startServer(
   const credentials = await readCredentials(config);
   const admissionChoice = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
+  const testRules = await readTestRules(config);
   const lifetime = new ShutdownStack();
   try {
     const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
@@ -143,7 +140,7 @@ export async function startServer(
     lifetime.defer(() => opened.store.close());
     const starting = signal ? AbortSignal.any([signal, lifetime.signal]) : lifetime.signal;
     const timeline = new Timeline(serverDeps.clock);
-    const read = { credentials, admissionSetup: admissionChoice, encrypted, simulation };
+    const read = { credentials, admissionSetup: admissionChoice, encrypted, simulation, testRules };
     const context = { ...serverDeps, ...opened, ...read, trace, lifetime, starting, timeline };
     const removed = opened.removed.then(() => {
       throw new MemberRemovedError();
@@ -213,6 +210,7 @@ async function serve(
   void startControllers(options, controllers);
   if (simulation === undefined) hintAtSimulation(deps, context.log);
   else simulation.start({ ...options, leadership: context.leadership, report: options.onError });
+  const testSupport = await prepareForTests(config, context, deps, served.testHooks);
   state.becomeReady();
   const recorded = recordedOf(config, context);
   const link = createMemberLink(recorded, context, deps);
@@ -221,7 +219,7 @@ async function serve(
     kubeconfigPath,
     kubeconfigs,
     client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
-    captureResetPoint: () => context.inMemory && ResetPoint.take(context.inMemory, deps.caches),
+    ...testSupport,
     simulation,
     settled: (choice) => settle(deps, simulation, choice),
     idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
@@ -236,6 +234,7 @@ async function serve(
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
     stop: async () => {
       state.isStopping = true;
+      testSupport.testControls?.stop();
       await lifetime.end();
     },
   };

@@ -4,7 +4,7 @@ import { sleep, systemClock } from '../../runtime/clock.js';
 import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
 import type { RestRequest } from '../rest/rest-request.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
-import { ClusterError } from './cluster-error.js';
+import { WaitTimeoutError } from './cluster-error.js';
 import { keepProcessAlive } from './keep-process-alive.js';
 
 export interface WaitOptions {
@@ -14,6 +14,13 @@ export interface WaitOptions {
 
 export interface SettleOptions extends WaitOptions {
   readonly quietMs: number;
+  /** What the test controls know about clients, which the store does not show. */
+  readonly clients?: {
+    /** How often a write that had been rejected before was rejected again. */
+    readonly retryCount: () => number;
+    readonly pendingWork: () => string[];
+    readonly diagnose: () => Promise<string[]>;
+  };
 }
 
 /**
@@ -30,21 +37,24 @@ const sampleMs = 250;
 export async function settle(
   rest: RestDeps,
   simulation: Simulation | undefined,
-  { quietMs, timeoutMs, signal }: SettleOptions,
+  { quietMs, timeoutMs, signal, clients }: SettleOptions,
 ): Promise<void> {
   const activity = new Activity(rest);
   const startMs = systemClock.monotonic();
+  const countActivity = (): number => activity.changeCount + (clients?.retryCount() ?? 0);
   try {
     for (let steps = 0; steps < quietSteps;) {
-      const { changeCount } = activity;
+      const before = countActivity();
       await keepProcessAlive(sleep(systemClock, quietMs / quietSteps));
       signal?.throwIfAborted();
       const pending = describePendingWork(activity, simulation, quietMs);
-      steps = activity.changeCount === changeCount && pending.length === 0 ? steps + 1 : 0;
+      pending.push(...(clients?.pendingWork() ?? []));
+      steps = countActivity() === before && pending.length === 0 ? steps + 1 : 0;
       if (steps === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
         const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
+        lines.push(...((await clients?.diagnose()) ?? []));
         const heading = `the cluster did not settle within ${timeoutMs / 1000} s`;
-        throw new ClusterError([heading, ...lines].join('\n  '));
+        throw new WaitTimeoutError([heading, ...lines].join('\n  '));
       }
     }
   } finally {
@@ -81,7 +91,7 @@ export async function waitUntilIdle(
   activity.stop();
   const pending = describePendingWork(activity, simulation, 0).slice(0, maxReportLines);
   const heading = `the simulated controllers were still busy after ${timeoutMs / 1000} s`;
-  throw new ClusterError([heading, ...activity.summarize(), ...pending].join('\n  '));
+  throw new WaitTimeoutError([heading, ...activity.summarize(), ...pending].join('\n  '));
 }
 
 function describePendingWork(

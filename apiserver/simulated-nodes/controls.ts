@@ -1,10 +1,11 @@
 // The changes that the library makes to simulated Pods and Nodes. Each is an ordinary API write, so
 // it survives a restart and `reset()` undoes it.
+import { InputError } from '../../runtime/fields.js';
 import { badRequest } from '../apimachinery/api-error.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
 import { formatTime } from '../apimachinery/time.js';
 import { isPodFinished, type Node, type Pod } from '../controllers/framework/reconcile/objects.js';
-import { BehaviorError, parseBehavior, parseFailure } from './behaviors/parse.js';
+import { parseBehavior, parseFailure } from './behaviors/parse.js';
 import { overrideAnnotation, planPod } from './behaviors/plan.js';
 import type { PodBehavior, PodFailure } from './behaviors/types.js';
 import { failedStatus } from './kubelet/pod-status.js';
@@ -81,6 +82,6 @@ function asBadRequest<T>(parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    throw error instanceof BehaviorError ? badRequest(error.message) : error;
+    throw error instanceof InputError ? badRequest(error.message) : error;
   }
 }

@@ -1,7 +1,13 @@
 // `frontdesk serve` starts the server, prints the readiness line and shuts down gracefully on a
 // signal. A fatal error (disk failure, broken invariant, uncaught exception) is logged and exits
 // with code 1.
-import { parseFlags, type Config, type ProcessConfig } from '../../apiserver/flags/config.js';
+import {
+  parseFlags,
+  UsageError,
+  type Config,
+  type ProcessConfig,
+} from '../../apiserver/flags/config.js';
+import { ClusterError } from '../../apiserver/server/cluster-error.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 import { MemberRemovedError } from '../../apiserver/server/storage-backend/types.js';
 import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
@@ -28,7 +34,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
       logLine('Node.js runtime warning', {}, warning);
     },
   );
-  const { tracingConfigFile } = config;
+  const { tracingConfigFile, crds, objects } = config;
   const tracing =
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
   const stopping = new AbortController();
@@ -42,9 +48,12 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     log: logLine,
     onClusterEvent: logClusterEvent,
     faultInjector,
+    initialObjects: crds.length + objects.length > 0 ? { crds, objects } : undefined,
   });
   const server = await keepProcessAlive(starting).catch((error: unknown) => {
     if (stopping.signal.aborted) return undefined;
+    // The message starts with the option, `crds` or `objects`.
+    if (error instanceof ClusterError) throw new UsageError(`--${error.message}`);
     if (!(error instanceof MemberRemovedError)) throw error;
     logLine(removedMessage);
     return undefined;

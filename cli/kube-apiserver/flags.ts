@@ -49,15 +49,15 @@ export const kubeApiserverFlags: FlagTable = {
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
-/** The only variables that are read, so that a test suite can simulate nodes without a change. */
-const simulationVariables = /^FRONTDESK_(?:SIMULAT|POD_BEHAVIOR_)/;
+/** The only variables that are read, so that an unchanged test suite gets nodes and faults. */
+const testVariables = /^FRONTDESK_(?:SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_|ENABLE_TEST_)/;
 
 /** Throws a UsageError, with kube-apiserver's message where that is short. */
 export function readConfig(
   argv: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): Config & ProcessConfig {
-  const variables = Object.entries(env).filter(([name]) => simulationVariables.test(name));
+  const variables = Object.entries(env).filter(([name]) => testVariables.test(name));
   const parse = (table: FlagTable) => parseArguments(table, argv, Object.fromEntries(variables));
   const parsed = parse(kubeApiserverFlags);
   // Workloads also need the garbage collector, ServiceAccounts and so on, so the default is `*`.

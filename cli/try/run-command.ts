@@ -1,7 +1,7 @@
 // Runs the user's command against the temporary cluster.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import { dirname, join } from 'node:path';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 
 export interface CommandOptions {
   readonly kubeconfigPath: string;
@@ -19,14 +19,7 @@ export function runCommand(
   [program = '', ...args]: readonly string[],
   { kubeconfigPath, redirectsOutput, interrupted }: CommandOptions,
 ): Promise<number> {
-  // Variables such as HELM_KUBEAPISERVER override the kubeconfig, and would select a real cluster.
-  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('HELM_KUBE'));
-  const env = {
-    ...Object.fromEntries(inherited),
-    KUBECONFIG: kubeconfigPath,
-    // Each run has a new port, for which kubectl would leave a discovery cache in ~/.kube.
-    KUBECACHEDIR: join(dirname(kubeconfigPath), 'cache'),
-  };
+  const env = isolatedEnvironment(kubeconfigPath);
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env, stdio: [0, redirectsOutput ? 2 : 1, 2] });
     // Safe because the caller aborts with a signal name.

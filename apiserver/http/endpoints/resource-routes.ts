@@ -84,7 +84,8 @@ export class ResourceRoutes {
     }
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
-    const reply = await this.#rest.handle(new HttpRestRequest(context, info, resolved));
+    const call = new HttpRestRequest(context, info, resolved);
+    const reply = await (context.intercept?.(call, this.#rest) ?? this.#rest.handle(call));
     // Send the watch events before the response, so that controllers act on current caches. The
     // events are written in this event-loop iteration, unless a watcher has fallen behind.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();

@@ -51,11 +51,11 @@ export function statusReply(context: RequestContext, error: ApiError): Reply {
     ...(error.code === 403 && !context.isAuthorized && { 'X-Content-Type-Options': 'nosniff' }),
   };
   const format = negotiateStatus(context.request.headers.accept);
-  const { code, message: errorMessage } = error;
+  const { code, message: errorMessage, reason: errorReason } = error;
   if (format === 'protobuf')
-    return { ...protobufStatusReply(code, error.toStatus()), headers, errorMessage };
+    return { ...protobufStatusReply(code, error.toStatus()), headers, errorMessage, errorReason };
   const json = encodeJsonBody(error.toStatus(), prefersPretty(context));
   const body = format === 'yaml' ? jsonToYaml(json) : json;
   const contentType = format === 'yaml' ? 'application/yaml' : 'application/json';
-  return { type: 'bytes', code, contentType, body, headers, errorMessage };
+  return { type: 'bytes', code, contentType, body, headers, errorMessage, errorReason };
 }

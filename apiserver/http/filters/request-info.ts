@@ -108,9 +108,14 @@ const readOnlyVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'hea
 
 export const isReadOnlyRequest = ({ verb }: RequestInfo): boolean => readOnlyVerbs.has(verb);
 
+export const testControlsPrefix = '/test-controls/';
+
 /** Long-running requests have no deadline and do not count as in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
-  if (info.type === 'path') return info.path.startsWith('/inspect/') && info.verb === 'get';
+  if (info.type === 'path') {
+    const { path, verb } = info;
+    return (path.startsWith('/inspect/') && verb === 'get') || path.startsWith(testControlsPrefix);
+  }
   if (info.verb === 'watch' || info.verb === 'proxy') return true;
   return longRunningSubresources.has(info.subresource);
 }

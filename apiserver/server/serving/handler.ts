@@ -13,7 +13,7 @@ import type { ProtobufRenderer } from '../../http/response/protobuf-response.js'
 import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../http/endpoints/oidc-discovery.js';
 import { CoreRoutes } from '../../http/endpoints/core-routes.js';
-import { createFilterChain } from '../../http/filter-chain.js';
+import { createFilterChain, type TestHooks } from '../../http/filter-chain.js';
 import { rejectWriteToBackup } from '../../http/filters/time-travel.js';
 import type { FailureLog } from '../../http/filters/error-to-status.js';
 import type { RequestMetrics } from '../../http/filters/request-metrics.js';
@@ -55,6 +55,7 @@ export interface HandlerDeps {
   readonly failures: FailureLog;
   readonly onWarning: (text: string) => void;
   readonly trace: Trace;
+  readonly testHooks: TestHooks;
   readonly faultInjector?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
   /** Undefined if the store is an external etcd. */
@@ -84,6 +85,7 @@ export function createHandler(
       failures: handlerDeps.failures,
       trace: handlerDeps.trace,
       faultInjector: handlerDeps.faultInjector,
+      testHooks: handlerDeps.testHooks,
     },
     (call) => {
       if (handlerDeps.isBackup) rejectWriteToBackup(call.info);

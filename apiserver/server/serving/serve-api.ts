@@ -1,6 +1,7 @@
 // Builds the HTTP handler and starts the HTTPS listener.
 import { withListenFlags } from '../../../runtime/net/listen-error.js';
 import { Listener } from '../../http/transport/listener.js';
+import type { TestHooks } from '../../http/filter-chain.js';
 import type { FailureLog } from '../../http/filters/error-to-status.js';
 import { RequestMetrics } from '../../http/filters/request-metrics.js';
 import { ProtobufRenderer } from '../../http/response/protobuf-response.js';
@@ -24,6 +25,7 @@ export interface ServedApi {
   readonly metrics: RequestMetrics;
   /** The state that health checks report. */
   readonly state: ServerState;
+  readonly testHooks: TestHooks;
 }
 
 export async function serveApi(
@@ -54,6 +56,7 @@ export async function serveApi(
     health: withFailureLog(healthChecks(context, config, state), context.log),
     failures,
     address,
+    testHooks: {},
   };
   const historicalApis = new HistoricalApiCache({
     ...context,
@@ -82,5 +85,14 @@ export async function serveApi(
   );
   bound.listener = listener;
   lifetime.defer(() => listener.close());
-  return { listener, url: `https://${address()}`, ip, port: listener.port, metrics, state };
+  const { testHooks } = handlerDeps;
+  return {
+    listener,
+    testHooks,
+    url: `https://${address()}`,
+    ip,
+    port: listener.port,
+    metrics,
+    state,
+  };
 }

@@ -1,5 +1,6 @@
 // Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
 // error when it applies the manifest. Warns about one on the workload itself, which has no effect.
+import { InputError } from '../../../runtime/fields.js';
 import type { AdmissionPlugin } from '../../admission/chain.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
@@ -9,7 +10,7 @@ import {
   getString,
   valueAt,
 } from '../../kinds/validation/field-accessors.js';
-import { BehaviorError, parseBehaviorAnnotation } from './parse.js';
+import { parseBehaviorAnnotation } from './parse.js';
 import { behaviorAnnotation, overrideAnnotation } from './plan.js';
 
 const template = ['spec', 'template'];
@@ -56,7 +57,7 @@ function findProblem(text: string, spec: JsonObject | undefined): string | undef
       .find((container) => container !== undefined && !names.includes(container));
     return unknown && `unknown container "${unknown}"; there are ${names.join(', ')}`;
   } catch (error) {
-    if (error instanceof BehaviorError) return error.message;
+    if (error instanceof InputError) return error.message;
     throw error;
   }
 }

@@ -1,10 +1,17 @@
 // Validates behaviors and rules. Each error names the value that is wrong.
-import { inspect } from 'node:util';
+import {
+  fieldsOf,
+  InputError,
+  integer,
+  isRecord,
+  isString,
+  show,
+  string,
+  type Field,
+} from '../../../runtime/fields.js';
 import { parseGoDuration } from '../../apimachinery/duration.js';
 import { parseQuantity, quantityMilliValue } from '../../apimachinery/quantity.js';
 import type { PodBehaviorName } from './types.js';
-
-export class BehaviorError extends Error {}
 
 const behaviorNames: readonly PodBehaviorName[] = [
   'ready',
@@ -40,16 +47,6 @@ export interface Rule {
   readonly behaviors: readonly Behavior[];
 }
 
-/** Describes a valid value, and converts one. `read` returns undefined for an invalid value. */
-type Field<T> = readonly [expected: string, read: (value: unknown) => T | undefined];
-
-const isString = (value: unknown): value is string => typeof value === 'string';
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-const show = (value: unknown): string =>
-  isString(value) ? JSON.stringify(value) : inspect(value, { breakLength: Infinity });
-
-const string: Field<string> = ['a string', (value) => (isString(value) ? value : undefined)];
 const lines: Field<string[]> = [
   'a list of strings',
   (value) => (Array.isArray(value) && value.every(isString) ? value : undefined),
@@ -60,13 +57,6 @@ const stringMap: Field<Record<string, string>> = [
   (value) =>
     isRecord(value) && Object.values(value).every(isString)
       ? (value as Record<string, string>)
-      : undefined,
-];
-const integer = (min: number, max: number): Field<number> => [
-  `an integer from ${min} to ${max}`,
-  (value) =>
-    Number.isInteger(value) && Number(value) >= min && Number(value) <= max
-      ? Number(value)
       : undefined,
 ];
 const duration: Field<number> = [
@@ -86,21 +76,6 @@ const quantityIn = (millisPerUnit: number): Field<number> => [
   },
 ];
 
-/** Checks that `input` is an object with only these keys, and returns a reader for its fields. */
-function fieldsOf(input: unknown, what: string, keys: readonly string[]) {
-  if (!isRecord(input) || input instanceof Promise)
-    throw new BehaviorError(`expected a ${what}, not ${show(input)}`);
-  const unknown = Object.keys(input).find((key) => !keys.includes(key));
-  if (unknown !== undefined)
-    throw new BehaviorError(`unknown field ${show(unknown)}; a ${what} has ${keys.join(', ')}`);
-  return <T>(key: string, [expected, read]: Field<T>): T | undefined => {
-    if (input[key] === undefined) return undefined;
-    const value = read(input[key]);
-    if (value !== undefined) return value;
-    throw new BehaviorError(`invalid ${key} ${show(input[key])}: expected ${expected}`);
-  };
-}
-
 const behaviorKeys = [
   'name',
   'delay',
@@ -112,16 +87,14 @@ const behaviorKeys = [
   'container',
 ];
 
-/** @throws BehaviorError if `input` is not a PodBehavior. */
+/** @throws InputError if `input` is not a PodBehavior. */
 export const parseBehavior = (input: unknown): Behavior[] =>
   [input].flat().map((item) => {
     const field = fieldsOf(isString(item) ? { name: item } : item, 'behavior', behaviorKeys);
     const text = field('name', string);
     const name = behaviorNames.find((known) => known === text);
     if (name !== text)
-      throw new BehaviorError(
-        `unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`,
-      );
+      throw new InputError(`unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`);
     return {
       name,
       delayMs: field('delay', duration),
@@ -134,27 +107,24 @@ export const parseBehavior = (input: unknown): Behavior[] =>
     };
   });
 
-/** Parses a name or JSON. @throws BehaviorError if it is not a PodBehavior. */
+/** Parses a name or JSON. @throws InputError if it is not a PodBehavior. */
 export function parseBehaviorAnnotation(text: string): Behavior[] {
   if (!/^\s*[[{"]/.test(text)) return parseBehavior(text.trim());
   try {
     return parseBehavior(JSON.parse(text));
   } catch (error) {
-    throw error instanceof SyntaxError
-      ? new BehaviorError(`invalid JSON: ${error.message}`)
-      : error;
+    throw error instanceof SyntaxError ? new InputError(`invalid JSON: ${error.message}`) : error;
   }
 }
 
-/** @throws BehaviorError if `input` is not a list of PodBehaviorRules. */
+/** @throws InputError if `input` is not a list of PodBehaviorRules. */
 export function parseRules(input: unknown): Rule[] {
-  if (!Array.isArray(input))
-    throw new BehaviorError(`expected a list of rules, not ${show(input)}`);
+  if (!Array.isArray(input)) throw new InputError(`expected a list of rules, not ${show(input)}`);
   return input.map((item, at) => {
     try {
       const field = fieldsOf(item, 'rule', ['namespace', 'labels', 'image', 'command', 'behavior']);
       const behaviors = field('behavior', ['a behavior', parseBehavior]);
-      if (behaviors === undefined) throw new BehaviorError('behavior is required');
+      if (behaviors === undefined) throw new InputError('behavior is required');
       return {
         namespace: field('namespace', string),
         labels: field('labels', stringMap) ?? {},
@@ -163,14 +133,14 @@ export function parseRules(input: unknown): Rule[] {
         behaviors,
       };
     } catch (error) {
-      throw error instanceof BehaviorError
-        ? new BehaviorError(`rule ${at + 1}: ${error.message}`)
+      throw error instanceof InputError
+        ? new InputError(`rule ${at + 1}: ${error.message}`)
         : error;
     }
   });
 }
 
-/** @throws BehaviorError if `input` is not a PodFailure. */
+/** @throws InputError if `input` is not a PodFailure. */
 export function parseFailure(input: unknown): {
   readonly exitCode: number;
   readonly reason: string | undefined;

@@ -1,5 +1,6 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
+import { matchesPattern } from '../../../runtime/wildcard.js';
 import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
 import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
 import { predictCommand, type LogLine, type Prediction } from './command.js';
@@ -128,20 +129,6 @@ const matchesRule = (rule: Rule, { metadata }: Pod, container: Container): boole
   Object.entries(rule.labels).every(([key, value]) => metadata.labels?.[key] === value) &&
   matchesPattern(rule.image, container.image ?? '') &&
   matchesPattern(rule.command, argvOf(container).join(' '));
-
-function matchesPattern(pattern: string | undefined, text: string): boolean {
-  if (pattern === undefined) return true;
-  const [prefix = '', ...parts] = pattern.split('*');
-  const suffix = parts.pop();
-  if (suffix === undefined) return text === prefix;
-  let at = prefix.length;
-  for (const part of parts) {
-    const found = text.indexOf(part, at);
-    if (found < 0) return false;
-    at = found + part.length;
-  }
-  return text.startsWith(prefix) && text.endsWith(suffix) && at + suffix.length <= text.length;
-}
 
 const serves: Run = { readyAfterMs: 0, exitAfterMs: Infinity, exitCode: 0 };
 const completes: Run = { readyAfterMs: 0, exitAfterMs: 0, exitCode: 0 };

@@ -1,0 +1,234 @@
+// The injected rules, and their effect on requests. Faults apply after authorization and before the
+// response is encoded, so they are the same for each media type and transport.
+import { systemClock } from '../../runtime/clock.js';
+import { ApiError, conflict, notFound, staleObject, timeout } from '../apimachinery/api-error.js';
+import type { Json } from '../apimachinery/kube-object.js';
+import { readBoolean } from '../rest/query-options.js';
+import { decodeCall } from '../rest/read-body.js';
+import { withRequestChanges, type RestReply, type RestRequest } from '../rest/rest-request.js';
+import { patchType, readPatch } from '../rest/verbs/patch.js';
+import { Fault, type Release } from './fault.js';
+import { FaultyWatch } from './faulty-watch.js';
+import { isAfterCommit } from './parse.js';
+import { isDryRun, isStored, noteBody, type LoggedRequest } from './request-log.js';
+import type { FaultAction, FaultRule, RequestRecord } from './types.js';
+
+export class FaultSet {
+  /** Removed rules stay until `clear()`, so that those that never applied are reported. */
+  #faults: Fault[] = [];
+  readonly #watches = new Set<FaultyWatch>();
+  /** For each close or expiry rule, the clients whose watch it has ended, by `clientOf`. */
+  readonly #ended = new WeakMap<Fault, Map<string, { hasListed: boolean }>>();
+
+  get all(): readonly Fault[] {
+    return this.#faults;
+  }
+
+  add(id: number, rule: FaultRule, revision: number): Fault {
+    const fault = new Fault(id, rule, revision);
+    this.#faults.push(fault);
+    if (endsWatches(fault)) this.#ended.set(fault, new Map());
+    if (isWatchFault(fault)) for (const watch of [...this.#watches]) this.#offer(fault, watch);
+    return fault;
+  }
+
+  /** Removes all rules. Writes that they hold before the commit fail. */
+  clear(): void {
+    for (const fault of this.#faults.splice(0)) fault.remove('abandon');
+  }
+
+  /** Describes what clients have yet to receive, and will receive without a release. */
+  pendingWork(): string[] {
+    const watches = [...this.#watches].filter(({ hasLateEvents }) => hasLateEvents);
+    return [
+      ...watches.map(({ record }) => `late events: watch ${record.kind} by ${record.user}`),
+      ...this.#faults
+        .filter(({ action, isHolding }) => action.type === 'delay' && isHolding)
+        .map(({ id }) => `delayed: a request of rule ${id}`),
+    ];
+  }
+
+  readonly intercept = async (request: LoggedRequest): Promise<RestReply> => {
+    const { call, record, context } = request;
+    if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(request);
+    const before = this.#find(record, (fault) => appliesBefore(fault.action, call));
+    if (before !== undefined) {
+      before.countRequest(record);
+      if (before.action.type === 'error') throw errorOf(before.action, request);
+      if ((await hold(before, request)) === 'abandon') throw timeoutError();
+      // A write whose client has gone, as after a crash, is never committed.
+      context.signal.throwIfAborted();
+    }
+    const reply = (await this.#readStale(request)) ?? (await request.run(call));
+    if (call.verb === 'list' || readBoolean(call.query, 'sendInitialEvents'))
+      this.#noteList(record);
+    if (reply.type === 'watch') return { ...reply, start: this.#wrapWatch(request, reply.start) };
+    const isCommitted = isStored(call) && !isDryRun(record);
+    const after = this.#find(record, ({ action }) => isCommitted && isAfterCommit(action));
+    if (after === undefined) return reply;
+    after.countRequest(record);
+    if (after.action.type === 'lost-response') return loseResponse(after.action.as, request);
+    await hold(after, request);
+    return reply;
+  };
+
+  #find(record: RequestRecord, isCandidate: (fault: Fault) => boolean): Fault | undefined {
+    return this.#faults.find((fault) => isCandidate(fault) && fault.takes(record));
+  }
+
+  /** Returns undefined if no rule applies, or if its revision has been compacted. */
+  async #readStale(request: LoggedRequest): Promise<RestReply | undefined> {
+    const { call, record } = request;
+    const isWholeObject = call.subresource === undefined && isStored(call);
+    if (record.resourceVersion !== '0' || !isWholeObject || call.query.get('continue'))
+      return undefined;
+    const fault = this.#find(record, ({ action }) => action.type === 'stale-read');
+    if (fault?.action.type !== 'stale-read') return undefined;
+    const reply = await request
+      .run(asExactList(call, fault.action.revision ?? fault.revision))
+      .catch((error: unknown) => {
+        if (!(error instanceof ApiError) || error.code !== 410) throw error;
+      });
+    if (reply?.type !== 'list' || !fault.isActive) return undefined;
+    fault.countRequest(record);
+    if (call.verb === 'list') return reply;
+    const [entry] = reply.page.entries;
+    if (entry === undefined) throw notFound(call.resource, record.name);
+    return { type: 'object', code: 200, entry };
+  }
+
+  #wrapWatch(request: LoggedRequest, start: StartWatch): StartWatch {
+    return (sink) => {
+      const watch = new FaultyWatch(sink, request);
+      this.#watches.add(watch);
+      for (const fault of this.#faults.filter(isWatchFault)) this.#offerNew(fault, watch, request);
+      const stop = start(watch);
+      return () => {
+        this.#watches.delete(watch);
+        watch.stop();
+        stop();
+      };
+    };
+  }
+
+  #offerNew(fault: Fault, watch: FaultyWatch, { call, record }: LoggedRequest): void {
+    const client = this.#ended.get(fault)?.get(clientOf(record));
+    if (client === undefined) {
+      this.#offer(fault, watch);
+      return;
+    }
+    const from = readBoolean(call.query, 'sendInitialEvents') ? 0 : Number(record.resourceVersion);
+    const isTooOld = from > 0 && (from < fault.revision || !client.hasListed);
+    if (fault.action.type === 'watch-expiry' && !fault.isRemoved && isTooOld) {
+      fault.mark(record);
+      watch.affect(fault);
+    }
+    // Without a limit, ending each reconnection would keep the client from ever recovering.
+    else if (fault.rule.times !== undefined) this.#offer(fault, watch);
+  }
+
+  #offer(fault: Fault, watch: FaultyWatch): void {
+    if (!fault.takes(watch.record)) return;
+    fault.countRequest(watch.record);
+    this.#ended.get(fault)?.set(clientOf(watch.record), { hasListed: false });
+    watch.affect(fault);
+  }
+
+  #noteList(record: RequestRecord): void {
+    for (const fault of this.#faults) {
+      const client = this.#ended.get(fault)?.get(clientOf(record));
+      if (client !== undefined) client.hasListed = true;
+    }
+  }
+}
+
+type StartWatch = Extract<RestReply, { type: 'watch' }>['start'];
+
+const isWatchFault = ({ action }: Fault): boolean => action.type.startsWith('watch-');
+const endsWatches = ({ action: { type } }: Fault): boolean =>
+  type === 'watch-close' || type === 'watch-expiry';
+
+/** Identifies an informer across its reconnections. */
+const clientOf = ({ user, userAgent, group, resource, namespace }: RequestRecord): string =>
+  JSON.stringify([user, userAgent, group, resource, namespace]);
+
+function appliesBefore(action: FaultAction, call: RestRequest): boolean {
+  if (action.type === 'error') return action.code !== 409 || isStored(call);
+  return action.type === 'delay' || (action.type === 'hold' && action.at === 'before-commit');
+}
+
+/** Decodes the body ahead of the handler, because rules match on its name and preconditions. */
+async function readBodyEarly({ call, record }: LoggedRequest): Promise<void> {
+  if (call.body.length === 0) return;
+  const silent = withRequestChanges(call, { noteBody: undefined });
+  try {
+    const { value }: { value: Json } = await (call.verb === 'patch'
+      ? readPatch(silent, patchType(call, call.resource.isCustom !== true))
+      : decodeCall(silent, call.resource.kind));
+    noteBody(record, value);
+  } catch (error) {
+    // The handler reports an invalid body.
+    if (!(error instanceof ApiError)) throw error;
+  }
+}
+
+/** Waits for a release, the end of a delay, the request's deadline or a disconnect. */
+function hold(fault: Fault, { context: { signal } }: LoggedRequest): Promise<Release> {
+  return new Promise((resolve) => {
+    const end = (release: Release): void => {
+      endHold();
+      cancelTimer?.();
+      resolve(release);
+    };
+    const proceed = (): void => {
+      end('continue');
+    };
+    const endHold = fault.onRelease(end);
+    const cancelTimer =
+      fault.action.type === 'delay' ? systemClock.after(fault.action.ms, proceed) : undefined;
+    signal.addEventListener('abort', proceed, { once: true });
+    if (signal.aborted) proceed();
+  });
+}
+
+const timeoutMessage = 'Timeout: request did not complete within the allotted timeout';
+const timeoutError = (): ApiError => timeout(timeoutMessage);
+
+async function loseResponse(as: string | undefined, { context }: LoggedRequest): Promise<never> {
+  if (as === 'disconnect') {
+    context.disconnect();
+    await new Promise<void>((resolve) => {
+      context.onFinish(resolve);
+    });
+  }
+  throw timeoutError();
+}
+
+/** The reasons and messages that kube-apiserver sends when it or etcd is overloaded or stopping. */
+const failures = {
+  429: ['TooManyRequests', 'Too many requests, please try again later.'],
+  500: ['InternalError', 'Internal error occurred: etcdserver: leader changed'],
+  503: ['ServiceUnavailable', 'the server is currently unable to handle the request'],
+  504: ['Timeout', timeoutMessage],
+} as const;
+
+function errorOf(
+  { code, retryAfterSeconds = code === 429 ? 1 : undefined }: FaultAction & { type: 'error' },
+  { call, record }: LoggedRequest,
+): ApiError {
+  const retry = retryAfterSeconds === undefined ? {} : { retryAfterSeconds };
+  if (code !== 409)
+    return new ApiError(code, failures[code][0], failures[code][1], { details: retry });
+  const { reason, message, details } = conflict(call.resource, record.name, staleObject);
+  return new ApiError(code, reason, message, { details: { ...details, ...retry } });
+}
+
+/** Turns a get or a list into a list at an exact revision. */
+function asExactList(call: RestRequest, revision: number): RestRequest {
+  const query = new URLSearchParams(call.verb === 'list' ? call.query : {});
+  query.set('resourceVersion', String(revision));
+  query.set('resourceVersionMatch', 'Exact');
+  if (call.name !== undefined)
+    query.set('fieldSelector', `metadata.name=${call.name.replace(/[\\,=]/g, '\\$&')}`);
+  return withRequestChanges(call, { verb: 'list', name: undefined, query });
+}

@@ -1,0 +1,187 @@
+// The JSON routes of --enable-test-controls. They only translate HTTP to calls of TestControls.
+import { InputError, fieldsOf, required, string, type Field } from '../../runtime/fields.js';
+import { ApiError, badRequest, timeout } from '../apimachinery/api-error.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
+import type { ObjectRef } from '../apimachinery/local-client-types.js';
+import { decodeText } from '../apimachinery/text-encoding.js';
+import { authorizationError, type Authorizer } from '../auth/authorization/authorizer.js';
+import { isAdministrator } from '../auth/authorization/impersonation.js';
+import { methodNotAllowedError } from '../http/endpoints/resource-routes.js';
+import { testControlsPrefix } from '../http/filters/request-info.js';
+import { receiveBody } from '../http/request-body.js';
+import type { Handler, RequestContext } from '../http/request-context.js';
+import { jsonReply } from '../http/response/json-body.js';
+import { ClusterError, WaitTimeoutError } from '../server/cluster-error.js';
+import type { PodBehavior } from '../simulated-nodes/behaviors/types.js';
+import type { TestControls } from './test-controls.js';
+import type { FaultHandle } from './types.js';
+
+interface RouteInput {
+  readonly controls: TestControls;
+  readonly body: JsonObject;
+  readonly query: URLSearchParams;
+  /** The `ID` in the path. */
+  readonly id: string;
+}
+
+export interface Route {
+  /** The fields that the body may have. If undefined, `run` checks them. */
+  readonly fields?: readonly string[];
+  /** Returns the response, or undefined for `{}`. */
+  readonly run: (input: RouteInput) => unknown;
+}
+
+const number: Field<number> = [
+  'a number',
+  (value) => (typeof value === 'number' ? value : undefined),
+];
+const anything: Field<unknown> = ['a value', (value) => value];
+const readerOf = (body: JsonObject) => fieldsOf(body, 'request', Object.keys(body));
+const nameIn = (body: JsonObject): string => required(readerOf(body), 'name', string);
+
+const podIn = (body: JsonObject): ObjectRef => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  namespace: readerOf(body)('namespace', string) ?? 'default',
+  name: nameIn(body),
+});
+
+function faultIn({ controls, id }: RouteInput): FaultHandle {
+  const fault = controls.faults().find((one) => String(one.id) === id);
+  if (fault === undefined) throw new ApiError(404, 'NotFound', `fault ${id} not found`);
+  return fault;
+}
+
+const faultRoute = (fields: string[], act: (fault: FaultHandle, body: JsonObject) => unknown) => ({
+  fields,
+  run: async (input: RouteInput): Promise<FaultHandle> => {
+    const fault = faultIn(input);
+    await act(fault, input.body);
+    return fault;
+  },
+});
+
+/** Converts the parameters that are not strings. Other text is left for `requests` to reject. */
+function queryOf(parameters: URLSearchParams): Record<string, unknown> {
+  const typed = ['code', 'rejected', 'afterId', 'hasPrecondition'];
+  const entries = [...new Set(parameters.keys())].map((key): [string, unknown] => {
+    const values = parameters
+      .getAll(key)
+      .map((text): unknown =>
+        typed.includes(key) && /^(?:true|false|0|[1-9]\d*)$/.test(text) ? JSON.parse(text) : text,
+      );
+    return [key, values.length === 1 ? values[0] : values];
+  });
+  return Object.fromEntries(entries);
+}
+
+const routes: Readonly<Record<string, Route>> = {
+  'POST reset': {
+    fields: [],
+    run: async ({ controls }) => ({ unmatchedRules: await controls.reset() }),
+  },
+  'POST settled': {
+    fields: ['quietMs', 'timeoutMs'],
+    run: ({ controls, body }) => controls.settled(body),
+  },
+  'POST advance-time': {
+    fields: ['ms', 'timeoutMs'],
+    run: ({ controls, body }) => controls.advanceTime(required(readerOf(body), 'ms', number), body),
+  },
+  'POST set-pod-behavior': {
+    fields: ['namespace', 'name', 'behavior'],
+    run: ({ controls, body }) =>
+      // Safe because setPodBehavior validates the behavior.
+      controls.setPodBehavior(
+        podIn(body),
+        required(readerOf(body), 'behavior', anything) as PodBehavior,
+      ),
+  },
+  'POST fail-pod': {
+    fields: ['namespace', 'name', 'exitCode', 'reason', 'message'],
+    run: ({ controls, body }) => {
+      const field = readerOf(body);
+      return controls.failPod(podIn(body), {
+        exitCode: field('exitCode', number),
+        reason: field('reason', string),
+        message: field('message', string),
+      });
+    },
+  },
+  'POST stop-node': {
+    fields: ['name'],
+    run: ({ controls, body }) => controls.stopNode(nameIn(body)),
+  },
+  'POST start-node': {
+    fields: ['name'],
+    run: ({ controls, body }) => controls.startNode(nameIn(body)),
+  },
+  'GET requests': { run: ({ controls, query }) => ({ items: controls.requests(queryOf(query)) }) },
+  'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
+  'GET unmatched-rules': { run: ({ controls }) => ({ items: controls.unmatchedRules() }) },
+  'POST faults': { run: ({ controls, body }) => controls.inject(body) },
+  'GET faults': { run: ({ controls }) => ({ items: controls.faults() }) },
+  'GET faults/ID': { run: faultIn },
+  'POST faults/ID/applied': faultRoute(['count', 'timeoutMs'], (fault, body) =>
+    fault.applied(body),
+  ),
+  'POST faults/ID/release': faultRoute([], (fault) => {
+    fault.release();
+  }),
+  'DELETE faults/ID': {
+    // kubectl sends DeleteOptions as the body.
+    run: (input) => {
+      const fault = faultIn(input);
+      fault.remove();
+      return fault;
+    },
+  },
+};
+
+export const createTestControlRoutes =
+  (controls: TestControls, authorizer: Authorizer): Handler =>
+  async (context) => {
+    const { user, info, query } = context;
+    if (!(await isAdministrator(authorizer, user))) {
+      const attributes = { user, verb: info.verb, resource: undefined, path: info.path };
+      throw authorizationError(attributes, { reason: 'only administrators can use test controls' });
+    }
+    const { route, id } = findRoute(context);
+    const body = parseBody(await receiveBody(context));
+    try {
+      if (route.fields) fieldsOf(body, 'request', route.fields);
+      const result = await route.run({ controls, body, query, id });
+      return jsonReply(context, result ?? {});
+    } catch (error) {
+      if (error instanceof WaitTimeoutError) throw timeout(error.message);
+      const isInvalid = error instanceof ClusterError || error instanceof InputError;
+      throw isInvalid ? badRequest(error.message) : error;
+    }
+  };
+
+function findRoute({ method, info }: RequestContext): { route: Route; id: string } {
+  const [version, ...segments] = info.path.slice(testControlsPrefix.length).split('/');
+  const path = segments.map((segment, at) => (at === 1 ? 'ID' : segment)).join('/');
+  const names = Object.keys(routes);
+  if (version !== 'v1' || !names.some((name) => name.endsWith(` ${path}`))) {
+    const message = `no such test control; ${testControlsPrefix}v1/ has ${names.join(', ')}`;
+    throw new ApiError(404, 'NotFound', message);
+  }
+  const route = routes[`${method} ${path}`];
+  if (route === undefined) throw methodNotAllowedError();
+  return { route, id: segments[1] ?? '' };
+}
+
+/** Ignores the Content-Type, which `curl -d` and `kubectl create --raw` do not set to JSON. */
+function parseBody(bytes: Uint8Array): JsonObject {
+  let value: unknown;
+  try {
+    value = JSON.parse(decodeText(bytes).trim() || '{}');
+  } catch (error) {
+    throw badRequest(`the body is not JSON: ${error instanceof Error ? error.message : ''}`);
+  }
+  if (typeof value !== 'object' || Array.isArray(value))
+    throw badRequest('the body must be a JSON object');
+  // Safe because the value is parsed JSON. Go encodes a nil map as null.
+  return (value ?? {}) as JsonObject;
+}

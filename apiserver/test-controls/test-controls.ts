@@ -1,0 +1,306 @@
+// The one implementation of each test control. The library and the JSON routes both call it, so it
+// validates all of its input.
+import { InputError, fieldsOf } from '../../runtime/fields.js';
+import { formatOptionValue } from '../../store/index.js';
+import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
+import type { RestDeps } from '../rest/rest-deps.js';
+import { ClusterError, WaitTimeoutError } from '../server/cluster-error.js';
+import type { ResetPoint } from '../server/initial-objects/reset.js';
+import { settle, waitUntilIdle } from '../server/settle.js';
+import type { PodBehavior, PodFailure } from '../simulated-nodes/behaviors/types.js';
+import type { Controls } from '../simulated-nodes/controls.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
+import {
+  countedLines,
+  describeRejections,
+  describeRequest,
+  describeUnreadyPods,
+} from './diagnosis.js';
+import { FaultSet } from './fault-set.js';
+import type { Fault } from './fault.js';
+import { isRejected, writeVerbs } from './match.js';
+import { count, parseFaultRule, parseQuery } from './parse.js';
+import type { RequestLog } from './request-log.js';
+import type { FaultHandle, FaultRule, RequestRecord, UnmatchedRule } from './types.js';
+
+export interface TestControlsDeps {
+  readonly rest: RestDeps;
+  readonly requestLog: RequestLog;
+  /** The administrator's client. */
+  readonly client: LocalClient;
+  readonly simulation: Simulation | undefined;
+  /** Undefined unless the store is in memory. */
+  readonly resetPoint: ResetPoint | undefined;
+  /** The rules of flags. They are part of the initial state, which a reset restores. */
+  readonly initialRules: { readonly faults: readonly FaultRule[] };
+  /** Is called at a reset and at the end, for each rule that has affected nothing. */
+  readonly onUnmatched: (unmatched: UnmatchedRule) => void;
+}
+
+/** Shorter than the timeout of test frameworks, so that its report is shown. */
+const defaultTimeoutMs = 4000;
+/** Long enough for a rollout of several thousand Pods. */
+const idleTimeoutMs = 60_000;
+const maxAdvanceMs = 3660 * 24 * 3600_000;
+/** How far back a diagnosis looks for rejections. */
+const recentMs = 60_000;
+
+export class TestControls {
+  readonly #deps: TestControlsDeps;
+  readonly #faults = new FaultSet();
+  readonly #stopped = new AbortController();
+  #lastRuleId = 0;
+  /** The initial rules span all tests, so they are reported only if none of their copies applied. */
+  readonly #initialFaults = new Map<FaultRule, Fault>();
+
+  constructor(deps: TestControlsDeps) {
+    this.#deps = deps;
+    deps.requestLog.interceptor = this.#faults.intercept;
+    this.#addInitialRules();
+  }
+
+  #addInitialRules(): void {
+    for (const rule of this.#deps.initialRules.faults) {
+      const fault = this.#addFault(rule);
+      if (!this.#initialFaults.get(rule)?.count) this.#initialFaults.set(rule, fault);
+    }
+  }
+
+  #addFault(rule: FaultRule): Fault {
+    return this.#faults.add(++this.#lastRuleId, rule, this.#deps.requestLog.revision);
+  }
+
+  requests(query: unknown = {}): RequestRecord[] {
+    return this.#deps.requestLog.find(validate(() => parseQuery(query)));
+  }
+
+  inject(input: unknown): FaultHandle {
+    this.checkRunning();
+    const rule = validate(() => parseFaultRule(input));
+    const { revision } = this.#deps.requestLog;
+    if (rule.action.type === 'stale-read' && (rule.action.revision ?? 0) > revision)
+      throw new ClusterError(`invalid action.revision: the current revision is ${revision}`);
+    return this.#handleOf(this.#addFault(rule));
+  }
+
+  /** Returns the rules that have not been removed. */
+  faults(): FaultHandle[] {
+    return this.#faults.all.filter(({ isRemoved }) => !isRemoved).map((one) => this.#handleOf(one));
+  }
+
+  #handleOf(fault: Fault): FaultHandle {
+    return {
+      id: fault.id,
+      rule: structuredClone(fault.rule),
+      get count() {
+        return fault.count;
+      },
+      applied: (options = {}) => this.#applied(fault, options),
+      release: () => {
+        fault.release();
+      },
+      remove: () => {
+        fault.remove();
+      },
+    };
+  }
+
+  async #applied(fault: Fault, options: unknown): Promise<void> {
+    const { timeoutMs } = readDurations('applied', options, { timeoutMs: defaultTimeoutMs });
+    const expected = validate(
+      () => fieldsOf(options, 'set of options', ['count', 'timeoutMs'])('count', count(1)) ?? 1,
+    );
+    await fault.waitForCount(expected, timeoutMs);
+    if (fault.count >= expected) return;
+    this.checkRunning();
+    const progress = `rule ${fault.id} was applied ${fault.count} of ${expected} times`;
+    if (fault.isRemoved) throw new ClusterError(`${progress} before it was removed`);
+    const seen = this.#recentRequests().filter(({ resource }) => resource !== '');
+    throw new WaitTimeoutError(
+      [
+        `${progress} within ${timeoutMs / 1000} s: ${JSON.stringify(fault.rule)}`,
+        seen.length === 0 ? 'no client has sent a request over HTTPS' : 'recent requests:',
+        ...countedLines(seen, describeRequest),
+      ].join('\n  '),
+    );
+  }
+
+  /** Returns the rules that were added since the last reset and have affected nothing. */
+  unmatchedRules(): UnmatchedRule[] {
+    return unmatchedOf(this.#faults.all.filter(({ rule }) => !this.#initialFaults.has(rule)));
+  }
+
+  async diagnose(): Promise<string[]> {
+    this.checkRunning();
+    const { client, simulation } = this.#deps;
+    const unmatched = [...this.unmatchedRules(), ...unmatchedOf([...this.#initialFaults.values()])];
+    return [
+      ...describeRejections(this.#recentRequests()),
+      ...countedLines(
+        this.#deps.requestLog
+          .find()
+          .filter(({ open, fault }) => open && this.#isHolding(fault?.id)),
+        (record) => `${describeRequest(record)}: ${record.fault?.type ?? ''}`,
+        ({ fault }) => ` (injected by rule ${fault?.id ?? ''})`,
+      ),
+      ...(await describeUnreadyPods(client, simulation !== undefined)),
+      ...unmatched.map(({ id, rule }) => `rule ${id} never matched: ${JSON.stringify(rule)}`),
+    ];
+  }
+
+  #isHolding(id: number | undefined): boolean {
+    return this.#faults.all.some((fault) => fault.id === id && fault.isHolding);
+  }
+
+  #recentRequests(): RequestRecord[] {
+    const since = new Date(this.#deps.rest.clock.now() - recentMs).toISOString();
+    return this.#deps.requestLog.find().filter(({ time, open }) => open || time >= since);
+  }
+
+  /** Resolves to the rules that it removed and that had affected nothing. */
+  async reset(): Promise<UnmatchedRule[]> {
+    const { resetPoint, simulation, requestLog, onUnmatched } = this.#deps;
+    if (resetPoint === undefined) {
+      throw new ClusterError(
+        'reset() requires an in-memory cluster, but dataDir or etcdServers is set',
+      );
+    }
+    // During shutdown the store still accepts writes, but the watch caches no longer follow it.
+    this.checkRunning();
+    const unmatched = this.unmatchedRules();
+    for (const rule of unmatched) onUnmatched(rule);
+    this.#faults.clear();
+    try {
+      const restore = resetPoint.restore.bind(resetPoint);
+      await (simulation?.reset(restore) ?? restore());
+    } catch (error) {
+      this.checkRunning(error);
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new ClusterError(`the cluster was not reset: ${reason}`, { cause: error });
+    }
+    requestLog.clear();
+    // Concurrent resets must not each add a copy.
+    if (!this.#faults.all.some(({ rule }) => this.#initialFaults.has(rule)))
+      this.#addInitialRules();
+    return unmatched;
+  }
+
+  async settled(options: unknown = {}): Promise<void> {
+    this.checkRunning();
+    const { rest, simulation, requestLog } = this.#deps;
+    const defaults = { quietMs: 200, timeoutMs: defaultTimeoutMs };
+    const durations = readDurations('settled', options, defaults);
+    const rejected = new Set(this.#recentRequests().filter(isRejectedWrite).map(attemptOf));
+    let retryCount = 0;
+    const stopCounting = requestLog.onFinished((record) => {
+      if (!isRejectedWrite(record)) return;
+      if (rejected.has(attemptOf(record))) retryCount += 1;
+      rejected.add(attemptOf(record));
+    });
+    await settle(rest, simulation, {
+      ...durations,
+      signal: this.#stopped.signal,
+      clients: {
+        retryCount: () => retryCount,
+        pendingWork: () => this.#faults.pendingWork(),
+        diagnose: () => this.diagnose(),
+      },
+    }).finally(stopCounting);
+  }
+
+  async advanceTime(ms: number, options: unknown = {}): Promise<void> {
+    const simulation = this.#simulation('advanceTime');
+    if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
+      throw new ClusterError(
+        `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
+      );
+    const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
+    await simulation.advanceTime(ms, () => this.#idle(simulation, timeoutMs));
+  }
+
+  async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
+    await this.#controls('setPodBehavior').setPodBehavior(pod, behavior);
+  }
+
+  async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
+    await this.#controls('failPod').failPod(pod, failure);
+  }
+
+  async stopNode(name: string): Promise<void> {
+    await this.#controls('stopNode').setNodeStopped(name, true);
+  }
+
+  async startNode(name: string): Promise<void> {
+    await this.#controls('startNode').setNodeStopped(name, false);
+  }
+
+  #idle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
+    return waitUntilIdle(this.#deps.rest, simulation, { timeoutMs, signal: this.#stopped.signal });
+  }
+
+  #controls(method: string): Controls {
+    const simulation = this.#simulation(method);
+    return simulation.controls(this.#deps.client, () => this.#idle(simulation));
+  }
+
+  #simulation(method: string): Simulation {
+    this.checkRunning();
+    const { simulation } = this.#deps;
+    if (simulation !== undefined) return simulation;
+    throw new ClusterError(`${method}() requires the option simulatedNodes`);
+  }
+
+  /** @throws ClusterError if the cluster is stopped. */
+  checkRunning(cause?: unknown): void {
+    if (this.#stopped.signal.aborted) throw new ClusterError('the cluster is stopped', { cause });
+  }
+
+  /** Ends all waits and holds. */
+  stop(): void {
+    if (this.#stopped.signal.aborted) return;
+    this.#stopped.abort(new ClusterError('the cluster is stopped'));
+    const unmatched = [...this.unmatchedRules(), ...unmatchedOf([...this.#initialFaults.values()])];
+    for (const rule of unmatched) this.#deps.onUnmatched(rule);
+    this.#faults.clear();
+  }
+}
+
+const unmatchedOf = (faults: readonly Fault[]): UnmatchedRule[] =>
+  faults
+    .filter(({ count, rule }) => count === 0 && rule.optional !== true)
+    .map(({ id, rule }) => ({ id, rule, count: 0 }));
+
+/** A candidate that keeps failing to acquire a Lease is at rest. */
+const isRejectedWrite = (record: RequestRecord): boolean =>
+  isRejected(record) && writeVerbs.includes(record.verb) && record.resource !== 'leases';
+
+/** Is equal for the attempts of one write. */
+const attemptOf = ({ user, verb, path, name, generateName }: RequestRecord): string =>
+  JSON.stringify([user, verb, path, generateName ?? name]);
+
+function validate<T>(parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    throw error instanceof InputError ? new ClusterError(error.message) : error;
+  }
+}
+
+/** Validates options that are all milliseconds, and fills in the defaults. */
+function readDurations<K extends string>(
+  method: string,
+  options: unknown,
+  defaults: Record<K, number>,
+): Record<K, number> {
+  if (typeof options !== 'object' || options === null)
+    throw new ClusterError(
+      `${method}() expects an options object, not ${formatOptionValue(options)}`,
+    );
+  const given = Object.entries(options).filter(
+    ([name, value]) => name in defaults && value !== undefined,
+  );
+  for (const [name, value] of given)
+    if (!Number.isFinite(value) || value < 0)
+      throw new ClusterError(`${name} must be milliseconds, not ${formatOptionValue(value)}`);
+  return { ...defaults, ...Object.fromEntries(given) };
+}

@@ -1,0 +1,143 @@
+// The public types of the request log, fault rules and scripted exec.
+
+/** One HTTP request in the request log. A string that does not apply is empty. */
+export interface RequestRecord {
+  /** Increases in the order of arrival. */
+  readonly id: number;
+  /** The time of arrival, as an RFC 3339 timestamp in UTC. */
+  readonly time: string;
+  readonly user: string;
+  readonly userAgent: string;
+  /** The API verb, such as `list`, or the HTTP method in lower case for a non-resource path. */
+  readonly verb: string;
+  readonly group: string;
+  /** The plural name, such as `configmaps`. */
+  readonly resource: string;
+  /** Empty if the resource is not served. */
+  readonly kind: string;
+  readonly subresource: string;
+  readonly namespace: string;
+  /** For a create, the name in the body or the name that the server generated. */
+  readonly name: string;
+  readonly path: string;
+  /** True until the response is known, or until a stream has ended. */
+  readonly open: boolean;
+  /** The HTTP status. Absent while the request is open, and if the connection closed first. */
+  readonly code?: number;
+  /** The reason of a rejection, such as `Forbidden`. */
+  readonly reason?: string;
+  /** The message of a rejection, shortened to 500 characters. */
+  readonly message?: string;
+  /** The revision of the object or list in the response, or at which an object was deleted. */
+  readonly revision?: number;
+  readonly durationMs: number;
+  /** The last fault that was applied. */
+  readonly fault?: { readonly id: number; readonly type: FaultAction['type'] };
+  /** Set for a create that left the name to the server. */
+  readonly generateName?: string;
+  /** Whether a write carried a resourceVersion or a precondition, so that it could conflict. */
+  readonly hasPrecondition?: boolean;
+  /** Whether an accepted write changed the stored state, even if its response was lost. */
+  readonly changed?: boolean;
+  /** The `resourceVersion` parameter of a read. With `0`, the client accepts stale data. */
+  readonly resourceVersion?: string;
+  /** The command of an exec request. */
+  readonly command?: readonly string[];
+}
+
+/** A string in which `*` stands for any text, or a list of which one must match. */
+export type Pattern = string | readonly string[];
+
+/** Selects the requests that satisfy all given fields. */
+export interface RequestMatch {
+  readonly user?: Pattern | undefined;
+  readonly userAgent?: Pattern | undefined;
+  readonly verb?: Pattern | undefined;
+  /** The core group is `''`. */
+  readonly group?: Pattern | undefined;
+  /** The plural name, such as `configmaps`. */
+  readonly resource?: Pattern | undefined;
+  /** `''` selects only requests for the object itself. */
+  readonly subresource?: Pattern | undefined;
+  readonly namespace?: Pattern | undefined;
+  /** A create without a name is matched by its `generateName`. */
+  readonly name?: Pattern | undefined;
+  readonly hasPrecondition?: boolean | undefined;
+}
+
+/** Selects records of the request log. */
+export interface RequestQuery extends RequestMatch {
+  readonly code?: number | readonly number[] | undefined;
+  /** Whether the status is 400 or above. */
+  readonly rejected?: boolean | undefined;
+  /** Only requests with a higher ID. */
+  readonly afterId?: number | undefined;
+}
+
+/** What a client experiences. docs/faults.md describes each action. */
+export type FaultAction =
+  | {
+      readonly type: 'error';
+      readonly code: 409 | 429 | 500 | 503 | 504;
+      /** Default: 1 for the code 429, and otherwise no Retry-After header. */
+      readonly retryAfterSeconds?: number | undefined;
+    }
+  | { readonly type: 'delay'; readonly ms: number }
+  | { readonly type: 'hold'; readonly at: 'before-commit' | 'after-commit' }
+  | {
+      readonly type: 'lost-response';
+      /** Default: `timeout`, which is a 504. */
+      readonly as?: 'timeout' | 'disconnect' | undefined;
+    }
+  | { readonly type: 'watch-lag'; readonly ms: number }
+  | { readonly type: 'watch-stall' }
+  | { readonly type: 'watch-close' }
+  | { readonly type: 'watch-expiry' }
+  | {
+      readonly type: 'stale-read';
+      /** Default: the revision at which the rule is injected. */
+      readonly revision?: number | undefined;
+    };
+
+export interface FaultRule {
+  /** Default: all requests. Events and Leases match only if `resource` or `group` names them. */
+  readonly match?: RequestMatch | undefined;
+  /** How many matching requests to leave alone first. Default: 0. */
+  readonly skip?: number | undefined;
+  /** How many requests to affect. Default: unlimited. */
+  readonly times?: number | undefined;
+  /** If true, the rule is not reported when it affects nothing. */
+  readonly optional?: boolean | undefined;
+  readonly action: FaultAction;
+}
+
+export interface AppliedOptions {
+  /** Default: 1. */
+  readonly count?: number | undefined;
+  /** In milliseconds. Default: 4000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** An injected rule. */
+export interface FaultHandle {
+  readonly id: number;
+  readonly rule: FaultRule;
+  /** The number of requests that the rule has affected. */
+  readonly count: number;
+  /**
+   * Resolves when the rule has affected `count` requests in total.
+   * @throws ClusterError on timeout, or if the rule is removed first.
+   */
+  applied(options?: AppliedOptions): Promise<void>;
+  /** Lets the requests and watches that the rule now holds continue. The rule stays. */
+  release(): void;
+  /** Releases, and affects no further requests. */
+  remove(): void;
+}
+
+/** A rule that has affected nothing. */
+export interface UnmatchedRule {
+  readonly id: number;
+  readonly rule: FaultRule;
+  readonly count: 0;
+}
