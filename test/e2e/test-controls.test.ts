@@ -15,7 +15,8 @@ async function saved(name: string, text: string): Promise<string> {
 
 describe('frontdesk serve with test controls', () => {
   it('restores --crds, --objects and the rules of flags at a reset', async () => {
-    const rules = '\ufefffaults:\r\n- match: {verb: delete}\r\n  times: 1\r\n  action: {type: error, code: 503}';
+    const rules =
+      '\ufefffaults:\r\n- match: {verb: delete}\r\n  times: 1\r\n  action: {type: error, code: 503}';
     const server = await ServerProcess.start([
       ...['--in-memory', '--enable-test-controls', '--watch-lag', '200ms'],
       ...['--crds', await saved('crd.json', JSON.stringify(widgets))],

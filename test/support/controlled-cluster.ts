@@ -14,10 +14,10 @@ export function controlledCluster(options: ClusterOptions = {}) {
     state.api = new ApiClient(state.cluster.url, state.cluster.kubeconfig);
   });
   beforeEach(async () => {
-// A watch that the previous test closed must not use up a rule of this one.
-await until(() => state.cluster.requests({ verb: 'watch' }).every(({ open }) => !open));
-await state.cluster.reset();
-});
+    // A watch that the previous test closed must not use up a rule of this one.
+    await until(() => state.cluster.requests({ verb: 'watch' }).every(({ open }) => !open));
+    await state.cluster.reset();
+  });
   afterAll(async () => {
     state.api.close();
     await state.cluster.stop();
