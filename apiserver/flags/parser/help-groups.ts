@@ -28,6 +28,10 @@ export const flagGroups: readonly FlagGroup[] = [
   },
   { title: 'Simulated workloads', names: ['simulated-nodes', 'simulation-*', 'pod-behavior-file'] },
   {
+    title: 'Testing',
+    names: ['crds', 'objects', 'enable-test-controls', 'watch-lag', 'test-rules-file'],
+  },
+  {
     title: 'Authentication and authorization',
     names: [
       'token-auth-file',
