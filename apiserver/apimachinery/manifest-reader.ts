@@ -134,7 +134,9 @@ function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValu
   const lines = text.replace(/(?:\r\n?|\n)$/, '').split(/\r\n?|\n/);
   const parse = (start: number, end: number): ParsedValue => {
     const own = lines.slice(start, end);
-    const value = parseYamlDocument(`${own.join('\n')}\n`, { firstLine: firstLine + start });
+    const source = `${own.join('\n')}\n`;
+    const value = parseYamlDocument(source, { firstLine: firstLine + start });
+    requireOneDocument(source, firstLine + start);
     const contentStart = own.findIndex((line) => /^\s*[^\s#]/.test(line));
     return { value, line: firstLine + start + contentStart };
   };
@@ -149,6 +151,20 @@ function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValu
     start = index + 1;
   }
   yield parse(start, lines.length);
+}
+
+/**
+ * The parser stops at `...`, and at a `---` after a Unicode line break. kubectl drops what follows.
+ */
+function requireOneDocument(text: string, firstLine: number): void {
+  const marker = /(?<=^|[\n\u0085\u2028\u2029])(?:\.\.\.|---)(?=[\s\u0085])/.exec(text);
+  if (marker === null) return;
+  const rest = text.slice(marker.index + marker[0].length);
+  if (!/^[ \t]*(?!\.\.\.)[^\s#%]/m.test(rest.replaceAll('\u0085', '\n'))) return;
+  throw new YamlSyntaxError(
+    firstLine + new LineCounter(text).lineAt(marker.index) - 1,
+    'content follows the end of the document: separate documents with --- on a line of its own',
+  );
 }
 
 /**

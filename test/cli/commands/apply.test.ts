@@ -412,3 +412,18 @@ it.each([
     stderr: expect.stringContaining(`kubectl kustomize ${directory}`),
   });
 });
+
+it.each(['...\n', '\u0085---\u0085', '\u2028---\u2028'])(
+  'apply rejects a file instead of dropping the document after %j',
+  async (separator) => {
+    const document = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n';
+    const file = await cli.write('ended.yaml', document + separator + document);
+    expect(await cli.run('apply', '-f', file)).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('line 4: content follows the end of the document'),
+    });
+    const ended = await cli.write('ended.yaml', `${document}${separator}# The end.\n`);
+    expect((await cli.run('apply', '-f', ended)).stdout).toBe('configmap/a created\n');
+  },
+);
