@@ -225,6 +225,7 @@ export const mayImport = {
     'apiserver/http/endpoints/version',
     'apiserver/controllers/framework/reconcile/objects',
     'apiserver/kubeconfig',
+    'apiserver/crd/json-path',
     'apiserver/apimachinery',
     'apiserver/patch',
     'apiserver/storage',
