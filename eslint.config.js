@@ -185,7 +185,12 @@ export const mayImport = {
     'apiserver/http/endpoints/version',
   ],
   // Browser code may import only the console's event types, its lessons and shell quoting.
-  'console/ui': ['console/events', 'console/lessons', 'apiserver/apimachinery/shell-quote'],
+  'console/ui': [
+    'console/events',
+    'console/request-table-types',
+    'console/lessons',
+    'apiserver/apimachinery/shell-quote',
+  ],
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,

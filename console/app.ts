@@ -13,6 +13,8 @@ import type { SessionAuth, Viewer } from './session-auth.js';
 import { EventStream } from './event-stream.js';
 import type { KeyPage } from './key-list.js';
 import { ConsoleRequestError } from './control-commands.js';
+import { pageOfRequests } from './request-table.js';
+import type { RequestRow } from './request-table-types.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
@@ -34,6 +36,8 @@ export interface ConsoleAppDeps {
    * @throws ConsoleRequestError if the command is rejected.
    */
   readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
+  /** Returns the request log, oldest first. It is undefined if there is none. */
+  readonly requests: (() => readonly RequestRow[]) | undefined;
   readonly now: () => number;
 }
 
@@ -140,7 +144,7 @@ const loginHandler =
           .status(401)
           .type('text/plain')
           .send(
-            'This link has already been used. For a new one, run `frontdesk learn link`, or restart `frontdesk serve`.\n',
+            'This link has already been used. For a new one, run `frontdesk learn link` or `kubectl get --raw /debug/console-link`.\n',
           );
     }, next);
   };
@@ -172,6 +176,19 @@ async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): 
   response.end(']}');
 }
 
+const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+/** The log names all users and objects, so a viewer with limited permissions cannot read it. */
+function readRequestLog(
+  { requests, permissions }: ConsoleAppDeps,
+  { user }: Viewer,
+): readonly RequestRow[] {
+  if (requests === undefined) throw new ConsoleRequestError('this console has no request log');
+  if (permissions.keyFilter(user) !== undefined)
+    throw new ConsoleRequestError('only administrators can read the request log');
+  return requests();
+}
+
 const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> = {
   '/events':
     ({ eventBuffer, hello, permissions }) =>
@@ -198,7 +215,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
   '/key': ({ registry: keyBrowser, permissions }) => {
     const readings = createReadLimiter();
     return async ({ query }, response, { user }) => {
-      const key = typeof query['key'] === 'string' ? query['key'] : '';
+      const key = stringOf(query['key']);
       const isVisible =
         key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
       const reveals = query['reveal'] === '1';
@@ -213,7 +230,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
   '/table': ({ registry: keyBrowser, permissions, now }) => {
     const tables = createReadLimiter();
     return async ({ query }, response, { user }) => {
-      const folder = typeof query['folder'] === 'string' ? query['folder'] : '';
+      const folder = stringOf(query['folder']);
       if (!folder.startsWith(`${keyBrowser.root}/`) || !folder.endsWith('/'))
         throw new ConsoleRequestError(`invalid key prefix ${folder}`);
       const revision = parseNonNegativeInt(query['revision']);
@@ -221,6 +238,27 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       const mayRead = permissions.keyFilter(user) ?? (() => true);
       const tableQuery = { folder, revision, nowMs };
       response.json(await tables.run(() => keyBrowser.table(tableQuery, mayRead)));
+    };
+  },
+  '/requests':
+    (deps) =>
+    ({ query }, response, viewer) => {
+      const filter = {
+        user: stringOf(query['user']),
+        resource: stringOf(query['resource']),
+        status: stringOf(query['status']),
+        showsBackground: query['showsBackground'] === 'true',
+        beforeId: parseNonNegativeInt(query['beforeId']),
+      };
+      response.json(pageOfRequests(readRequestLog(deps, viewer), filter));
+    },
+  '/request-changes': (deps) => {
+    const readings = createReadLimiter();
+    return async ({ query }, response, viewer) => {
+      const id = parseNonNegativeInt(query['id']);
+      const request = readRequestLog(deps, viewer).find((each) => each.id === id);
+      if (request) response.json(await readings.run(() => deps.registry.changesOf(request)));
+      else response.status(404).json({ message: `request ${id} is no longer in the log` });
     };
   },
   '/trace':

@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
 import { withPipelining, type Clock, type KeyValueStore } from '../store/index.js';
-import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
+import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
 import { createConsoleApp } from './app.js';
 import { EventBuffer } from './event-buffer.js';
 import { SessionAuth } from './session-auth.js';
@@ -14,6 +14,7 @@ import { EventBatcher } from './event-batcher.js';
 import type { MemberLink } from './member-link.js';
 import { ControlCommands } from './control-commands.js';
 import type { MemberProcesses } from './processes.js';
+import type { RequestRow } from './request-table-types.js';
 import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
@@ -44,6 +45,10 @@ export interface ConsoleOptions {
   readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
+  /** Returns the request log, oldest first. Without it, the UI has no request table. */
+  readonly requests?: (() => readonly RequestRow[]) | undefined;
+  /** The first view. The default is the timeline. With `keys`, all keys are listed with sizes. */
+  readonly opensOn?: 'requests' | 'keys' | undefined;
   /** The URL of the etcd API, which the UI displays. */
   readonly etcdEndpoint?: string | undefined;
   /** Returns the user who wrote a recent revision, also from before the recording started. */
@@ -72,7 +77,7 @@ export class ConsoleServer {
     const { store, keyRoot, users, clock } = options;
     this.#options = options;
     this.#startedAt = clock.now();
-    this.#keyBrowser = new KeyBrowser(store, keyRoot);
+    this.#keyBrowser = new KeyBrowser(store, keyRoot, options.opensOn === 'keys');
     this.#commands = new ControlCommands(
       options.links,
       options.processes,
@@ -92,6 +97,7 @@ export class ConsoleServer {
       permissions: new ViewerPermissions(users, () => clock.monotonic()),
       hello: (user) => this.#hello(user),
       execute: options.mayControl ? (command) => this.#execute(command) : undefined,
+      requests: options.requests,
       now: () => clock.now(),
     });
     // Safe because an Express app is a request listener.
@@ -147,6 +153,7 @@ export class ConsoleServer {
   async #hello(user: UserInfo | undefined): Promise<object> {
     this.#startRecording();
     const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
+    const { requests, opensOn } = this.#options;
     const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
     return {
       members: links.map(({ name }) => name),
@@ -158,6 +165,8 @@ export class ConsoleServer {
       revision: range.revision,
       now: this.#options.clock.now(),
       startedAt: this.#startedAt,
+      hasRequests: requests !== undefined && (user?.groups.includes(mastersGroup) ?? true),
+      opensOn,
       ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint }),
     };
   }

@@ -6,6 +6,8 @@ import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import { keyHistory } from './key-history.js';
 import { listKeys, toKeyRow, type KeyPage } from './key-list.js';
 import { objectTable, type ObjectTable, type TableQuery } from './object-table.js';
+import { changesOfRequest } from './request-table.js';
+import type { RequestChange, RequestRow } from './request-table-types.js';
 import { getKind, parseStoredObject, formatStoredValue } from './stored-value.js';
 import type { ConsoleEvent, KeyChange } from './events.js';
 import { summarizeObject } from './value-summary.js';
@@ -20,9 +22,14 @@ const bytesPerYield = 256 * 1024;
 export class KeyBrowser {
   readonly root: string;
   readonly #store: KeyValueStore;
+  readonly #measuresAll: boolean;
 
-  /** @param root The key prefix, such as `/registry`. */
-  constructor(store: KeyValueStore, root: string) {
+  /**
+   * @param root The key prefix, such as `/registry`.
+   * @param measuresAll Lists the size of every key, which means reading the whole store.
+   */
+  constructor(store: KeyValueStore, root: string, measuresAll = false) {
+    this.#measuresAll = measuresAll;
     this.#store = store;
     this.root = root;
   }
@@ -35,11 +42,15 @@ export class KeyBrowser {
 
   /** Lists the keys at `revision`, where 0 means the current revision. */
   keys(revision: number, mayRead: (key: string) => boolean): AsyncGenerator<KeyPage> {
-    return listKeys(this.#store, this.root, revision, mayRead);
+    return listKeys(this.#store, this.root, revision, mayRead, this.#measuresAll);
   }
 
   table(query: TableQuery, mayRead: (key: string) => boolean): Promise<ObjectTable> {
     return objectTable(this.#store, this.root, query, mayRead);
+  }
+
+  changesOf(request: RequestRow): Promise<readonly RequestChange[]> {
+    return changesOfRequest(this.#store, this.root, request);
   }
 
   async key(key: string, revision: number, revealSecret: boolean): Promise<object | undefined> {

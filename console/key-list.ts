@@ -53,13 +53,14 @@ export async function* listKeys(
   root: string,
   revision: number,
   mayRead: (key: string) => boolean,
+  measuresAll = false,
 ): AsyncGenerator<KeyPage> {
   const end = prefixEnd(encoder.encode(`${root}/`));
   let key: Uint8Array = encoder.encode(`${root}/`);
   let readRevision = revision;
   let values = valuesPerPage;
   for (let listedCount = 0; ;) {
-    const keysOnly = listedCount >= maxValues;
+    const keysOnly = listedCount >= maxValues && !measuresAll;
     const limit = keysOnly ? keysPerPage : values;
     const page = await store.range({ key, end, limit, keysOnly, revision: readRevision });
     if (readRevision === 0) readRevision = page.revision;

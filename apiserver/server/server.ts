@@ -230,7 +230,7 @@ async function serve(
     recorded,
     link,
     openConsole: (choice) =>
-      openConsole({ ...choice, context, access, deps, link, kubeconfigPath, keyRoot }),
+      openConsole({ ...choice, context, access, deps, links: [link], kubeconfigPath, keyRoot }),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
     stop: async () => {
       state.isStopping = true;

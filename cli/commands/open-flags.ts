@@ -18,6 +18,12 @@ export const openFlags = {
     fallback: '0',
     help: 'The port on 127.0.0.1. 0 selects a free port.',
   },
+  console: {
+    value: '',
+    fallback: 'false',
+    help: 'Also serve the web console, which lists the keys and their sizes by prefix.',
+    parse: boolean,
+  },
   'etcd-prefix': {
     ...flags['etcd-prefix'],
     fallback: undefined,

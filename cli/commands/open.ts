@@ -45,7 +45,13 @@ export async function open(argv: readonly string[]): Promise<number> {
         `${path} has no Kubernetes objects under ${keyRoot}/; name another prefix with --etcd-prefix`,
       );
     const port = requireFlag(flags, 'secure-port');
-    const options = { port, keyRoot, encryptionConfigFile, log };
+    const options = {
+      port,
+      keyRoot,
+      encryptionConfigFile,
+      log,
+      consolePort: flags.console ? 0 : undefined,
+    };
     const server = await startBackupServer(store, options);
     try {
       const stopped = Promise.race([
@@ -60,7 +66,8 @@ export async function open(argv: readonly string[]): Promise<number> {
         );
       process.stdout.write(
         `frontdesk is ready: ${server.url} (read-only; press Ctrl-C to stop)\n` +
-          `  export KUBECONFIG=${shellQuote(kubeconfig)}\n`,
+          `  export KUBECONFIG=${shellQuote(kubeconfig)}\n` +
+          (server.consoleLink === undefined ? '' : `  console: ${server.consoleLink}\n`),
       );
       await stopped;
     } finally {

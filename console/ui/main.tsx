@@ -14,6 +14,7 @@ import { RequestFlow } from './components/request-flow/request-flow.js';
 import { Timeline } from './components/timeline/timeline.js';
 import { FaultControls } from './components/fault-buttons.js';
 import { ControllerView } from './components/controller-view.js';
+import { RequestTable } from './components/request-table.js';
 import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 
@@ -33,7 +34,9 @@ function Page({ app }: { readonly app: AppState }) {
 }
 
 function Diagram({ app }: { readonly app: AppState }) {
-  if (app.isControllerView.value && !app.isFlowView.value) return <ControllerView app={app} />;
+  const view = app.isFlowView.value ? undefined : app.view.value;
+  if (view === 'controllers') return <ControllerView app={app} />;
+  if (view === 'requests') return <RequestTable app={app} />;
   return (
     <>
       {app.isFlowView.value ? <RequestFlow app={app} /> : <Timeline app={app} />}
@@ -67,7 +70,7 @@ function KeyFilter({ app }: { readonly app: AppState }) {
     width: `${Math.max(200, left - pad - 90)}px`,
     fontSize: `${text}px`,
   };
-  const prefix = filter.endsWith('/') ? `/registry/${filter}` : undefined;
+  const prefix = filter.endsWith('/') ? filter.replace(/^(?!\/)/, '/registry/') : undefined;
   return (
     <>
       <input
@@ -125,7 +128,7 @@ effect(() => {
   app.controls.introduced.value = lessons.introduced.value;
 });
 effect(() => {
-  app.isControllerView.value = app.focus.value === 'controllers';
+  app.view.value = app.focus.value === 'controllers' ? 'controllers' : 'timeline';
 });
 // A new lesson does not wait for the rest of the previous one to be played.
 app.chartSince.subscribe(() => {

@@ -1,5 +1,5 @@
 // Starts the web console for a running server. Its code is loaded on demand.
-import type { ConsoleServer } from '../../../console/console-server.js';
+import type { ConsoleOptions, ConsoleServer } from '../../../console/console-server.js';
 import { LocalMemberLink, type MemberLink } from '../../../console/member-link.js';
 import type { RecorderSource } from '../../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
@@ -11,6 +11,9 @@ import { createKeyToResource } from './key-to-resource.js';
 export interface OpenConsoleOptions {
   readonly port: number;
   readonly mayControl: boolean;
+  readonly opensOn?: ConsoleOptions['opensOn'];
+  /** Records from now on, even while no page is open. */
+  readonly alwaysRecord?: boolean;
 }
 
 export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
@@ -46,11 +49,10 @@ export const createMemberLink = (
     },
   });
 
-interface OpenConsoleDeps extends OpenConsoleOptions {
+interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
   readonly context: ServerContext;
   readonly access: AccessControl;
   readonly deps: Pick<RestDeps, 'catalog' | 'layout' | 'store'>;
-  readonly link: MemberLink;
   readonly keyRoot: string;
   readonly kubeconfigPath: string | undefined;
 }
@@ -59,7 +61,7 @@ export async function openConsole({
   context,
   access,
   deps,
-  link,
+  alwaysRecord = false,
   ...choice
 }: OpenConsoleDeps): Promise<OpenedConsole> {
   const { ConsoleServer } = await import('../../../console/console-server.js');
@@ -67,14 +69,13 @@ export async function openConsole({
     ...choice,
     ...context,
     store: deps.store,
-    links: [link],
     users: {
       authorizer: access.authorizer,
       resourceOf: createKeyToResource(deps.catalog, deps.layout),
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
     authorOf: (revision) => context.timeline.authorOf(revision)?.user,
-    alwaysRecord: false,
+    alwaysRecord,
   });
   context.lifetime.defer(() => opened.close());
   return opened;

@@ -16,6 +16,7 @@ import { createApi, type AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { ShutdownStack } from '../shutdown-stack.js';
 import type { Log } from '../logger.js';
+import { openConsole } from '../serving/console.js';
 import { serveApi } from '../serving/serve-api.js';
 import { openEncryption } from '../storage-backend/encryption.js';
 import { openAuthorizers } from '../auth/authorizers.js';
@@ -30,12 +31,16 @@ export interface BackupServerOptions {
   readonly keyRoot: string;
   readonly encryptionConfigFile: string | undefined;
   readonly log: Log;
+  /** Also serves the console, on this port. 0 selects a free port. */
+  readonly consolePort?: number | undefined;
 }
 
 export interface BackupServer {
   readonly url: string;
   /** The text of a kubeconfig with the only credentials that the server accepts. */
   readonly kubeconfig: string;
+  /** A single-use link to the console, if it is served. */
+  readonly consoleLink: string | undefined;
   /** Stops the server and leaves the store open. */
   stop(): Promise<void>;
 }
@@ -51,7 +56,7 @@ const fixedFlags = [
 
 export async function startBackupServer(
   store: KeyValueStore,
-  { port, keyRoot, encryptionConfigFile, log }: BackupServerOptions,
+  { port, keyRoot, encryptionConfigFile, log, consolePort }: BackupServerOptions,
 ): Promise<BackupServer> {
   const config: Config = {
     ...parseFlags(fixedFlags),
@@ -87,10 +92,21 @@ export async function startBackupServer(
     const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
     const { url, state } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
+    const view = {
+      mayControl: false,
+      opensOn: 'keys',
+      links: [],
+      kubeconfigPath: undefined,
+    } as const;
+    const opened =
+      consolePort === undefined
+        ? undefined
+        : await openConsole({ ...view, port: consolePort, keyRoot, context, access, deps });
     const { authority, admin: client } = pki;
     return {
       url,
       kubeconfig: formatKubeconfig({ url, authority, user: 'frontdesk-admin', client }),
+      consoleLink: opened?.newLink(),
       stop: () => lifetime.end(),
     };
   } catch (error) {

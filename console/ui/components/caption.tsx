@@ -53,7 +53,7 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
 }
 
 const isControllerView = (app: AppState): boolean =>
-  app.isControllerView.value && !app.isFlowView.value;
+  app.view.value === 'controllers' && !app.isFlowView.value;
 
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
@@ -87,15 +87,17 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   useKeyDetails(app);
   const caption = currentCaption(app);
   const top = isNarrow ? 18 : places.client - 18;
-  // The controller view has no room for a selection above it.
+  const isTimeline = app.view.value === 'timeline' || app.isFlowView.value;
+  if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
+  // Only the timeline has room for a selection above it.
   const hasSheet =
-    caption.sheet !== undefined || (isControllerView(app) && app.selection.value !== undefined);
+    caption.sheet !== undefined || (!isTimeline && app.selection.value !== undefined);
   const showsFlow = app.isFlowView.value && !app.selection.value;
   const isOpen = app.filter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
   const captionWidth =
-    isNarrow || hasSheet || showsFlow || isControllerView(app) ? width - 2 * pad : now - pad - 90;
+    isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : now - pad - 90;
   const end = hasSheet ? bar : (watchers[0] ?? ruler);
   const style = {
     left: `${pad}px`,

@@ -32,7 +32,9 @@ const flowItems: Items = [
 export function Legend({ app }: { readonly app: AppState }) {
   const { pad, bar, isNarrow } = app.layout.value;
   if (isNarrow) return null;
-  const items = app.isControllerView.value ? controllerItems : timelineItems;
+  const items = { timeline: timelineItems, controllers: controllerItems, requests: [] }[
+    app.view.value
+  ];
   return (
     <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${bar - 30}px` }}>
       <ul aria-label="Legend">

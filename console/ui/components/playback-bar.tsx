@@ -95,6 +95,27 @@ const SpeedSelect = ({ app }: Pick<PlaybackBarProps, 'app'>) => (
   </select>
 );
 
+interface ViewButtonProps {
+  readonly app: AppState;
+  readonly view: AppState['view']['value'];
+  readonly label: string;
+}
+
+/** Switches between a view and the timeline. */
+const ViewButton = ({ app, view, label }: ViewButtonProps) => (
+  <button
+    type="button"
+    aria-pressed={app.view.value === view}
+    onClick={() => {
+      app.close();
+      app.open(undefined);
+      app.view.value = app.view.value === view ? 'timeline' : view;
+    }}
+  >
+    {label}
+  </button>
+);
+
 function DisplayOptions({ app, lessons }: PlaybackBarProps) {
   const root = document.documentElement;
   const isDark = app.isDark.value;
@@ -111,17 +132,10 @@ function DisplayOptions({ app, lessons }: PlaybackBarProps) {
       >
         Follow
       </button>
-      <button
-        type="button"
-        title="Show each write with its user and its cause"
-        aria-pressed={app.isControllerView.value}
-        onClick={() => {
-          app.open(undefined);
-          app.isControllerView.value = !app.isControllerView.value;
-        }}
-      >
-        Controllers
-      </button>
+      <ViewButton app={app} view="controllers" label="Controllers" />
+      {app.hello.value?.hasRequests === true && (
+        <ViewButton app={app} view="requests" label="Requests" />
+      )}
       {!app.layout.value.isNarrow && (
         <button
           type="button"

@@ -18,6 +18,9 @@ export interface Hello {
   readonly now?: number;
   readonly kubeconfig?: string;
   readonly etcdEndpoint?: string;
+  /** True if the viewer can read the request log. */
+  readonly hasRequests?: boolean;
+  readonly opensOn?: 'requests' | 'keys';
   /** When the console was started. It tells a restart from a reconnect. */
   readonly startedAt?: number;
 }

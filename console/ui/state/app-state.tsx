@@ -42,8 +42,8 @@ export class AppState {
    * timeline.
    */
   readonly isFlowView = signal(false);
-  /** True if the controller view replaces the timeline. */
-  readonly isControllerView = signal(false);
+  /** The view that is shown unless the request flow view is open. */
+  readonly view = signal<'timeline' | 'controllers' | 'requests'>('timeline');
   /** The column of the controller view that is under the pointer. */
   readonly pointedAction = signal<number | undefined>(undefined);
   /** The controller view starts at this time, which is the start of the open lesson. */
@@ -122,7 +122,7 @@ export class AppState {
   open(filter: string | undefined): void {
     this.selection.value = undefined;
     this.isFlowView.value = false;
-    if (filter !== undefined) this.isControllerView.value = false;
+    if (filter !== undefined) this.view.value = 'timeline';
     this.registry.open(filter);
   }
 
@@ -151,7 +151,11 @@ export class AppState {
     // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.scheduler.eventStore.member(name);
     // Only `frontdesk learn` introduces the controls step by step.
-    if (this.hello.value === undefined) this.controls.showsAll.value = !hello.canKill;
+    if (this.hello.value === undefined) {
+      this.controls.showsAll.value = !hello.canKill;
+      if (hello.opensOn === 'keys') this.open('');
+      else if (hello.opensOn === 'requests' && hello.hasRequests) this.view.value = 'requests';
+    }
     this.hello.value = hello;
     this.#clockOffsetMs = hello.now === undefined ? -Infinity : hello.now - performance.now();
     this.#isReplaying = true;
@@ -164,7 +168,7 @@ export class AppState {
     this.#releaseEvents();
     const { eventStore, schedule } = this.scheduler;
     eventStore.list(keys.flat());
-    schedule.rows[0] = { from: -Infinity, keys: initialRows(eventStore, 3) };
+    schedule.rows[0] = { from: -Infinity, keys: initialRows(eventStore, 5) };
     this.#version.value++;
   }
 
@@ -243,7 +247,7 @@ export class AppState {
     this.isFlowTemporary =
       isFollowed &&
       !this.isFlowView.value &&
-      !this.isControllerView.value &&
+      this.view.value === 'timeline' &&
       this.filter.value === undefined;
     if (this.isFlowTemporary) this.isFlowView.value = true;
   }

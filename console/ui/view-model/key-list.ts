@@ -34,10 +34,10 @@ export function listMatchingKeys(
     list.sort((a, b) => (a.key < b.key ? -1 : 1));
   if (found.length <= maxUngroupedKeys) return sortByKey(found);
   // Group by the next path segment below the open prefix, or below the root.
-  const depth = '/registry/'.length + (filter.endsWith('/') ? filter.length : 0);
+  const depth = filter.endsWith('/') ? filter.length : 1;
   const groups = new Map<string, KeyListItem>();
   for (const { key, bytes } of found) {
-    const end = key.indexOf('/', depth);
+    const end = key.indexOf('/', key.length - shortKey(key).length + depth);
     const prefix = end < 0 ? key : key.slice(0, end + 1);
     const known = groups.get(prefix);
     groups.set(prefix, {
