@@ -9,6 +9,7 @@ import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
 import { createLogger, type LogLine } from './server/logger.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
 import { admin } from './server/serving/test-controls.js';
+import { debuggingConsole } from './server/serving/console.js';
 import { keepProcessAlive } from './server/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
@@ -79,6 +80,11 @@ export interface ClusterOptions extends FlagOptions {
    * objects.
    */
   readonly objects?: ManifestSource | readonly ManifestSource[] | undefined;
+  /**
+   * Starts the web console with the cluster, so that it records each step of every request. Get its
+   * address from {@link Cluster.consoleLink}. Default: false.
+   */
+  readonly console?: boolean | undefined;
   /**
    * Receives the server's log lines, and each distinct API warning once. `console.error` works as a
    * value. Default: no logging, except that rules that never matched go to `console.warn`.
@@ -209,6 +215,14 @@ export interface Cluster {
    */
   diagnose(): Promise<string[]>;
   /**
+   * Returns a new single-use link to the read-only web console, which lists the requests and their
+   * changes. It starts the console if the `console` option has not.
+   * @throws ClusterError if the cluster is stopped.
+   * @example
+   *   console.log(await cluster.consoleLink());
+   */
+  consoleLink(): Promise<string>;
+  /**
    * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
    * only waits for that work. `reset()` returns to the present.
@@ -275,7 +289,7 @@ export interface Cluster {
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options);
   const { crds = [], objects = [], log, clock = systemClock, random, signal, ...rest } = options;
-  const { podBehavior, podBehaviorRules, ...flags } = rest;
+  const { podBehavior, podBehaviorRules, console: hasConsole, ...flags } = rest;
   const write = log ?? warnOfUnmatchedRule;
   const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
@@ -300,6 +314,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     server.failed.catch((error: unknown) => {
       logger('the store failed', {}, error);
     });
+    if (hasConsole === true) await server.openConsole(debuggingConsole);
     signal?.throwIfAborted();
     return bindMethods(new LocalCluster(server));
   } catch (error) {
@@ -319,6 +334,7 @@ function checkOptions(options: unknown): void {
       `startCluster expects an options object, not ${formatOptionValue(options)}`,
     );
   const problem = findInvalidOption(options, {
+    console: { what: 'true or false', fits: (value) => typeof value === 'boolean' },
     log: aFunction,
     clock: aClock,
     random: aFunction,
@@ -416,6 +432,11 @@ class LocalCluster implements Cluster {
 
   diagnose(): Promise<string[]> {
     return this.#controls.diagnose();
+  }
+
+  async consoleLink(): Promise<string> {
+    this.#controls.checkRunning();
+    return this.#server.consoleLink();
   }
 
   advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void> {

@@ -23,7 +23,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   learn: {
     usage:
-      '[FLAGS] | kill|pause|cut-off|slow-disk MEMBER | heal [MEMBER] | hold STAGE |\n    release | compact | restore FILE | start-controllers | stop-controllers | link',
+      '[FLAGS] | kill|pause|cut-off|slow-disk MEMBER | heal [MEMBER] | hold STAGE |\n    release | compact | restore FILE | start-controllers | stop-controllers |\n    lag-watches | link',
     summary: 'Run a local cluster with a web console that shows how it works.',
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,

@@ -12,7 +12,7 @@ import { EventBuffer } from './event-buffer.js';
 import { SessionAuth } from './session-auth.js';
 import { EventBatcher } from './event-batcher.js';
 import type { MemberLink } from './member-link.js';
-import { ControlCommands } from './control-commands.js';
+import { ConsoleRequestError, ControlCommands } from './control-commands.js';
 import type { MemberProcesses } from './processes.js';
 import type { RequestRow } from './request-table-types.js';
 import { KeyBrowser } from './key-browser.js';
@@ -41,6 +41,8 @@ export interface ConsoleOptions {
   /** Allows pausing writes and injecting faults. */
   readonly mayControl: boolean;
   readonly processes?: MemberProcesses | undefined;
+  /** True if the members have simulated controllers, which a command can start and stop. */
+  readonly hasSimulation?: boolean | undefined;
   /** Records from startup, even while no viewer is connected. */
   readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
@@ -175,6 +177,11 @@ export class ConsoleServer {
     if (command.type === 'link') return this.newLink();
     if (command.type === 'compact') return this.#compact(command.revision);
     if (command.type === 'restore') return this.#restore(command.file);
+    const { hasSimulation, processes } = this.#options;
+    if (command.type === 'controllers' && hasSimulation !== true)
+      throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
+    if (command.type === 'lag' && processes === undefined)
+      throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
     return this.#commands.execute(command);
   }
 

@@ -19,6 +19,7 @@ export class ConsoleRequestError extends Error {}
 type MemberCommand = Exclude<ControlCommand, { type: 'compact' | 'restore' | 'link' }>;
 
 const slowDiskMs = 400;
+const watchLagMs = 4000;
 
 const faultConfirmations: Readonly<Record<Fault, string>> = {
   kill: 'Killed',
@@ -35,6 +36,7 @@ export class ControlCommands {
   /** Maps each armed breakpoint to the client whose next write it pauses. */
   readonly #armed = new Map<Breakpoint, string>();
   #leader: string | undefined;
+  #isLagging = false;
   /** The paused requests by ID, with their member and breakpoint. */
   readonly #held = new Map<string, { readonly member: string; readonly breakpoint: Breakpoint }>();
   /**
@@ -126,6 +128,10 @@ export class ControlCommands {
       case 'release':
         this.#release(command.id);
         return 'Released the write.';
+      case 'lag':
+        this.#isLagging = true;
+        this.#broadcast({ type: 'lag', ms: watchLagMs });
+        return `Watch events now arrive ${watchLagMs / 1000} s late.`;
       case 'controllers':
         this.#broadcast(command);
         return `${command.isRunning ? 'Started' : 'Stopped'} the controllers, the scheduler and the kubelet.`;
@@ -145,6 +151,11 @@ export class ControlCommands {
           (member) => (this.#states.get(member) ?? 'running') !== 'running',
         );
         for (const member of members) this.#heal(member);
+        if (this.#isLagging && command.member === 'all') {
+          this.#isLagging = false;
+          this.#broadcast({ type: 'lag', ms: 0 });
+          unhealthy.push('the watches');
+        }
         return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
       }
     }

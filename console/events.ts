@@ -171,6 +171,8 @@ export type ConsoleEvent = EventBase &
         readonly ids: readonly string[];
         readonly more: number;
       }
+    /** A watch has sent the event of this revision, after an injected delay. */
+    | { readonly type: 'late'; readonly id: string; readonly revision: number }
     /**
      * The response status. `message` is the error message, and `expected` is the revision of the
      * client's copy in a conflict.
@@ -240,6 +242,8 @@ export type ControlCommand =
   | { readonly type: 'compact'; readonly revision: number }
   /** Starts or stops the scheduler, the kubelet and the workload controllers. */
   | { readonly type: 'controllers'; readonly isRunning: boolean }
+  /** Delays the events of all watches until the next `heal`. It needs test controls. */
+  | { readonly type: 'lag' }
   /** Restarts all members from this snapshot file on the server's machine. */
   | { readonly type: 'restore'; readonly file: string }
   /** Creates a single-use login link for another browser. */
@@ -276,6 +280,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return typeof isRunning === 'boolean' ? { type, isRunning } : undefined;
     case 'restore':
       return isShortString(file) ? { type, file } : undefined;
+    case 'lag':
     case 'link':
       return { type };
     default:

@@ -16,6 +16,7 @@ export type MemberControlCommand =
   | { readonly type: 'cut'; readonly isCutOff: boolean }
   | { readonly type: 'slow'; readonly syncDelayMs: number }
   | { readonly type: 'controllers'; readonly isRunning: boolean }
+  | { readonly type: 'lag'; readonly ms: number }
   | { readonly type: 'compacted'; readonly revision: number };
 
 /** The operations of a member's API server that the console can use. */
@@ -24,6 +25,8 @@ export interface MemberControls {
   readonly setControllersEnabled: (isEnabled: boolean) => void;
   /** Evicts the events up to this revision from the watch cache. */
   readonly dropWatchHistory: (revision: number) => void;
+  /** Delays the events of all watches, if the server has test controls. 0 ends the delay. */
+  readonly setWatchLag: (ms: number) => void;
 }
 
 export interface MemberLink {
@@ -59,13 +62,14 @@ export class LocalMemberLink implements MemberLink {
     const { faultInjector } = this.#source;
     if (command.type === 'controllers') this.#controls?.setControllersEnabled(command.isRunning);
     else if (command.type === 'compacted') this.#controls?.dropWatchHistory(command.revision);
+    else if (command.type === 'lag') this.#controls?.setWatchLag(command.ms);
     else if (faultInjector) applyFaultCommand(faultInjector, command);
   }
 }
 
 function applyFaultCommand(
   faultInjector: FaultInjector,
-  command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' }>,
+  command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' | 'lag' }>,
 ): void {
   switch (command.type) {
     case 'arm':

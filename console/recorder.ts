@@ -230,6 +230,9 @@ export class Recorder {
         this.#emit({ type: 'response', id, code, ...details }, atMs);
         return;
       }
+      case 'late':
+        this.#emit({ type: 'late', id, revision: marked.revision }, atMs);
+        return;
       case 'ended':
         this.#requests.delete(id);
         this.#emit({ type: 'ended', id }, atMs);

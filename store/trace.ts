@@ -90,6 +90,8 @@ export interface Marks {
     /** The request IDs of those watchers. */
     readonly ids: readonly string[];
   };
+  /** A watch has sent the event of this revision, which a fault rule had delayed. */
+  late: { readonly id: string; readonly revision: number };
   /** This member is serving a snapshot. */
   copied: { readonly revision: number };
   /**

@@ -24,6 +24,8 @@ export interface TestHooks {
   onRequest?: (context: RequestContext) => void;
   /** Serves the paths under /test-controls/. */
   routes?: Handler;
+  /** Returns a new single-use link to the console. */
+  consoleLink?: () => Promise<string>;
 }
 
 export interface FilterChainDeps {

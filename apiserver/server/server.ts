@@ -36,11 +36,10 @@ import { settle, waitUntilIdle, type SettleOptions, type WaitOptions } from './s
 import { hintAtSimulation } from './simulation-hint.js';
 import { openAuditLog } from './serving/audit-file.js';
 import {
+  createConsoleHost,
   createMemberLink,
-  openConsole,
   recordedOf,
-  type OpenConsoleOptions,
-  type OpenedConsole,
+  type ConsoleHost,
 } from './serving/console.js';
 import { serveEtcdClients } from './serving/etcd-listener.js';
 import { serveApi, type ServedApi } from './serving/serve-api.js';
@@ -66,7 +65,7 @@ import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
 import { createAuthenticators } from './auth/authenticators.js';
 import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
 
-export interface RunningServer extends TestSupport {
+export interface RunningServer extends TestSupport, ConsoleHost {
   readonly url: string;
   /** The path of the admin kubeconfig, or undefined if none was written. */
   readonly kubeconfigPath: string | undefined;
@@ -94,8 +93,6 @@ export interface RunningServer extends TestSupport {
   readonly recorded: RecorderSource;
   /** The console's connection to this member, for observing it and injecting faults. */
   readonly link: MemberLink;
-  /** Starts the web console. */
-  openConsole(options: OpenConsoleOptions): Promise<OpenedConsole>;
   /**
    * Lists the requests that ran at or after the monotonic time `sinceMs`, longest first, as `PATCH
    * /path`.
@@ -213,7 +210,8 @@ async function serve(
   const testSupport = await prepareForTests(config, context, deps, served.testHooks);
   state.becomeReady();
   const recorded = recordedOf(config, context);
-  const link = createMemberLink(recorded, context, deps);
+  const link = createMemberLink(recorded, context, deps, testSupport);
+  const consoleDeps = { context, access, deps, links: [link], kubeconfigPath, keyRoot };
   return {
     url,
     kubeconfigPath,
@@ -229,8 +227,7 @@ async function serve(
     trace: context.trace,
     recorded,
     link,
-    openConsole: (choice) =>
-      openConsole({ ...choice, context, access, deps, links: [link], kubeconfigPath, keyRoot }),
+    ...createConsoleHost(consoleDeps, testSupport, served.testHooks),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
     stop: async () => {
       state.isStopping = true;

@@ -23,6 +23,7 @@ export class FaultyWatch implements WatchSink {
   readonly #sink: WatchSink;
   /** The faults that delay events, each with the function that ends its hold. */
   readonly #delays = new Map<Fault, () => void>();
+  readonly #onLate: LoggedRequest['onLateEvents'];
   #queue: Batch[] = [];
   #delivering: Promise<void> | undefined;
   #sleeping: AbortController | undefined;
@@ -31,7 +32,8 @@ export class FaultyWatch implements WatchSink {
   #isListing: boolean;
   #afterListing: (() => void) | undefined;
 
-  constructor(sink: WatchSink, { call: { query }, record, context }: LoggedRequest) {
+  constructor(sink: WatchSink, { call: { query }, record, context, onLateEvents }: LoggedRequest) {
+    this.#onLate = onLateEvents;
     this.id = context.auditId;
     this.record = record;
     this.#sink = sink;
@@ -134,7 +136,10 @@ export class FaultyWatch implements WatchSink {
       }
       this.#queue.shift();
       if (batch.events === undefined) this.#close([]);
-      else if (!this.#forward(batch.events)) await this.#sink.drained?.();
+      else {
+        this.#onLate(batch.events);
+        if (!this.#forward(batch.events)) await this.#sink.drained?.();
+      }
     }
     this.#delivering = undefined;
   }

@@ -11,6 +11,7 @@ import {
   type RestReply,
   type RestRequest,
 } from '../rest/rest-request.js';
+import type { WatchFrameEvent } from '../storage/cache/watch-cache-types.js';
 import type { WriteResult } from '../storage/write-result.js';
 import { matchesQuery, writeVerbs } from './match.js';
 import type { RequestQuery, RequestRecord } from './types.js';
@@ -25,6 +26,8 @@ export interface LoggedRequest {
   readonly context: RequestContext;
   readonly call: RestRequest;
   readonly record: MutableRecord;
+  /** Is called with the events that a watch sends after an injected delay. */
+  readonly onLateEvents: (events: readonly WatchFrameEvent[]) => void;
   /** Runs a request, and records its result. */
   readonly run: (call: RestRequest) => Promise<RestReply>;
 }
@@ -95,8 +98,20 @@ export class RequestLog {
       this.#refresh(record, context);
       const call = observed(original, record);
       const run = (changed: RestRequest) => this.#run(rest, changed, record);
-      return this.interceptor?.({ context, call, record, run }) ?? run(call);
+      const onLateEvents = (events: readonly WatchFrameEvent[]): void => {
+        if (context.isTraced) this.#traceLateEvents(context.auditId, events);
+      };
+      return this.interceptor?.({ context, call, record, run, onLateEvents }) ?? run(call);
     };
+  }
+
+  #traceLateEvents(id: string, events: readonly WatchFrameEvent[]): void {
+    for (const { type, object } of events) {
+      if (type === 'BOOKMARK' || type === 'ERROR') continue;
+      // Safe because the server serialized the object.
+      const { resourceVersion } = JSON.parse(metadataText(object.bytes)) as ObjectMeta;
+      this.#rest.caches.trace.mark?.('late', { id, revision: Number(resourceVersion) });
+    }
   }
 
   #createRecord(timeMs: number, userAgent: string): MutableRecord {

@@ -7,6 +7,7 @@ import { decodeText } from '../apimachinery/text-encoding.js';
 import { authorizationError, type Authorizer } from '../auth/authorization/authorizer.js';
 import { isAdministrator } from '../auth/authorization/impersonation.js';
 import { methodNotAllowedError } from '../http/endpoints/resource-routes.js';
+import type { TestHooks } from '../http/filter-chain.js';
 import { testControlsPrefix } from '../http/filters/request-info.js';
 import { receiveBody } from '../http/request-body.js';
 import type { Handler, RequestContext } from '../http/request-context.js';
@@ -18,6 +19,7 @@ import type { FaultHandle } from './types.js';
 
 interface RouteInput {
   readonly controls: TestControls;
+  readonly hooks: TestHooks;
   readonly body: JsonObject;
   readonly query: URLSearchParams;
   /** The `ID` in the path. */
@@ -116,6 +118,10 @@ const routes: Readonly<Record<string, Route>> = {
     fields: ['name'],
     run: ({ controls, body }) => controls.startNode(nameIn(body)),
   },
+  'POST console-link': {
+    fields: [],
+    run: async ({ hooks }) => ({ url: await hooks.consoleLink?.() }),
+  },
   'GET requests': { run: ({ controls, query }) => ({ items: controls.requests(queryOf(query)) }) },
   'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
   'GET unmatched-rules': { run: ({ controls }) => ({ items: controls.unmatchedRules() }) },
@@ -139,7 +145,7 @@ const routes: Readonly<Record<string, Route>> = {
 };
 
 export const createTestControlRoutes =
-  (controls: TestControls, authorizer: Authorizer): Handler =>
+  (controls: TestControls, authorizer: Authorizer, hooks: TestHooks): Handler =>
   async (context) => {
     const { user, info, query } = context;
     if (!(await isAdministrator(authorizer, user))) {
@@ -150,7 +156,7 @@ export const createTestControlRoutes =
     const body = parseBody(await receiveBody(context));
     try {
       if (route.fields) fieldsOf(body, 'request', route.fields);
-      const result = await route.run({ controls, body, query, id });
+      const result = await route.run({ controls, hooks, body, query, id });
       return jsonReply(context, result ?? {});
     } catch (error) {
       if (error instanceof WaitTimeoutError) throw timeout(error.message);

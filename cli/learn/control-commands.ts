@@ -52,6 +52,7 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
     takes: 'nothing',
     command: () => ({ type: 'controllers', isRunning: false }),
   },
+  'lag-watches': { takes: 'nothing', command: () => ({ type: 'lag' }) },
   restore: { takes: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
 

@@ -93,6 +93,7 @@ async function startLearnCluster(
     clock: systemClock,
     mayControl: true,
     processes: createProcessControl(members, store),
+    hasSimulation: flags['simulated-nodes'] !== 0,
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,
     etcdEndpoint: `http://127.0.0.1:${clientPort}`,
@@ -200,6 +201,7 @@ async function createMembers(
             : [`--listen-peer-urls=${address.peerUrl}`, `--initial-cluster=${initialCluster}`]),
           // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
+          '--enable-test-controls',
           '--ready-format=json',
           '--exit-with-parent',
           ...serverFlags,

@@ -139,7 +139,7 @@ export class MemberProcess implements MemberLink {
   }
 
   sendCommand(command: MemberControlCommand): void {
-    if (command.type === 'cut' || command.type === 'slow' || command.type === 'controllers')
+    if (['cut', 'slow', 'controllers', 'lag'].includes(command.type))
       this.#activeFaults.set(command.type, command);
     this.#send({ type: 'command', command });
   }

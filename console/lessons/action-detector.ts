@@ -21,6 +21,8 @@ export type LessonAction = { readonly at: Time } & (
     }
   /** A watch received an event. */
   | { readonly type: 'delivered' }
+  /** A watch received an event after an injected delay. */
+  | { readonly type: 'late' }
   | {
       readonly type: 'member';
       readonly state: Extract<ConsoleEvent, { type: 'state' }>['state'];
@@ -74,6 +76,7 @@ export class ActionDetector {
         return this.#onMemberStatus(event);
       case 'armed':
         return event.breakpoints.length > 0 ? [{ type: 'armed', at }] : [];
+      case 'late':
       case 'held':
       case 'snapshot':
       case 'restored':

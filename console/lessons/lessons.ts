@@ -8,6 +8,7 @@ import { leaderElection } from './6-leader-election.js';
 import { backupAndRestore } from './7-backup-and-restore.js';
 import { writeLatency } from './8-write-latency.js';
 import { deploymentToPods } from './9-deployment-to-pods.js';
+import { staleCaches } from './10-stale-caches.js';
 import type { Lesson } from './lesson.js';
 
 export const lessons: readonly Lesson[] = [
@@ -20,4 +21,5 @@ export const lessons: readonly Lesson[] = [
   backupAndRestore,
   writeLatency,
   deploymentToPods,
+  staleCaches,
 ];

@@ -1,4 +1,4 @@
-// Opens the console of `frontdesk learn` in Chromium, for all tests of the calling suite.
+// Opens the console in Chromium, for all tests of the calling suite.
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
 import { LearnProcess } from '../support/learn-process.js';
@@ -10,6 +10,13 @@ export class ConsolePage {
   learn: LearnProcess;
   browser: Browser;
   page: Page;
+
+  async startLearn(): Promise<void> {
+    this.learn = await LearnProcess.start();
+    await this.page.goto(this.learn.link);
+    // At this speed, no test waits for captions.
+    await this.page.getByLabel('Speed').selectOption('Real time');
+  }
 
   /** Locates the row of a key or a member. */
   row(name: string | RegExp): Locator {
@@ -29,14 +36,12 @@ export class ConsolePage {
   }
 }
 
-export function useConsolePage(executablePath: string): ConsolePage {
+/** Starts a browser for the calling suite, and fails each test in which the page logs an error. */
+export function useBrowser(executablePath: string): ConsolePage {
   const ui = new ConsolePage();
   const errors: string[] = [];
   beforeAll(async () => {
-    [ui.learn, ui.browser] = await Promise.all([
-      LearnProcess.start(),
-      chromium.launch({ executablePath, args: ['--no-sandbox'] }),
-    ]);
+    ui.browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
     // Animation takes a whole core without a GPU.
     const context = await ui.browser.newContext({
       viewport: { width: 1280, height: 720 },
@@ -45,21 +50,24 @@ export function useConsolePage(executablePath: string): ConsolePage {
     const page = (ui.page = await context.newPage());
     // Shorter than the test timeout, so that a failure names the step that timed out.
     page.setDefaultTimeout(40_000);
+    // The first page load in a freshly installed browser is slow.
+    page.setDefaultNavigationTimeout(90_000);
     page.on('console', (message) => {
       if (message.type() === 'error') errors.push(message.text());
     });
     page.on('pageerror', ({ message }) => errors.push(message));
-    // The first page load in a freshly installed browser is slow.
-    await page.goto(ui.learn.link, { timeout: 90_000 });
-    // At this speed, no test waits for captions.
-    await page.getByLabel('Speed').selectOption('Real time');
   }, 150_000);
-  afterAll(async () => {
-    await ui.browser.close();
-    await ui.learn.stop();
-  }, 60_000);
+  afterAll(() => ui.browser.close(), 60_000);
   afterEach(() => {
     expect(errors.splice(0)).toEqual([]);
   });
+  return ui;
+}
+
+/** Opens the console of `frontdesk learn`. */
+export function useConsolePage(executablePath: string): ConsolePage {
+  const ui = useBrowser(executablePath);
+  beforeAll(() => ui.startLearn(), 150_000);
+  afterAll(() => ui.learn.stop(), 60_000);
   return ui;
 }

@@ -35,6 +35,31 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   const textOf = (selector: string): Promise<string> => ui.page.locator(selector).textContent();
 
+  it('lesson 1 shows the namespaces as keys, and its text waits for playback', async () => {
+    expect(await textOf('#caption')).toMatch(/export KUBECONFIG=\S+ ETCDCTL_ENDPOINTS=http/);
+    await open(1);
+    await runThrough(1);
+    await ui.row('kube-system').waitFor();
+    await ui.page.getByRole('button', { name: 'Pause', exact: true }).click();
+    await ui.learn.run(steps[completed++].command);
+    await ui.page.getByText('Playback is paused.').waitFor();
+    expect(await textOf('#lessons')).not.toContain('is stored under one key');
+    await ui.page.getByRole('button', { name: 'Jump to the result' }).click();
+    await ui.page.getByText('is stored under one key').waitFor();
+    await ui.row('notes').waitFor();
+  });
+
+  it('lesson 1 asks for a prediction before it shows the command, and then answers it', async () => {
+    await runThrough(3);
+    expect(await textOf('#lessons')).not.toContain('kubectl delete');
+    await ui.page.getByRole('button', { name: 'No, it is erased.' }).click();
+    expect(await textOf('#lessons')).toContain('kubectl delete');
+    await runThrough(4);
+    expect(await textOf('.answer')).toBe(
+      'You predicted: No, it is erased. The answer is: Yes, at an earlier revision.',
+    );
+  });
+
   it('lesson 3 shows a stale update as a conflict, and not as a decision of admission', async () => {
     await open(3);
     const sent = Number(/\d+/.exec(await runThrough(2))[0]);
@@ -58,9 +83,13 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     const [revision] = /\d+/.exec(await runThrough(5));
     await ui.expectHeadline(`Compacted at revision ${revision}.`);
     await ui.page.getByText(`compacted before revision ${revision}`).waitFor();
-    // The first value of price and the first two of news are discarded.
-    expect(await ui.page.locator('.dot.compacted').count()).toBe(3);
-    expect(await runThrough(6)).toContain('"code":410');
+    const news = ui.page
+      .locator('#diagram g', { hasText: 'news' })
+      .filter({ has: ui.page.locator('.dot') });
+    expect(await news.last().locator('.dot.compacted').count()).toBe(2);
+    expect(await runThrough(6)).toContain(
+      `too old resource version: ${revision - 2} (${revision})`,
+    );
     await ui.expectHeadline('410 Gone: the revision is too old.');
     await ui.page.locator('#diagram').getByText('410 Gone').waitFor();
   });
@@ -87,6 +116,16 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('#caption')).toMatch(/503 Service Unavailable: /);
     expect(await textOf('#caption')).toContain(message);
     await runThrough(10);
+  });
+
+  it('lesson 6 stays on the timeline, and marks the new term', async () => {
+    await open(6);
+    await runThrough(2);
+    await ui.page
+      .getByText(/^term \d+ starts$/)
+      .last()
+      .waitFor();
+    await runThrough(3);
   });
 
   it('lesson 8 calls a slow disk slow, and not a failure', async () => {
@@ -122,5 +161,50 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     const [, next] = /continues at revision (\d+)/.exec(await runThrough(4));
     await ui.expectHeadline(`Restored from backup.db at revision ${saved}.`);
     expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
+  });
+
+  it('lesson 9 names each writer and its watch, with the rows in the order of cause', async () => {
+    await open(9);
+    expect(await runThrough(1)).toContain('No resources found');
+    await runThrough(2);
+    const labels = (row: string) => ui.page.locator(`${row} text:first-of-type`).allTextContents();
+    expect(await labels('.user-row')).toEqual([
+      'kubectl',
+      'deployment-controller',
+      'replicaset-controller',
+      'kube-scheduler',
+      'kubelet',
+    ]);
+    expect((await labels('.key-row')).join(' ')).toMatch(/^deploy\S+ replic\S+ pods\S+ pods\S+$/);
+    await ui.page.getByLabel('kube-scheduler assigns the Pod to a node.').first().hover();
+    await ui.expectHeadline('kube-scheduler assigns the Pod to a node.');
+    expect(await textOf('#caption')).toMatch(/Its watch reported that Pod shop-\S+ was created/);
+    expect(await ui.page.locator('.current .watch-event').count()).toBe(1);
+    await ui.page.mouse.move(0, 0);
+    await ui.learn.run(lessons[8].cleanup);
+  });
+
+  it('lesson 10 shows surplus Pods before the late event, and one Pod after the fix', async () => {
+    await open(10);
+    await runThrough(2);
+    const actions = await ui.page
+      .locator('.action')
+      .evaluateAll((all) => all.map((each) => each.ariaLabel));
+    expect(actions.join(' ')).toMatch(
+      /(kubectl creates a Pod\. ){2,}The watch event arrives [\d.]+ s late/,
+    );
+    expect(await runThrough(3)).toContain('AlreadyExists');
+    expect((await ui.learn.run('kubectl get pods -o name')).match(/fixed/g)).toHaveLength(1);
+    await ui.page.getByLabel('kubectl gets 409 Conflict.').first().waitFor();
+  });
+
+  it('keeps the completed lessons after a restart on another port', async () => {
+    await ui.page.goto('about:blank');
+    await ui.learn.stop();
+    await ui.startLearn();
+    // The new cluster has none of the objects of the open lesson.
+    await ui.page.getByText('step 1 of 3').waitFor();
+    await ui.page.getByRole('button', { name: 'All lessons' }).click();
+    await ui.page.getByRole('button', { name: /^1\. What is stored.*done/ }).waitFor();
   });
 });

@@ -18,6 +18,7 @@ import {
   jwksReply,
   type OidcDiscoveryDeps,
 } from './oidc-discovery.js';
+import { ApiError } from '../../apimachinery/api-error.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
@@ -32,6 +33,8 @@ export interface NonResourceDeps {
   readonly metrics: MetricsDeps;
   /** Records the next few seconds and returns the trace as a file. */
   readonly debugTrace: (context: RequestContext) => Promise<Reply>;
+  /** Returns a new single-use link, or undefined if the server has no console. */
+  readonly consoleLink: () => Promise<string> | undefined;
   readonly changes: ObjectHistoryDeps;
   readonly fairness: FlowController;
   readonly store: KeyValueStore;
@@ -84,6 +87,16 @@ function rejectMethod(): never {
   throw methodNotAllowedError();
 }
 
+async function requireAdministrator(
+  { user, info }: RequestContext,
+  { authorizer }: ObjectHistoryDeps,
+  action: string,
+): Promise<void> {
+  if (await isAdministrator(authorizer, user)) return;
+  const attributes = { user, verb: info.verb, resource: undefined, path: info.path };
+  throw authorizationError(attributes, { reason: `only administrators can ${action}` });
+}
+
 /** The route table, which also feeds the path index. */
 const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandler>> = {
   '/': (deps) => (context) => pathList(context, deps),
@@ -102,12 +115,17 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
   '/debug/trace':
     ({ debugTrace, changes }) =>
     async (context) => {
-      const { user, info } = context;
-      if (await isAdministrator(changes.authorizer, user)) return debugTrace(context);
-      const attributes = { user, verb: info.verb, resource: undefined, path: info.path };
-      throw authorizationError(attributes, {
-        reason: "only administrators can trace other users' requests",
-      });
+      await requireAdministrator(context, changes, "trace other users' requests");
+      return debugTrace(context);
+    },
+  '/debug/console-link':
+    ({ consoleLink, changes }) =>
+    async (context) => {
+      await requireAdministrator(context, changes, 'open the console');
+      const url = await consoleLink();
+      if (url === undefined)
+        throw new ApiError(404, 'NotFound', 'the server was started without --console');
+      return jsonReply(context, { url });
     },
   '/inspect/v1/keys':
     ({ store, keyRoot, changes }) =>

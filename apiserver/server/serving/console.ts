@@ -3,12 +3,15 @@ import type { ConsoleOptions, ConsoleServer } from '../../../console/console-ser
 import { LocalMemberLink, type MemberLink } from '../../../console/member-link.js';
 import type { RecorderSource } from '../../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
+import type { TestHooks } from '../../http/filter-chain.js';
+import type { FaultHandle } from '../../test-controls/types.js';
+import type { TestSupport } from './test-controls.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { createKeyToResource } from './key-to-resource.js';
 
-export interface OpenConsoleOptions {
+interface OpenConsoleOptions {
   readonly port: number;
   readonly mayControl: boolean;
   readonly opensOn?: ConsoleOptions['opensOn'];
@@ -16,7 +19,7 @@ export interface OpenConsoleOptions {
   readonly alwaysRecord?: boolean;
 }
 
-export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
+type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 
 /** Returns the server state that the console and /debug/trace observe. */
 export const recordedOf = (
@@ -37,17 +40,66 @@ export const recordedOf = (
 });
 
 /** Returns the console's connection to this server. */
-export const createMemberLink = (
+export function createMemberLink(
   recorded: RecorderSource,
   { simulation }: ServerContext,
   { caches }: RestDeps,
-): MemberLink =>
-  new LocalMemberLink(recorded, {
+  { testControls }: TestSupport,
+): MemberLink {
+  let lag: FaultHandle | undefined;
+  return new LocalMemberLink(recorded, {
     setControllersEnabled: (isEnabled) => simulation?.setEnabled(isEnabled),
     dropWatchHistory: (revision) => {
       caches.dropHistory(revision);
     },
+    setWatchLag: (ms) => {
+      lag?.remove();
+      lag =
+        ms === 0
+          ? undefined
+          : testControls?.inject({ optional: true, action: { type: 'watch-lag', ms } });
+    },
   });
+}
+
+/** The console of one server, which is started at most once. */
+export interface ConsoleHost {
+  /** Starts the web console. A later call ignores its options. */
+  readonly openConsole: (options: OpenConsoleOptions) => Promise<OpenedConsole>;
+  /** Returns a new single-use link. It starts a read-only console if there is none. */
+  readonly consoleLink: () => Promise<string>;
+}
+
+/** The console in which a test is inspected. */
+export const debuggingConsole = {
+  port: 0,
+  mayControl: false,
+  opensOn: 'requests',
+  alwaysRecord: true,
+} as const;
+
+/** Administrators can ask for a link once the console runs, or at any time with test controls. */
+export function createConsoleHost(
+  deps: Omit<OpenConsoleDeps, keyof OpenConsoleOptions>,
+  { startRequestLog, testControls }: TestSupport,
+  hooks: TestHooks,
+): ConsoleHost {
+  let opening: Promise<OpenedConsole> | undefined;
+  const start = async (options: OpenConsoleOptions): Promise<OpenedConsole> => {
+    const log = await startRequestLog();
+    const opened = await openConsole({ ...deps, ...options, requests: () => log.find() });
+    hooks.consoleLink = consoleLink;
+    return opened;
+  };
+  const open = (options: OpenConsoleOptions): Promise<OpenedConsole> =>
+    (opening ??= start(options).catch((error: unknown) => {
+      opening = undefined;
+      throw error;
+    }));
+  const consoleLink = async (): Promise<string> => (await open(debuggingConsole)).newLink();
+  if (testControls) hooks.consoleLink = consoleLink;
+  return { openConsole: open, consoleLink };
+}
 
 interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
   readonly context: ServerContext;
@@ -75,6 +127,7 @@ export async function openConsole({
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
     authorOf: (revision) => context.timeline.authorOf(revision)?.user,
+    hasSimulation: context.simulation !== undefined,
     alwaysRecord,
   });
   context.lifetime.defer(() => opened.close());

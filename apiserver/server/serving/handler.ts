@@ -161,6 +161,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         const { debugTrace } = await loadDebugTrace();
         return debugTrace(call, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
       },
+      consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
       changes: handlerDeps,
       fairness: handlerDeps.fairness,
       store: handlerDeps.store,

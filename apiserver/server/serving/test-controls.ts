@@ -101,7 +101,7 @@ async function startTestControls(
   });
   if (servesRoutes) {
     const { createTestControlRoutes } = await import('../../test-controls/routes.js');
-    hooks.routes = createTestControlRoutes(controls, rest.authorizer);
+    hooks.routes = createTestControlRoutes(controls, rest.authorizer, hooks);
   }
   if (testRules !== undefined)
     log('test controls are enabled', {

@@ -90,7 +90,7 @@ export async function startBackupServer(
     authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
     const hosts = servingSans(config.bindAddress, []);
     const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
-    const { url, state } = await serveApi(config, context, deps, access, pki);
+    const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
     const view = {
       mayControl: false,
@@ -102,6 +102,7 @@ export async function startBackupServer(
       consolePort === undefined
         ? undefined
         : await openConsole({ ...view, port: consolePort, keyRoot, context, access, deps });
+    if (opened) testHooks.consoleLink = () => Promise.resolve(opened.newLink());
     const { authority, admin: client } = pki;
     return {
       url,

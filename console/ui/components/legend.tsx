@@ -16,9 +16,10 @@ const timelineItems: Items = [
 
 const controllerItems: Items = [
   ['write', 'write'],
-  ['fresh', 'described above'],
+  ['fresh', 'current'],
   ['deletion', 'deletion'],
   ['watch', 'watch event'],
+  ['late', 'arrives late'],
   ['conflict', 'rejected'],
 ];
 

@@ -45,6 +45,14 @@ export class ControllerNarrator {
     this.#add({ type: 'conflict', key, revision: 0, request: id }, dwellSeconds);
   }
 
+  arrivedLate({ id, revision }: Extract<ConsoleEvent, { type: 'late' }>): void {
+    const { requests, revisions } = this.#eventStore;
+    const changes = revisions.get(revision)?.changes ?? [];
+    const change = changes.find(({ key }) => resourceInKey(key) === requests.get(id)?.plural);
+    if (change)
+      this.#add({ type: 'late event', key: change.key, revision, request: id }, dwellSeconds);
+  }
+
   #add(fields: Omit<Action, 'from' | 'at'>, seconds: number): void {
     const { schedule, shown, now } = this.#cursor;
     const action = { ...fields, from: shown, at: now };

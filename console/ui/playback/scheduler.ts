@@ -129,6 +129,9 @@ export class PlaybackScheduler {
       case 'restored':
         this.#announce({ scene: 'restored', restore: event });
         return;
+      case 'late':
+        this.#controllerNarrator.arrivedLate(event);
+        return;
       case 'written':
       case 'reconciled':
       case 'armed':

@@ -1,0 +1,163 @@
+// Tests the console of a test cluster and of a backup in a real browser.
+import { afterAll, beforeAll, expect } from '@jest/globals';
+import { fileURLToPath } from 'node:url';
+import { startCluster, type Cluster } from '../../apiserver/index.js';
+import { ApiClient } from '../support/api-client.js';
+import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { openBackupProcess } from '../support/opened-backup.js';
+import { it, useBrowser } from './console-page.js';
+
+const markup = '<img src=x onerror=alert(1)>';
+const configMaps = '/api/v1/namespaces/default/configmaps';
+const leases = '/apis/coordination.k8s.io/v1/namespaces/default/leases';
+const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+const crd = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'widgets.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { kind: 'Widget', plural: 'widgets' },
+    versions: [
+      { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
+    ],
+  },
+};
+
+describeWithBrowser('the console as a debugger', (executablePath) => {
+  const ui = useBrowser(executablePath);
+  let cluster: Cluster;
+  let operator: ApiClient;
+  let stranger: ApiClient;
+  beforeAll(async () => {
+    cluster = await startCluster({ console: true, simulatedNodes: 1, crds: [crd] });
+    const groups = ['system:masters'];
+    operator = new ApiClient(
+      cluster.url,
+      await cluster.addUser({ name: 'widget-operator', groups }),
+    );
+    stranger = new ApiClient(cluster.url, await cluster.addUser({ name: markup }));
+    await ui.page.goto(await cluster.consoleLink());
+    await ui.page.getByLabel('Speed').selectOption('Real time');
+  }, 150_000);
+  afterAll(async () => {
+    operator.close();
+    stranger.close();
+    await cluster.stop();
+  });
+  const rows = () => ui.page.locator('#requests tbody tr');
+  const details = () => ui.page.getByRole('complementary', { name: 'Request details' });
+  const click = (name: string) => ui.page.getByRole('button', { name, exact: true }).click();
+  async function filter(label: string, value: string, range: string) {
+    await ui.page.getByLabel(label, { exact: true }).selectOption(value);
+    await ui.page.getByText(range, { exact: true }).waitFor();
+  }
+
+  it('opens on the requests, marks an injected fault, and leads to the change', async () => {
+    await ui.expectHeadline('Requests');
+    await operator.post(configMaps, { metadata: { name: 'settings' }, data: { color: 'red' } });
+    cluster.inject({ match: { verb: 'patch' }, times: 1, action: { type: 'lost-response' } });
+    await operator.patch(`${configMaps}/settings`, 'merge', { data: { color: markup } });
+    await filter('Status', 'Injected fault', '1–1 of 1');
+    expect(await rows().innerText()).toMatch(
+      /widget-operator\s+patch\s+configmaps\s+default\/settings\s+504\s+injected lost-response/,
+    );
+    await rows().click();
+    await details()
+      .getByText(/^configmaps\/default\/settings updated at revision/)
+      .waitFor();
+    expect(await details().innerText()).toContain(`data.color:\n- red\n+ ${markup}`);
+    await click('Show the key and its history');
+    await ui.page.getByText('changed by widget-operator').waitFor();
+    await ui.page.keyboard.press('Escape');
+    await filter('Status', 'All', '1–2 of 2');
+  });
+
+  it('shows names that contain markup as text', async () => {
+    await operator.post('/apis/rbac.authorization.k8s.io/v1/clusterroles', {
+      metadata: { name: markup },
+    });
+    await stranger.get(configMaps, { headers: { 'User-Agent': markup } });
+    await filter('User', markup, '1–1 of 1');
+    await rows().click();
+    await details().getByText(`User "${markup}" cannot list`).waitFor();
+    await filter('User', 'All', '1–4 of 4');
+    await rows().nth(1).click();
+    await details().getByText(`clusterroles/${markup} created`).waitFor();
+    await click('Controllers');
+    await ui.page.locator('.key-row').getByText('<img src=x').waitFor();
+    expect(await ui.page.locator('img').count()).toBe(0);
+    await click('Controllers');
+  });
+
+  it('keeps a custom resource in view among Pods, and names the users of watches and writes', async () => {
+    const watch = await operator.watch(`${widgets}?watch=1`);
+    await operator.post(widgets, {
+      apiVersion: 'example.com/v1',
+      kind: 'Widget',
+      metadata: { name: 'mine' },
+    });
+    const spec = { containers: [{ name: 'app', image: 'nginx' }] };
+    for (let n = 0; n < 8; n++)
+      await operator.post('/api/v1/namespaces/default/pods', {
+        metadata: { name: `pod-${n}` },
+        spec,
+      });
+    await cluster.settled();
+    const diagram = ui.page.locator('#diagram');
+    await ui.row('pod-7').waitFor();
+    await diagram.getByText('kubelet · nginx').first().waitFor();
+    await ui.row('mine').waitFor();
+    await diagram.getByText(/^widget-op.*widgets$/).waitFor();
+    watch.close();
+  });
+
+  it('hides Lease renewals and Events until they are asked for', async () => {
+    const lease = { metadata: { name: 'lock' }, spec: { holderIdentity: 'a' } };
+    await operator.post(leases, lease);
+    for (let n = 0; n < 30; n++)
+      await operator.patch(`${leases}/lock`, 'merge', { spec: { leaseTransitions: n } });
+    await operator.post(configMaps, { metadata: { name: 'last' } });
+    await ui.row('last').waitFor();
+    const dots = () =>
+      ui.page.locator('#diagram .dot title').filter({ hasText: 'by widget-operator' });
+    expect(await dots().count()).toBeLessThan(10);
+    await click('Requests');
+    await ui.page.getByText('1–15 of 15').waitFor();
+    await ui.page.getByLabel('Leases and Events').check();
+    await ui.page.getByText('1–46 of 46').waitFor();
+  });
+
+  it('pages through 10,000 requests and finds the rejected one', async () => {
+    await Promise.all(
+      Array.from({ length: 10 }, async () => {
+        for (let n = 0; n < 1000; n++) await operator.get(`${configMaps}/settings`);
+      }),
+    );
+    await operator.get(`${configMaps}/missing`);
+    await ui.page.getByText('1–100 of 10,000').waitFor();
+    expect(await rows().count()).toBe(100);
+    await click('Older');
+    await ui.page.getByText('101–200 of 10,000').waitFor();
+    await filter('Status', 'Rejected', '1–1 of 1');
+    expect(await rows().innerText()).toMatch(/default\/missing\s+404\s+NotFound/);
+  });
+
+  it('opens a backup on its keys, with the size of each prefix', async () => {
+    const snapshot = new URL('../../../test/fixtures/real-cluster/snapshot.db.gz', import.meta.url);
+    const backup = await openBackupProcess([fileURLToPath(snapshot), '--console']);
+    try {
+      await ui.page.goto(/console: (\S+)/.exec(backup.output.stdout)[1]);
+      await ui.expectHeadline(/^[\d,]{3,} keys at revision [1-9]\d*\.$/);
+      await ui.row('clusterroles/').waitFor();
+      await ui.page
+        .getByText(/^\d+ keys, [\d.]+ kB$/)
+        .first()
+        .waitFor();
+      await ui.page.goto('about:blank');
+    } finally {
+      await backup.stop();
+    }
+  });
+});
