@@ -131,7 +131,9 @@ function endOfJsonValue(text: string, start: number): number {
  * a lone CR also ends a line, so that the documents after it are not lost.
  */
 function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValue> {
-  const lines = text.replace(/(?:\r\n?|\n)$/, '').split(/\r\n?|\n/);
+  // A file that was converted to CRLF twice has two CRs in each line break.
+  const lines = text.split(/\r{0,2}\n|\r/);
+  if (lines.at(-1) === '') lines.pop();
   const parse = (start: number, end: number): ParsedValue => {
     const own = lines.slice(start, end);
     const source = `${own.join('\n')}\n`;
