@@ -62,16 +62,21 @@ export function createTaintEvictionController(): Reconciler {
     reconcile: (node, { cluster, nowMs, now }) => {
       const { name } = node.metadata;
       const taints = evictingTaints(node);
-      const pods =
-        taints.length === 0 ? [] : cluster.podsOnNode(name).filter((pod) => !isTerminating(pod));
       const earlier = schedules.get(name);
+      if (taints.length === 0 && earlier === undefined) return {};
+      const pods = cluster.podsOnNode(name).filter((pod) => !isEvicted(pod));
       const evictAtMs = (pod: Pod): number => {
         const delayMs = Math.min(...taints.map((taint) => toleratedMs(pod, taint)));
         const scheduledMs = earlier?.get(pod.metadata.uid) ?? Infinity;
         // A scheduled eviction can be canceled, but another `tolerationSeconds` does not move it.
         return Number.isFinite(delayMs + scheduledMs) ? scheduledMs : nowMs + delayMs;
       };
-      schedules.set(name, new Map(pods.map((pod) => [pod.metadata.uid, evictAtMs(pod)])));
+      if (taints.length === 0) schedules.delete(name);
+      else schedules.set(name, new Map(pods.map((pod) => [pod.metadata.uid, evictAtMs(pod)])));
+      const canceled = pods.filter(
+        (pod) =>
+          Number.isFinite(earlier?.get(pod.metadata.uid)) && !Number.isFinite(evictAtMs(pod)),
+      );
       const due = pods.filter((pod) => evictAtMs(pod) <= nowMs);
       const message = 'Taint manager: deleting due to NoExecute taint';
       return {
@@ -79,16 +84,22 @@ export function createTaintEvictionController(): Reconciler {
           ...due.map((pod) =>
             patchStatus(pod, markDisrupted(pod, 'DeletionByTaintManager', message, now)),
           ),
-          ...due.map((pod) => remove(pod, { onSuccess: () => evictionEvent(pod) })),
+          ...due.map((pod) =>
+            remove(pod, { onSuccess: () => evictionEvent(pod, 'Marking for deletion') }),
+          ),
         ],
+        events: canceled.map((pod) => evictionEvent(pod, 'Cancelling deletion of')),
         requeueAtMs: Math.min(...pods.map(evictAtMs).filter((atMs) => atMs > nowMs)),
       };
     },
   });
 }
 
-const evictionEvent = (pod: Pod) =>
-  normalEvent(pod, 'TaintManagerEviction', `Marking for deletion Pod ${keyOf(pod)}`);
+const isEvicted = (pod: Pod): boolean =>
+  isTerminating(pod) && findCondition(pod.status.conditions, 'DisruptionTarget')?.status === 'True';
+
+const evictionEvent = (pod: Pod, action: string) =>
+  normalEvent(pod, 'TaintManagerEviction', `${action} Pod ${keyOf(pod)}`);
 
 /** A Pod may be created before its Node, and a real kubelet may register its Node again. */
 const missingNodeGraceMs = 40_000;

@@ -8,7 +8,6 @@ import {
   type Index,
 } from '../framework/reconcile/object-cache.js';
 import {
-  findCondition,
   keyFor,
   keyOf,
   withCondition,
@@ -28,7 +27,6 @@ import {
   type Result,
 } from '../framework/reconcile/reconciler.js';
 import { scale, updateStatus } from '../framework/reconcile/writes.js';
-import { isPodActive } from '../workloads/pods.js';
 import { findScalable, scalableKinds, type Scalable } from '../workloads/scalable.js';
 import {
   decide,
@@ -43,10 +41,10 @@ import { evaluateMetric, toMillis, type PodUsage } from './metrics.js';
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
 type Condition = readonly [type: string, isTrue: boolean, reason: string, message: string];
 
-/** The state of one pass. `history` is replaced as the pass learns more. */
+/** `state` outlives the pass. Its `warnings` are those of the last pass, which are not repeated. */
 interface AutoscalerContext extends ReconcileContext {
   readonly podUsage: PodUsage;
-  readonly state: { history?: History };
+  readonly state: { history?: History; warnings?: string };
 }
 
 /** The replica count that the autoscaler wants, and what it reports about it. */
@@ -58,26 +56,27 @@ interface Plan {
   readonly currentMetrics?: Autoscaler['status']['currentMetrics'];
   readonly warnings?: readonly Event[];
   readonly reviewAtMs?: number;
+  /** If true, the status keeps its earlier `desiredReplicas`. */
+  readonly hasFailed?: boolean;
 }
 
 function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerContext): Plan {
   const { cluster, nowMs, podUsage, state } = context;
   const { replicas = 1 } = target.spec;
-  const pods = cluster
-    .select('Pod', hpa.metadata.namespace, selectorOf(target))
-    .filter(isPodActive);
+  const pods = cluster.select('Pod', hpa.metadata.namespace, selectorOf(target));
+  const fail = (reason: string, message: string, summary: string, warnings: Event[]): Plan => ({
+    replicas,
+    cause: '',
+    hasFailed: true,
+    conditions: [['ScalingActive', false, reason, message]],
+    warnings: [...warnings, warningEvent(hpa, 'FailedComputeMetricsReplicas', summary)],
+  });
   const rivals = autoscalersOfPods(pods, cluster);
   if (rivals.length > 1) {
     const selector = compileSelector(selectorOf(target)).text;
     const message = `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.join(' ')}]`;
-    const isKnown = findCondition(hpa.status.conditions, 'ScalingActive')?.message === message;
-    const warnings = isKnown ? [] : [warningEvent(hpa, 'AmbiguousSelector', message)];
-    return {
-      replicas,
-      cause: '',
-      conditions: [['ScalingActive', false, 'AmbiguousSelector', message]],
-      warnings,
-    };
+    const warning = warningEvent(hpa, 'AmbiguousSelector', message);
+    return fail(warning.reason, message, message, [warning]);
   }
   const toleranceOf = (direction: string): number =>
     (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
@@ -87,15 +86,20 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
   );
   const currentMetrics = results.map((each) => ('status' in each ? each.status : { type: '' }));
   const [best] = results.filter((each) => 'status' in each).sort((a, b) => b.replicas - a.replicas);
-  const failure = results.find((each) => 'reason' in each);
+  const failures = results.filter((each) => 'reason' in each);
+  const warnings = failures.map(({ reason, message }) => warningEvent(hpa, reason, message));
   // A metric that cannot be read might be high, so the others may only scale up.
-  if (best === undefined || (failure !== undefined && best.replicas < replicas)) {
-    const { reason = 'FailedComputeMetricsReplicas', message = 'no metrics' } = failure ?? {};
+  if (best === undefined || (failures.length > 0 && best.replicas < replicas)) {
+    const {
+      reason = 'FailedComputeMetricsReplicas',
+      message = 'no metrics',
+      subject = 'any',
+    } = failures[0] ?? {};
     const text = `the HPA was unable to compute the replica count: ${message}`;
-    const isKnown = findCondition(hpa.status.conditions, 'ScalingActive')?.message === text;
-    const warnings = isKnown ? [] : [warningEvent(hpa, reason, message)];
-    const conditions = [['ScalingActive', false, reason, text] as const];
-    return { replicas, cause: '', conditions, currentMetrics, warnings };
+    const summary =
+      `invalid metrics (${failures.length} invalid out of ${results.length}), ` +
+      `first error is: failed to get ${subject} metric value: ${message}`;
+    return { ...fail(reason, text, summary, warnings), currentMetrics };
   }
   state.history = withRecommendation(state.history ?? newHistory(replicas), best.replicas, nowMs);
   const decision = decide(hpa.spec, replicas, state.history, nowMs);
@@ -103,8 +107,11 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
   const found = `the HPA was able to successfully calculate a replica count from ${best.description}`;
   return {
     ...decision,
+    warnings,
     cause:
-      best.replicas > replicas ? `${best.description} above target` : 'All metrics below target',
+      decision.replicas > replicas
+        ? `${best.description} above target`
+        : 'All metrics below target',
     currentMetrics,
     conditions: [
       describeStabilization(decision.stabilized - best.replicas),
@@ -161,15 +168,19 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
   if (typeof target !== 'object') {
     const detail = target
       ? `the simulated autoscaler scales only ${scalableKinds.join(', ')}`
-      : `${kind.toLowerCase()}s${kind === 'ReplicationController' ? '' : '.apps'}/scale "${name}" not found`;
+      : `${kind.toLowerCase()}s${kind === 'ReplicationController' ? '' : '.apps'} "${name}" not found`;
     const message = `the HPA controller was unable to get the target's current scale: ${detail}`;
     const write = report(hpa, {}, [['AbleToScale', false, 'FailedGetScale', message]], now);
     return { writes: [write], events: write && [warningEvent(hpa, 'FailedGetScale', detail)] };
   }
   const { replicas: currentReplicas = 1 } = target.spec;
+  state.history ??= newHistory(currentReplicas);
   const plan = planScale(hpa, target, context);
   const { replicas, currentMetrics, cause } = plan;
-  const fields = { currentReplicas, desiredReplicas: replicas, currentMetrics };
+  const desiredReplicas = plan.hasFailed ? hpa.status.desiredReplicas : replicas;
+  const fields = { currentReplicas, desiredReplicas, currentMetrics };
+  const warnings = plan.warnings?.map(({ message }) => message).join() ?? '';
+  const events = warnings === state.warnings ? [] : plan.warnings;
   const gotScale = "the HPA controller was able to get the target's current scale";
   const conditions = [
     ['AbleToScale', true, 'SucceededGetScale', gotScale] as const,
@@ -177,7 +188,11 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
   ];
   if (replicas === currentReplicas) {
     const writes = [report(hpa, fields, conditions, now)];
-    return { writes, events: plan.warnings, requeueAtMs: plan.reviewAtMs };
+    const andThen: Result['andThen'] = (error) => {
+      if (error === undefined) state.warnings = warnings;
+      return {};
+    };
+    return { writes, events, andThen, requeueAtMs: plan.reviewAtMs };
   }
   const summary = `New size: ${replicas}; reason: ${cause}`;
   const write = scale(target, replicas, {

@@ -16,14 +16,9 @@ export interface History {
 /** The longest stabilization window or policy period that validation allows. */
 const maxWindowMs = 3_600_000;
 
-/** These apply without `spec.behavior`. If it is set, the API server fills in its own defaults. */
-const defaultUp: Rules = {
-  policies: [
-    { type: 'Percent', value: 100, periodSeconds: 15 },
-    { type: 'Pods', value: 4, periodSeconds: 15 },
-  ],
-};
-const defaultDown: Rules = { policies: [{ type: 'Percent', value: 100, periodSeconds: 15 }] };
+/** kube-controller-manager's defaults. */
+const syncPeriodMs = 15_000;
+const defaultDownWindowSeconds = 300;
 
 /** The initial replica count is a recommendation too, so a new autoscaler waits to scale down. */
 export const newHistory = (replicas: number): History => ({
@@ -61,44 +56,54 @@ export const limitMessages = {
   ScaleDownLimit: 'the desired replica count is decreasing faster than the maximum scale rate',
 };
 
+/** Returns the furthest count that the policies allow. `sign` is 1 for up and -1 for down. */
+function limitOf(rules: Rules, sign: number, current: number, history: History, nowMs: number) {
+  const policies = rules.selectPolicy === 'Disabled' ? [] : (rules.policies ?? []);
+  const allowances = policies.map(({ type, value, periodSeconds }) => {
+    const start = history.changes
+      .filter(({ atMs }) => atMs + periodSeconds * 1000 > nowMs)
+      .reduce((count, { delta }) => count - delta, current);
+    const round = sign > 0 ? Math.ceil : Math.trunc;
+    const end = type === 'Pods' ? start + sign * value : round(start * (1 + (sign * value) / 100));
+    return Math.max(0, sign * (end - current));
+  });
+  const select = rules.selectPolicy === 'Min' ? Math.min : Math.max;
+  return current + sign * (policies.length > 0 ? select(...allowances) : 0);
+}
+
 /** Moves from `current` toward the last recommendation of `history`. */
 export function decide(spec: Spec, current: number, history: History, nowMs: number): Decision {
   const { minReplicas = 1, maxReplicas, behavior } = spec;
-  const recommended = history.recommendations.at(-1)?.replicas ?? current;
-  const sign = Math.sign(recommended - current);
-  const rules = sign > 0 ? (behavior?.scaleUp ?? defaultUp) : (behavior?.scaleDown ?? defaultDown);
-  const windowMs = (rules.stabilizationWindowSeconds ?? (sign > 0 ? 0 : 300)) * 1000;
-  const recent = history.recommendations.filter(({ untilMs }) => untilMs + windowMs > nowMs);
-  // Distances count in the direction of the recommendation, so one calculation serves both ways.
-  const distance = Math.max(
-    0,
-    Math.min(...recent.map(({ replicas }) => sign * (replicas - current))),
-  );
-  const stabilized = current + sign * distance;
-  const changes = history.changes.filter(({ delta }) => Math.sign(delta) === sign);
-  const policies = rules.selectPolicy === 'Disabled' ? [] : (rules.policies ?? []);
-  const allowances = policies.map(({ type, value, periodSeconds }) => {
-    const used = changes
-      .filter(({ atMs }) => atMs + periodSeconds * 1000 > nowMs)
-      .reduce((total, { delta }) => total + Math.abs(delta), 0);
-    const step = type === 'Pods' ? value : Math.ceil(((current - sign * used) * value) / 100);
-    return Math.max(0, step - used);
-  });
-  const select = rules.selectPolicy === 'Min' ? Math.min : Math.max;
-  const paced =
-    current + sign * Math.min(distance, policies.length > 0 ? select(...allowances) : 0);
-  const replicas = Math.min(Math.max(paced, minReplicas), maxReplicas);
-  let limit: Decision['limit'] = sign > 0 ? 'ScaleUpLimit' : 'ScaleDownLimit';
-  if (replicas === stabilized) limit = 'DesiredWithinRange';
-  else if (replicas === maxReplicas && stabilized > replicas) limit = 'TooManyReplicas';
-  else if (replicas === minReplicas && stabilized < replicas) limit = 'TooFewReplicas';
+  const { scaleUp = {}, scaleDown = {} } = behavior ?? {};
+  const upMs = (scaleUp.stabilizationWindowSeconds ?? 0) * 1000;
+  const downMs = (scaleDown.stabilizationWindowSeconds ?? defaultDownWindowSeconds) * 1000;
+  const recent = (windowMs: number): number[] =>
+    history.recommendations
+      .filter(({ untilMs }) => untilMs + windowMs > nowMs)
+      .map(({ replicas }) => replicas);
+  let stabilized = Math.max(...recent(downMs));
+  // Without `behavior`, the count may double, or grow to 4, once per sync period.
+  const hasJustChanged = history.changes.some(({ atMs }) => atMs + syncPeriodMs > nowMs);
+  let [lowest, highest] = [0, hasJustChanged ? current : Math.max(2 * current, 4)];
+  if (behavior !== undefined) {
+    stabilized = Math.min(stabilized, Math.max(current, Math.min(...recent(upMs))));
+    lowest = limitOf(scaleDown, -1, current, history, nowMs);
+    highest = limitOf(scaleUp, 1, current, history, nowMs);
+  }
+  const replicas = Math.min(Math.max(stabilized, lowest, minReplicas), highest, maxReplicas);
+  let limit: Decision['limit'] = 'DesiredWithinRange';
+  if (stabilized > replicas) limit = highest < maxReplicas ? 'ScaleUpLimit' : 'TooManyReplicas';
+  if (stabilized < replicas) limit = lowest > minReplicas ? 'ScaleDownLimit' : 'TooFewReplicas';
+  const periodsMs = behavior
+    ? [scaleUp, scaleDown].flatMap(({ policies = [] }) =>
+        policies.map(({ periodSeconds }) => periodSeconds * 1000),
+      )
+    : [syncPeriodMs];
   const ends = [
-    ...recent.map(({ untilMs }) => untilMs + windowMs),
-    ...policies.flatMap(({ periodSeconds }) =>
-      changes.map(({ atMs }) => atMs + periodSeconds * 1000),
-    ),
+    ...history.recommendations.flatMap(({ untilMs }) => [untilMs + upMs, untilMs + downMs]),
+    ...history.changes.flatMap(({ atMs }) => periodsMs.map((periodMs) => atMs + periodMs)),
   ];
-  const isAtGoal = replicas === Math.min(Math.max(recommended, minReplicas), maxReplicas);
-  const reviewAtMs = isAtGoal ? Infinity : Math.min(...ends.filter((atMs) => atMs > nowMs));
+  const isHeldBack = replicas !== history.recommendations.at(-1)?.replicas;
+  const reviewAtMs = isHeldBack ? Math.min(...ends.filter((atMs) => atMs > nowMs)) : Infinity;
   return { stabilized, replicas, limit, reviewAtMs };
 }

@@ -4,7 +4,7 @@ import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
 import { formatQuantity, parseQuantity, quantityMilliValue } from '../../apimachinery/quantity.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { getObject } from '../../kinds/validation/field-accessors.js';
-import { isPodReady, type Api, type Pod } from '../framework/reconcile/objects.js';
+import { isPodReady, isTerminating, type Api, type Pod } from '../framework/reconcile/objects.js';
 
 export type Metric = Api<autoscaling.MetricSpec>;
 
@@ -14,7 +14,7 @@ export type PodUsage = (
 ) => readonly { readonly name: string; readonly cpuMillis: number; readonly memoryBytes: number }[];
 
 export interface MetricContext {
-  /** The target's Pods that are neither finished nor terminating. */
+  /** All Pods that the target selects. */
   readonly pods: readonly Pod[];
   readonly replicas: number;
   readonly podUsage: PodUsage;
@@ -32,6 +32,8 @@ export interface Proposal {
 export interface MetricFailure {
   readonly reason: string;
   readonly message: string;
+  /** Names the metric in the summary of all failures. */
+  readonly subject: string;
 }
 
 export function toMillis(value: Json | undefined): number | undefined {
@@ -65,41 +67,49 @@ export function evaluateMetric(metric: Metric, context: MetricContext): Proposal
   const { type, resource = metric.containerResource } = metric;
   const reason = `FailedGet${type}Metric`;
   if (resource === undefined)
-    return { reason, message: `only CPU and memory are simulated, not ${type} metrics` };
+    return {
+      reason,
+      message: `only CPU and memory are simulated, not ${type} metrics`,
+      subject: type,
+    };
   const { name, target } = resource;
   const container = metric.containerResource?.container;
   const isUtilization = target.averageUtilization !== undefined;
   const fail = (detail: string): MetricFailure => ({
     reason,
+    subject: container === undefined ? `${name} resource` : `${container} container`,
     message: `failed to get ${name} ${isUtilization ? 'utilization' : 'usage'}: ${detail}`,
   });
-  const samples: Sample[] = [];
-  for (const pod of context.pods) {
-    const request = isUtilization ? requestOf(pod, name, container) : 0;
-    if (typeof request === 'string') return fail(request);
-    samples.push({ request, usage: usageOf(pod, name, container, context.podUsage) });
-  }
-  const measured = samples.filter(({ usage }) => usage !== undefined);
+  if (!context.pods.some((pod) => context.podUsage(pod).length > 0))
+    return fail(
+      `unable to get metrics for resource ${name}: no metrics returned from resource metrics API`,
+    );
+  const samples = context.pods.map((pod) => ({
+    request: isUtilization ? requestOf(pod, name, container) : 0,
+    ...measure(pod, name, container, context.podUsage),
+  }));
+  const measured = samples.filter(({ state }) => state === 'measured');
   if (measured.length === 0)
     return fail('did not receive metrics for targeted pods (pods might be unready)');
-  const usage = sum(measured.map((sample) => sample.usage ?? 0));
-  const requests = (some: Sample[]): number => sum(some.map(({ request }) => request));
-  if (isUtilization && requests(measured) === 0) return fail(`the request for ${name} is zero`);
-  const valueOver = (some: Sample[]): number =>
-    Math.floor(isUtilization ? (100 * usage) / requests(some) : usage / some.length);
+  for (const { request } of samples) if (typeof request === 'string') return fail(request);
+  if (isUtilization && measured.every(({ request }) => request === 0))
+    return fail(`the request for ${name} is zero`);
   const goal = target.averageUtilization ?? toMillis(target.averageValue) ?? 1;
-  // Before scaling up, Pods without metrics count as idle, because they will soon take some load.
-  const isHigh = valueOver(measured) > goal;
-  const counted = isHigh ? samples : measured;
-  const nano = BigInt(Math.floor(usage / measured.length)) * 1_000_000n;
+  const scale = { goal, isUtilization };
+  const averageMillis = valueOf(measured, { isUtilization: false });
   const current = {
-    averageValue: formatQuantity({ nano, format: 'DecimalSI' }),
-    averageUtilization: isUtilization ? valueOver(measured) : undefined,
+    averageValue: formatQuantity({
+      nano: BigInt(averageMillis) * 1_000_000n,
+      format: name === 'memory' ? 'BinarySI' : 'DecimalSI',
+    }),
+    averageUtilization: isUtilization ? valueOf(measured, scale) : undefined,
   };
-  const subject = `${name} ${container === undefined ? '' : 'container '}resource`;
+  const source = `${name} ${container === undefined ? '' : 'container '}resource`;
   return {
-    replicas: replicasFor(valueOver(counted), goal, counted.length, isHigh, context),
-    description: isUtilization ? `${subject} utilization (percentage of request)` : subject,
+    replicas: replicasFor(samples, scale, context),
+    description: isUtilization
+      ? `${source} utilization (percentage of request)`
+      : `${name} resource`,
     status:
       container === undefined
         ? { type, resource: { name, current } }
@@ -109,27 +119,60 @@ export function evaluateMetric(metric: Metric, context: MetricContext): Proposal
 
 /** Amounts are in thousandths of a core or of a byte. */
 interface Sample {
-  readonly request: number;
-  readonly usage: number | undefined;
+  readonly state: 'measured' | 'missing' | 'unready' | 'ignored';
+  /** A string explains why there is none. */
+  readonly request: number | string;
+  readonly usage: number;
 }
 
-function usageOf(pod: Pod, resource: string, only: string | undefined, podUsage: PodUsage) {
-  // The CPU use of a Pod that is still starting says nothing about the load.
-  const isMeasured = resource === 'memory' || (resource === 'cpu' && isPodReady(pod));
-  const values = (isMeasured ? podUsage(pod) : [])
+interface Target {
+  readonly goal: number;
+  readonly isUtilization: boolean;
+}
+
+function measure(
+  pod: Pod,
+  resource: string,
+  only: string | undefined,
+  podUsage: PodUsage,
+): Omit<Sample, 'request'> {
+  if (isTerminating(pod) || pod.status.phase === 'Failed') return { state: 'ignored', usage: 0 };
+  if (pod.status.phase === 'Pending') return { state: 'unready', usage: 0 };
+  const values = (['cpu', 'memory'].includes(resource) ? podUsage(pod) : [])
     .filter(({ name }) => name === (only ?? name))
     .map(({ cpuMillis, memoryBytes }) => (resource === 'cpu' ? cpuMillis : memoryBytes * 1000));
-  return values.length > 0 ? sum(values) : undefined;
+  if (values.length === 0) return { state: 'missing', usage: 0 };
+  // The CPU use of a Pod that is still starting says nothing about the load.
+  if (resource === 'cpu' && !isPodReady(pod)) return { state: 'unready', usage: 0 };
+  return { state: 'measured', usage: sum(values) };
+}
+
+function valueOf(samples: readonly Sample[], { isUtilization }: Omit<Target, 'goal'>): number {
+  const usage = sum(samples.map((sample) => sample.usage));
+  const requests = sum(samples.map(({ request }) => Number(request)));
+  return Math.floor(isUtilization ? (100 * usage) / requests : usage / samples.length);
 }
 
 function replicasFor(
-  value: number,
-  goal: number,
-  podCount: number,
-  isHigh: boolean,
+  samples: readonly Sample[],
+  target: Target,
   { replicas, tolerance }: MetricContext,
 ): number {
-  const proposed = Math.ceil((podCount * value) / goal);
-  if (isHigh) return value / goal > 1 + tolerance.up ? Math.max(proposed, replicas) : replicas;
-  return value / goal < 1 - tolerance.down ? Math.min(proposed, replicas) : replicas;
+  const { goal, isUtilization } = target;
+  const inState = (wanted: Sample['state']) => samples.filter(({ state }) => state === wanted);
+  const measured = inState('measured');
+  const isHigh = valueOf(measured, target) > goal;
+  // Pods without a usable metric dampen the change: they count as idle before scaling up, and as
+  // fully used before scaling down.
+  const assumed = isHigh
+    ? [...inState('missing'), ...inState('unready')]
+    : inState('missing').map((sample) => ({
+        ...sample,
+        usage: isUtilization ? (Number(sample.request) * Math.max(100, goal)) / 100 : goal,
+      }));
+  const ratio = valueOf([...measured, ...assumed], target) / goal;
+  if (isHigh ? ratio <= 1 + tolerance.up : ratio >= 1 - tolerance.down) return replicas;
+  const proposed = Math.ceil(ratio * (measured.length + assumed.length));
+  if (assumed.length === 0) return proposed;
+  return isHigh ? Math.max(proposed, replicas) : Math.min(proposed, replicas);
 }

@@ -40,13 +40,25 @@ const maxEndpointsPerSlice = 100;
 const zoneOf = (node: Objects['Node'] | undefined): string | undefined =>
   node?.metadata.labels?.['topology.kubernetes.io/zone'];
 
-function buildEndpoint({ pod, ip, isReady, fields }: Backend, cluster: ClusterView): Endpoint {
+function buildEndpoint(
+  { pod, ip, isReady, fields }: Backend,
+  { spec }: Service,
+  cluster: ClusterView,
+): Endpoint {
   const zone = zoneOf(cluster.get('Node', undefined, pod.spec.nodeName ?? ''));
+  const { trafficDistribution } = spec;
+  const hints = {
+    ...(zone !== undefined && { forZones: [{ name: zone }] }),
+    ...(trafficDistribution === 'PreferSameNode' &&
+      fields.nodeName !== undefined && { forNodes: [{ name: fields.nodeName }] }),
+  };
+  const hasHints = isReady && trafficDistribution !== undefined && Object.keys(hints).length > 0;
   return {
     addresses: [ip],
     conditions: { ready: isReady, serving: isPodReady(pod), terminating: isTerminating(pod) },
     ...fields,
     ...(zone !== undefined && { zone }),
+    ...(hasHints && { hints }),
   };
 }
 
@@ -55,12 +67,13 @@ const listOf = <T>(list: T[] | null | undefined): T[] => list ?? [];
 
 /** Distributes a group over the slices that have its ports, and then over new ones. */
 function distribute(
+  service: Service,
   { ports, backends }: BackendGroup,
   slices: readonly Slice[],
   cluster: ClusterView,
 ): [Slice | undefined, Endpoint[]][] {
   const unplaced = new Map(
-    backends.map((backend) => [backend.pod.metadata.uid, buildEndpoint(backend, cluster)]),
+    backends.map((backend) => [backend.pod.metadata.uid, buildEndpoint(backend, service, cluster)]),
   );
   const take = (uid = ''): Endpoint[] => {
     const endpoint = unplaced.get(uid);
@@ -90,10 +103,12 @@ function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): 
   for (const addressType of service.spec.ipFamilies ?? ['IPv4']) {
     const slices = existing.filter((slice) => slice.addressType === addressType);
     const contents = groupBackends(service, addressType, cluster).flatMap((group) =>
-      distribute(group, slices, cluster).map(([slice, endpoints]): (typeof wanted)[number] => [
-        slice,
-        { addressType, ports: group.ports, endpoints },
-      ]),
+      distribute(service, group, slices, cluster).map(
+        ([slice, endpoints]): (typeof wanted)[number] => [
+          slice,
+          { addressType, ports: group.ports, endpoints },
+        ],
+      ),
     );
     // An empty slice tells clients that the Service has been processed and has no endpoints.
     if (contents.length === 0) contents.push([undefined, { addressType, endpoints: [] }]);

@@ -18,7 +18,9 @@ import {
   isInTerminatingNamespace,
   triggerTimeAnnotation,
   watchBackends,
+  portsKey,
   type Backend,
+  type BackendGroup,
   type Service,
 } from './backends.js';
 
@@ -26,6 +28,22 @@ const identity = 'endpoint-controller';
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';
 const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
 const maxAddresses = 1000;
+
+/** In Endpoints, each port is in one subset, with the other ports that have the same Pods. */
+function packByPort(groups: readonly BackendGroup[]): BackendGroup[] {
+  if (groups.length < 2) return [...groups];
+  const packed = new Map<string, BackendGroup>();
+  const ports = new Map(
+    groups.flatMap((group) => group.ports.map((port) => [portsKey([port]), port])),
+  );
+  for (const [key, port] of ports) {
+    const members = groups.filter((group) => group.ports.some((each) => portsKey([each]) === key));
+    const id = members.map((group) => groups.indexOf(group)).join();
+    const backends = members.flatMap((group) => group.backends);
+    packed.set(id, { ports: [...(packed.get(id)?.ports ?? []), port], backends });
+  }
+  return [...packed.values()];
+}
 
 function buildSubsets(service: Service, cluster: ClusterView) {
   const { ipFamilies = [], ports: declared = [], publishNotReadyAddresses } = service.spec;
@@ -39,16 +57,21 @@ function buildSubsets(service: Service, cluster: ClusterView) {
   const kept = new Set(listed.slice(0, maxAddresses));
   const addressesOf = (backends: Backend[], isReady: boolean) =>
     backends
-      .filter((backend) => kept.has(backend) && backend.isReady === isReady)
+      .filter((backend) => backend.isReady === isReady)
       .map(({ ip, fields }) => ({ ip, ...fields }))
       .sort((a, b) => (a.ip < b.ip ? -1 : 1));
-  const subsets = groups
-    .filter(({ backends }) => backends.some((backend) => kept.has(backend)))
-    .map(({ ports, backends }) => ({
-      addresses: addressesOf(backends, true),
-      notReadyAddresses: addressesOf(backends, false),
-      ports: ports.map(({ name, ...port }) => (name === '' ? port : { name, ...port })),
-    }));
+  const subsets = packByPort(
+    groups
+      .map(({ ports, backends }) => ({
+        ports,
+        backends: backends.filter((each) => kept.has(each)),
+      }))
+      .filter(({ backends }) => backends.length > 0),
+  ).map(({ ports, backends }) => ({
+    addresses: addressesOf(backends, true),
+    notReadyAddresses: addressesOf(backends, false),
+    ports: ports.map(({ name, ...port }) => (name === '' ? port : { name, ...port })),
+  }));
   return { subsets, isTruncated: listed.length > maxAddresses };
 }
 

@@ -176,10 +176,12 @@ function findReclaimFailure({
   metadata,
   spec,
 }: Volume): [reason: string, message: string] | undefined {
-  const { persistentVolumeReclaimPolicy: policy, hostPath, nfs } = spec;
+  const { persistentVolumeReclaimPolicy: policy, hostPath, nfs, csi } = spec;
   if (policy === 'Recycle' && !hostPath && !nfs)
     return ['VolumeFailedRecycle', 'No recycler plugin found for the volume!'];
-  if (policy !== 'Delete' || metadata.annotations?.[provisionedByAnnotation]) return undefined;
+  // A CSI driver or an external provisioner deletes its own volumes.
+  if (policy !== 'Delete' || csi || metadata.annotations?.[provisionedByAnnotation])
+    return undefined;
   if (hostPath === undefined) {
     const detail = 'no deletable volume plugin matched';
     return [

@@ -1,7 +1,20 @@
 // Creates the PersistentVolumeClaims of a Pod's generic ephemeral volumes.
-import { controllerReference, isTerminating } from '../framework/reconcile/objects.js';
+import {
+  controllerOf,
+  controllerReference,
+  isTerminating,
+  keyOf,
+  type Pod,
+} from '../framework/reconcile/objects.js';
 import { reconcilerFor, warningEvent } from '../framework/reconcile/reconciler.js';
 import { create } from '../framework/reconcile/writes.js';
+import type { Claim } from './matching.js';
+
+/** A Pod must not use a claim that only happens to have the name of its ephemeral volume. */
+export const findOwnerMismatch = (claim: Claim, pod: Pod): string | undefined =>
+  controllerOf(claim)?.uid === pod.metadata.uid
+    ? undefined
+    : `PVC ${keyOf(claim)} was not created for pod ${keyOf(pod)} (pod is not owner)`;
 
 export const ephemeralVolumeController = reconcilerFor({
   kind: 'Pod',
@@ -23,6 +36,13 @@ export const ephemeralVolumeController = reconcilerFor({
         warningEvent(pod, 'FailedBinding', `ephemeral volume ${volumeName}: ${message}`);
       const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata };
       return create({ ...claim, spec: template.spec }, { onFailure });
+    }),
+    events: pod.spec.volumes?.flatMap(({ name, ephemeral }) => {
+      const claim = cluster.get('PersistentVolumeClaim', undefined, `${keyOf(pod)}-${name}`);
+      const problem = ephemeral && claim && findOwnerMismatch(claim, pod);
+      return problem
+        ? warningEvent(pod, 'FailedBinding', `ephemeral volume ${name}: ${problem}`)
+        : [];
     }),
   }),
 });

@@ -43,9 +43,11 @@ export const findReservedVolume = (claim: Claim, cluster: ClusterView): Volume |
 const zero = { nano: 0n, format: 'DecimalSI' } as const;
 const sizeOf = ({ spec }: Volume): Quantity => parseQuantity(spec.capacity?.['storage']) ?? zero;
 
-export const isTooSmall = (volume: Volume, { spec }: Claim): boolean =>
-  compareQuantities(sizeOf(volume), parseQuantity(spec.resources?.requests?.['storage']) ?? zero) <
-  0;
+export const requestOf = ({ spec }: Claim): Quantity =>
+  parseQuantity(spec.resources?.requests?.['storage']) ?? zero;
+
+export const isTooSmall = (volume: Volume, claim: Claim): boolean =>
+  compareQuantities(sizeOf(volume), requestOf(claim)) < 0;
 
 /** Returns why the volume cannot serve the claim, or undefined if it can. */
 export function findMismatch(volume: Volume, claim: Claim, isReserved = false): string | undefined {

@@ -9,6 +9,8 @@ export interface Attempt {
   readonly nodes: readonly Node[];
   readonly cluster: ClusterView;
   readonly placements: Placements;
+  /** True if an earlier attempt has chosen volumes for the Pod's unbound claims. */
+  readonly hasChosenVolumes: boolean;
 }
 
 /** Returns the reasons why a Node does not fit, or undefined if it does. */

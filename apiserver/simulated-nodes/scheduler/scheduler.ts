@@ -82,6 +82,8 @@ class Scheduler {
     neighbors: new Set<string>(),
     volumes: new Set<string>(),
   };
+  /** The UIDs of the pending Pods for which volumes have been chosen. */
+  readonly #withChosenVolumes = new Set<string>();
   #nodes: Node[] | undefined;
   #attempts = 0;
 
@@ -92,6 +94,8 @@ class Scheduler {
 
   onPodChange(before: Pod | undefined, after: Pod | undefined): string[] {
     const { placements, waitingFor } = this;
+    if (before !== undefined && (after === undefined || after.spec.nodeName !== undefined))
+      this.#withChosenVolumes.delete(before.metadata.uid);
     if (after === undefined || isPodFinished(after)) {
       const pod = after ?? before;
       if (pod === undefined) return [];
@@ -110,7 +114,8 @@ class Scheduler {
     const key = keyOf(pod);
     placements.release(pod);
     for (const keys of Object.values(waitingFor)) keys.delete(key);
-    const attempt = { pod, nodes: this.#listNodes(cluster), cluster, placements };
+    const hasChosenVolumes = this.#withChosenVolumes.has(pod.metadata.uid);
+    const attempt = { pod, nodes: this.#listNodes(cluster), cluster, placements, hasChosenVolumes };
     const node = selectNode(attempt, this.#attempts++);
     if (typeof node === 'string') {
       this.#wait(pod);
@@ -120,7 +125,10 @@ class Scheduler {
     // The Pod counts from now on, because other Pods are scheduled while its writes are in flight.
     placements.place(pod, name);
     const claimWrites = planClaims(attempt, node) ?? [];
-    if (claimWrites.length > 0) this.#wait(pod);
+    if (claimWrites.length > 0) {
+      this.#withChosenVolumes.add(pod.metadata.uid);
+      this.#wait(pod);
+    }
     const binding = bind(pod, name, {
       onSuccess: () => normalEvent(pod, 'Scheduled', `Successfully assigned ${key} to ${name}`),
       onFailure: ({ message }) =>

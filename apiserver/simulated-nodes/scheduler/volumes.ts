@@ -1,5 +1,6 @@
 // Schedules around PersistentVolumeClaims. A bound claim restricts the Nodes. For a claim that
 // waits for its first consumer, the scheduler picks a volume or asks the provisioner for one.
+import { compareQuantities } from '../../apimachinery/quantity.js';
 import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.js';
 import {
   isTerminating,
@@ -8,12 +9,14 @@ import {
   type Pod,
 } from '../../controllers/framework/reconcile/objects.js';
 import { update, type Write } from '../../controllers/framework/reconcile/writes.js';
+import { findOwnerMismatch } from '../../controllers/volumes/ephemeral.js';
 import {
   annotate,
   classOf,
   findReservedVolume,
   findVolumes,
   noProvisioner,
+  requestOf,
   reserve,
   selectedNodeAnnotation,
   type Claim,
@@ -58,6 +61,8 @@ const topologyLabels = ['zone', 'region'].flatMap((name) => {
 
 /** A volume's zone and region labels restrict the Nodes. `__` separates alternatives. */
 export const volumeZone: Filter = (attempt) => {
+  // kube-scheduler does not apply these labels to the volumes that it chooses itself.
+  if (attempt.hasChosenVolumes) return undefined;
   const demands = volumesOf(attempt).flatMap(({ metadata: { labels = {} } }) =>
     topologyLabels.flatMap((label) =>
       labels[label.key] ? { ...label, values: labels[label.key]?.split('__') ?? [] } : [],
@@ -76,16 +81,19 @@ export const volumeZone: Filter = (attempt) => {
 
 function findClaimProblem(name: string, { pod, cluster }: Attempt): string | undefined {
   const claim = cluster.get('PersistentVolumeClaim', pod.metadata.namespace, name);
+  const isEphemeral = !pod.spec.volumes?.some(
+    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === name,
+  );
   if (claim === undefined) {
-    return pod.spec.volumes?.some(
-      ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === name,
-    )
+    return !isEphemeral
       ? `persistentvolumeclaim "${name}" not found`
       : `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`;
   }
   if (isTerminating(claim)) return `persistentvolumeclaim "${name}" is being deleted`;
   if (claim.status.phase === 'Lost')
     return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ''}"`;
+  const mismatch = isEphemeral ? findOwnerMismatch(claim, pod) : undefined;
+  if (mismatch !== undefined) return mismatch;
   const awaitsConsumer =
     claim.spec.volumeName === undefined &&
     classOf(claim, cluster)?.volumeBindingMode === 'WaitForFirstConsumer';
@@ -99,8 +107,7 @@ const isReachable = ({ spec }: Volume, node: Node): boolean =>
   matchesNodeSelector(spec.nodeAffinity.required, node);
 
 export const volumeBinding: Filter = (attempt) => {
-  const { pod, cluster } = attempt;
-  const names = claimNamesOf(pod);
+  const names = claimNamesOf(attempt.pod);
   if (names.length === 0) return undefined;
   const problem = names.map((name) => findClaimProblem(name, attempt)).find(Boolean);
   if (problem !== undefined) return problem;
@@ -122,7 +129,8 @@ export function planClaims(attempt: Attempt, node: Node): (Write | undefined)[] 
   const { cluster } = attempt;
   const taken = new Set<Volume>();
   const writes: (Write | undefined)[] = [];
-  for (const claim of claimsOf(attempt).filter((each) => !isBound(each))) {
+  const unbound = claimsOf(attempt).filter((each) => !isBound(each));
+  for (const claim of unbound.sort((a, b) => compareQuantities(requestOf(a), requestOf(b)))) {
     const selected = claim.metadata.annotations?.[selectedNodeAnnotation];
     const reserved = findReservedVolume(claim, cluster);
     if (selected !== undefined || reserved !== undefined) {

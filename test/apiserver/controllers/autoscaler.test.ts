@@ -32,7 +32,7 @@ test.each([
   ['honors its own tolerance', scaleUp({ tolerance: '50m' }), [54, 54], 3, 'DesiredWithinRange'],
   ['counts unready Pods as idle', {}, [100, null], 2, 'DesiredWithinRange'],
   ['stops at the maximum', { maxReplicas: 3 }, [200], 3, 'TooManyReplicas'],
-  ['limits its rate', {}, [500], 5, 'ScaleUpLimit'],
+  ['limits its rate', {}, [500], 4, 'ScaleUpLimit'],
   ['can be forbidden to scale up', scaleUp({ selectPolicy: 'Disabled' }), [500], 1, 'ScaleUpLimit'],
   [
     'reads memory',
@@ -45,7 +45,7 @@ test.each([
     'rejects external metrics',
     { metrics: [{ type: 'External' }] },
     [1],
-    1,
+    undefined,
     'FailedGetExternalMetric',
   ],
   ['raises a target to the minimum', { minReplicas: 3 }, [1], 3, 'SucceededRescale'],
@@ -58,6 +58,7 @@ test.each([
 test('an autoscaler names the container that has no request', () => {
   expect(start({}, {})([100]).events).toEqual([
     'FailedGetResourceMetric: failed to get cpu utilization: missing request for cpu in container app of Pod p0',
+    expect.stringMatching(/^FailedComputeMetricsReplicas: invalid metrics \(1 invalid out of 1\)/),
   ]);
 });
 
@@ -68,6 +69,14 @@ test('an autoscaler scales down five minutes after the use has dropped', () => {
   expect(step([1, 1], 400).events).toEqual([
     'SuccessfulRescale: New size: 1; reason: All metrics below target',
   ]);
+});
+
+test('an autoscaler without a behavior doubles the count at most every 15 seconds', () => {
+  const step = start({ maxReplicas: 20 });
+  const busy = (count) => Array(count).fill(500);
+  expect(step(busy(3)).desiredReplicas).toBe(6);
+  expect(step(busy(6), 1)).toMatchObject({ desiredReplicas: 6, requeueAt: 15 });
+  expect(step(busy(6), 15).desiredReplicas).toBe(12);
 });
 
 test('a scaling policy counts the changes within its period', () => {

@@ -41,3 +41,29 @@ test('EndpointSlices hold 100 endpoints, and a change rewrites only the slice th
   expect(actionsFor(pods.slice(1))).toEqual(['update s0']);
   expect(actionsFor([])).toEqual(['update s0', 'delete s1', 'delete s2']);
 });
+
+test('Endpoints list a port once, with all Pods that have it', () => {
+  const [, first, second] = backends(3);
+  const ports = [{ name: 'http', containerPort: 8080, protocol: 'TCP' }];
+  const named = { ...first, spec: { containers: [{ name: 'app', ports }] } };
+  const both = service('web', {
+    ports: [
+      { name: 'a', port: 80, targetPort: 'http' },
+      { name: 'b', port: 81 },
+    ],
+  });
+  const [{ object }] = reconcile(endpointsController, [both, named, second]).writes;
+  expect(object.subsets).toMatchObject([
+    { ports: [{ port: 8080 }], addresses: { length: 1 } },
+    { ports: [{ port: 81 }], addresses: { length: 2 } },
+  ]);
+});
+
+test('trafficDistribution gives hints to ready endpoints', () => {
+  const local = service('web', { trafficDistribution: 'PreferSameNode' });
+  const [{ object }] = reconcile(endpointSliceController, [local, ...backends(2)]).writes;
+  expect(object.endpoints.map(({ hints }) => hints)).toEqual([
+    undefined,
+    { forNodes: [{ name: 'node-1' }] },
+  ]);
+});

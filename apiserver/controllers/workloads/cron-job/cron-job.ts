@@ -18,7 +18,7 @@ import {
 import { create, remove, updateStatus, type Write } from '../../framework/reconcile/writes.js';
 import { finishedCondition, type Job } from '../job/pods.js';
 import { byAge } from '../ownership.js';
-import { formatLocalTime, lastTimeMs, nextTimeMs } from './times.js';
+import { findDueRun, formatLocalTime, nextTimeMs } from './times.js';
 
 type CronJob = Objects['CronJob'];
 
@@ -111,10 +111,14 @@ function planRun(
   { cluster, nowMs }: ReconcileContext,
 ): Run {
   const { metadata, spec, status } = cronJob;
-  const afterMs = Date.parse(status.lastScheduleTime ?? metadata.creationTimestamp);
-  const dueMs = lastTimeMs(schedule, afterMs, nowMs);
-  const requeueAtMs = nextTimeMs(schedule, dueMs ?? afterMs);
-  if (dueMs === undefined && requeueAtMs === Infinity) {
+  const afterMs = Math.max(
+    Date.parse(status.lastScheduleTime ?? metadata.creationTimestamp),
+    // A run that is past its deadline is skipped without an Event.
+    nowMs - (spec.startingDeadlineSeconds ?? Infinity) * 1000 - 1,
+  );
+  const { dueMs, dueCount } = findDueRun(schedule, afterMs, nowMs);
+  const requeueAtMs = nextTimeMs(schedule, dueMs ?? (dueCount > 0 ? nowMs : afterMs));
+  if (requeueAtMs === Infinity) {
     const message = `invalid schedule: ${spec.schedule} : time difference between two schedules is less than 1 second`;
     return { events: [warningEvent(cronJob, 'InvalidSchedule', message)] };
   }
@@ -122,15 +126,13 @@ function planRun(
   const lastScheduleTime = formatTime(dueMs);
   const name = `${metadata.name}-${Math.floor(dueMs / 60_000)}`;
   if (cluster.get('Job', metadata.namespace, name)) return { requeueAtMs, lastScheduleTime };
-  if (Math.floor((nowMs - dueMs) / 1000) > (spec.startingDeadlineSeconds ?? Infinity)) {
-    const time = new Date(dueMs).toUTCString().replace('GMT', '+0000');
-    const message = `Missed scheduled time to start a job: ${time}`;
-    return { requeueAtMs, events: [warningEvent(cronJob, 'MissSchedule', message)] };
-  }
+  const advice =
+    'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
+  const events = dueCount > 100 ? [warningEvent(cronJob, 'TooManyMissedTimes', advice)] : [];
   if (spec.concurrencyPolicy === 'Forbid' && active.length > 0) {
     const message =
       'Not starting job because prior execution is running and concurrency policy is Forbid';
-    return { requeueAtMs, events: [normalEvent(cronJob, 'JobAlreadyActive', message)] };
+    return { requeueAtMs, events: [...events, normalEvent(cronJob, 'JobAlreadyActive', message)] };
   }
   const replaced = spec.concurrencyPolicy === 'Replace' ? active : [];
   const creation = create(buildJob(cronJob, name, formatLocalTime(dueMs, schedule)), {
@@ -139,7 +141,7 @@ function planRun(
       warningEvent(cronJob, 'FailedCreate', `Error creating job: ${message}`),
   });
   const writes = [...replaced.map((job) => deleteJob(cronJob, job)), creation];
-  return { writes, requeueAtMs, lastScheduleTime, replaced };
+  return { writes, events, requeueAtMs, lastScheduleTime, replaced };
 }
 
 function buildJob(cronJob: CronJob, name: string, scheduledTime: string): KubeObject {
@@ -162,9 +164,10 @@ const deleteJob = (cronJob: CronJob, job: Job): Write =>
   });
 
 function pruneHistory(cronJob: CronJob, jobs: readonly Job[], type: string, limit = Infinity) {
-  const finished = jobs.filter(
-    (job) => finishedCondition(job)?.type === type && !isTerminating(job),
-  );
+  const startOf = ({ status }: Job): string => status.startTime ?? '';
+  const finished = jobs
+    .filter((job) => finishedCondition(job)?.type === type)
+    .sort((a, b) => startOf(a).localeCompare(startOf(b)));
   return finished
     .slice(0, Math.max(0, finished.length - limit))
     .map((job) => deleteJob(cronJob, job));

@@ -58,6 +58,24 @@ export function nextTimeMs(schedule: Schedule, afterMs: number): number {
   return Infinity;
 }
 
+/**
+ * Returns the run to start now, and estimates how many are due, from the gap between the first two.
+ * Like kube-controller-manager, it looks back only one or two such gaps, so a schedule with uneven
+ * gaps may have no run to make up.
+ */
+export function findDueRun(
+  schedule: Schedule,
+  afterMs: number,
+  nowMs: number,
+): { dueMs: number | undefined; dueCount: number } {
+  const firstMs = nextTimeMs(schedule, afterMs);
+  if (firstMs > nowMs) return { dueMs: undefined, dueCount: 0 };
+  const gapMs = nextTimeMs(schedule, firstMs) - firstMs;
+  const dueCount = Math.floor((nowMs - firstMs) / gapMs) + 1;
+  if (dueCount === 1) return { dueMs: firstMs, dueCount };
+  return { dueMs: lastTimeMs(schedule, firstMs + (dueCount - 2) * gapMs, nowMs), dueCount };
+}
+
 /** Returns the last time in (`afterMs`, `nowMs`], without visiting all that were missed. */
 export function lastTimeMs(schedule: Schedule, afterMs: number, nowMs: number): number | undefined {
   let lastMs = nextTimeMs(schedule, afterMs);

@@ -76,6 +76,16 @@ test.each([
   expect(result.requeueAt).toBe(spec.suspend ? undefined : 180);
 });
 
+test.each([
+  ['says nothing about a run that is past its deadline', { startingDeadlineSeconds: 10 }, 150, []],
+  ['warns about more than 100 missed runs', {}, 6060, ['SuccessfulCreate', 'TooManyMissedTimes']],
+  ['makes up no run long after a burst of them', { schedule: '0,30 1 * * *' }, 36_000, []],
+])('a CronJob %s', (_, spec, seconds, reasons) => {
+  const { events, requeueAt } = reconcile(cronJobController, [cronJob('c', spec)], seconds);
+  expect(events.map((event) => event.split(':')[0])).toEqual(reasons);
+  expect(requeueAt).toBeGreaterThan(seconds);
+});
+
 test('a Job is annotated with its scheduled time in the time zone of the CronJob', () => {
   const object = cronJob('c', { schedule: '0 20 * * *', timeZone: 'America/New_York' });
   const [{ object: created }] = reconcile(cronJobController, [object], 3600).writes;
