@@ -8,16 +8,21 @@ import { startCluster } from '../../../apiserver/index.js';
 
 /** The controllers under comparison, by the names that both implementations use. */
 const comparedControllers = [
+  'cronjob-controller',
   'daemonset-controller',
   'deployment-controller',
   'disruption-controller',
   'endpoints-controller',
   'endpointslice-controller',
+  'ephemeral-volume-controller',
+  'horizontal-pod-autoscaler-controller',
   'job-controller',
   'persistentvolume-binder-controller',
+  'pod-garbage-collector-controller',
   'replicaset-controller',
   'replicationcontroller-controller',
   'statefulset-controller',
+  'taint-eviction-controller',
   'ttl-after-finished-controller',
 ];
 
@@ -27,6 +32,9 @@ const programFlags = {
     `--controllers=${comparedControllers.join(',')}`,
     // These are off by default in Kubernetes 1.34, and frontdesk serves a later version.
     '--feature-gates=DeploymentReplicaSetTerminatingReplicas=true,MaxUnavailableStatefulSet=true',
+    '--horizontal-pod-autoscaler-sync-period=3s',
+    // Otherwise the CPU use of a Pod is ignored for its first 15 seconds.
+    '--horizontal-pod-autoscaler-cpu-initialization-period=0s',
   ],
 };
 
@@ -36,7 +44,7 @@ const findProgram = (name) =>
     .map((dir) => join(dir, name))
     .find(existsSync);
 
-export const hasRealControllers = Object.keys(programFlags).every(findProgram);
+export const missingPrograms = Object.keys(programFlags).filter((name) => !findProgram(name));
 
 export async function startClusters() {
   const errors = [];
@@ -69,7 +77,11 @@ export async function startClusters() {
 }
 
 function startProgram(name, flags) {
-  const child = spawn(findProgram(name), flags, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(findProgram(name), flags, {
+    // A CronJob without a time zone follows that of the controller.
+    env: { ...process.env, TZ: 'UTC' },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   const exited = once(child, 'exit');
   let output = '';
   child.stderr.on('data', (chunk) => (output = (output + chunk).slice(-4000)));

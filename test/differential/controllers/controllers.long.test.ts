@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { until } from '../../support/until.js';
-import { replicaSet } from '../../support/workloads.js';
-import { hasRealControllers, startClusters } from './clusters.js';
+import { replicaSet, service } from '../../support/workloads.js';
+import { missingPrograms, startClusters } from './clusters.js';
 import { snapshotter } from './snapshot.js';
 import { create, refTo } from './steps.js';
 
@@ -24,17 +24,29 @@ let ready;
 
 /** The real programs cannot report readiness without a port, so a probe workload shows it. */
 async function start() {
+  if (missingPrograms.length > 0)
+    throw new Error(`${missingPrograms.join(' and ')} must be on PATH or in KUBE_BIN_DIR`);
   clusters = await startClusters();
-  await run({ steps: [create(replicaSet('probe'))] }, 2 * stepTimeoutMs);
+  // The scheduler's messages count the Nodes, so all of them exist before any scenario starts.
+  for (const node of scenarios.flatMap(({ nodes = [] }) => nodes))
+    await Promise.all(
+      [clusters.ours, clusters.reference].map((each) => each.client().create(node)),
+    );
+  await run({ steps: [create(replicaSet('probe'), service('probe'))] }, 2 * stepTimeoutMs);
 }
 
 let namespaceCount = 0;
 
-async function run({ steps }, timeoutMs = stepTimeoutMs) {
-  const namespace = `scenario-${(namespaceCount += 1)}`;
+async function run(scenario, timeoutMs = stepTimeoutMs) {
+  const { steps, cases = new Map(), namespace = `scenario-${(namespaceCount += 1)}` } = scenario;
   const sides = [clusters.ours, clusters.reference].map((cluster) => {
     const client = cluster.client();
-    return { cluster, client, namespace, snapshot: snapshotter(client, namespace) };
+    return {
+      cluster,
+      client,
+      namespace,
+      snapshot: snapshotter(client, { ...scenario, namespace }),
+    };
   });
   for (const { client } of sides) {
     await client.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -43,29 +55,47 @@ async function run({ steps }, timeoutMs = stepTimeoutMs) {
   for (const [index, step] of steps.entries()) {
     await Promise.all(sides.map(step));
     const [ours, reference] = await converge(sides, timeoutMs);
-    expect({ step: index + 1, ...ours }).toEqual({ step: index + 1, ...reference });
+    const differences = listDifferences(ours, reference);
+    const inputs = [...cases]
+      .filter(([id]) => differences.some((line) => new RegExp(`\\b${id}\\b`).test(line)))
+      .map(([id, values]) => `${id}: ${JSON.stringify(values)}`);
+    if (differences.length > 0)
+      throw new Error([`after step ${index + 1}:`, ...differences, ...inputs].join('\n'));
   }
+}
+
+function listDifferences(ours, real, path = []) {
+  if (isDeepStrictEqual(ours, real)) return [];
+  if (!(ours instanceof Object && real instanceof Object))
+    return [`${path.join('.')}: ours ${JSON.stringify(ours)}, real ${JSON.stringify(real)}`];
+  return Object.keys({ ...ours, ...real })
+    .sort()
+    .flatMap((key) => listDifferences(ours[key], real[key], [...path, key]));
 }
 
 /**
  * Nothing shows when the real controllers have finished. This returns the snapshots once they have
- * been equal twice in a row, with our controllers idle, or else after the timeout.
+ * been equal twice in a row, with our controllers idle, or have not changed for `timeoutMs`.
  */
 async function converge(sides, timeoutMs) {
-  const deadlineMs = performance.now() + timeoutMs;
-  for (let agreed; ; await delay(pollMs)) {
+  const lastMs = performance.now() + 4 * timeoutMs;
+  for (let previous, changedMs; ;) {
     clusters.checkPrograms();
     await clusters.ours.advanceTime(0);
-    const [ours, reference] = await Promise.all(sides.map(({ snapshot }) => snapshot()));
-    const isEqual = isDeepStrictEqual(ours, reference);
-    if (isEqual ? isDeepStrictEqual(ours, agreed) : performance.now() > deadlineMs)
-      return [ours, reference];
-    agreed = isEqual ? ours : undefined;
+    const startMs = performance.now();
+    const snapshots = await Promise.all(sides.map(({ snapshot }) => snapshot()));
+    const isStable = isDeepStrictEqual(snapshots, previous);
+    if (!isStable) [previous, changedMs] = [snapshots, startMs];
+    if (isStable && isDeepStrictEqual(...snapshots)) return snapshots;
+    if (startMs > Math.min(changedMs + timeoutMs, lastMs)) return snapshots;
+    // Both servers run in this process, so snapshots must leave them time for the real controllers.
+    await delay(Math.max(pollMs, 6 * (performance.now() - startMs)));
   }
 }
 
-const suite = hasRealControllers ? describe : describe.skip;
-const prefix = hasRealControllers ? '' : 'NOT RUN, needs kube-controller-manager: ';
+const isSkipped = missingPrograms.length > 0 && process.env['CI'] !== 'true';
+const suite = isSkipped ? describe.skip : describe;
+const prefix = isSkipped ? 'NOT RUN, needs kube-controller-manager: ' : '';
 
 suite(`${prefix}the simulated controllers act like the real ones`, () => {
   const compare = async (scenario) => {
@@ -78,14 +108,7 @@ suite(`${prefix}the simulated controllers act like the real ones`, () => {
     expect(clusters?.errors ?? []).toEqual([]);
   });
 
-  describe('in separate namespaces', () => {
-    const concurrent = scenarios.filter(({ isExclusive }) => !isExclusive);
-    for (const scenario of concurrent)
-      test.concurrent(scenario.name, () => compare(scenario), testTimeoutMs);
-  });
-
-  describe('with changes to the whole cluster', () => {
-    for (const scenario of scenarios.filter(({ isExclusive }) => isExclusive))
-      test(scenario.name, () => compare(scenario), testTimeoutMs);
-  });
+  // The scenarios that wait for the real controllers' timers start first.
+  for (const scenario of scenarios.sort((a, b) => (b.isSlow ?? false) - (a.isSlow ?? false)))
+    test.concurrent(scenario.name, () => compare(scenario), testTimeoutMs);
 });

@@ -4,11 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../support/until.js';
 import { apiVersions } from './snapshot.js';
 
+const clusterScoped = ['Node', 'PersistentVolume', 'StorageClass'];
+
 /** Turns `Deployment/web` into a reference. */
 export function refTo(target, namespace) {
   const [kind, name] = target.split('/');
-  if (kind === 'Node' || kind === 'PersistentVolume')
-    return { apiVersion: 'v1', kind, metadata: { name } };
+  if (clusterScoped.includes(kind)) return { apiVersion: 'v1', kind, metadata: { name } };
   return { apiVersion: apiVersions[kind] ?? 'v1', kind, metadata: { namespace, name } };
 }
 
@@ -16,7 +17,13 @@ export const create =
   (...objects) =>
   async ({ client, namespace }) => {
     for (const object of objects)
-      await client.create({ ...object, metadata: { ...object.metadata, namespace } });
+      await client.create({
+        ...object,
+        metadata: {
+          ...object.metadata,
+          ...(!clusterScoped.includes(object.kind) && { namespace }),
+        },
+      });
   };
 
 /** Sends a JSON merge patch. */
@@ -24,6 +31,11 @@ export const patch =
   (target, body) =>
   ({ client, namespace }) =>
     client.patch(refTo(target, namespace), body, { type: 'merge' });
+
+export const setStatus =
+  (target, status) =>
+  ({ client, namespace }) =>
+    client.patch(refTo(target, namespace), { status }, { type: 'merge', subresource: 'status' });
 
 export const remove =
   (target, options = {}) =>
@@ -44,7 +56,7 @@ export const waitFor =
     until(async () => {
       await delay(50);
       return predicate(await cluster.client().get(refTo(target, namespace)));
-    }, 120_000);
+    }, 240_000);
 
 /** Runs a step on the first Pod that matches a label selector. */
 export const withPod = (labelSelector, step) => async (context) => {

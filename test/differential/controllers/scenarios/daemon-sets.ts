@@ -10,8 +10,11 @@ const onNode1 = {
 };
 const surging = { updateStrategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 0 } } };
 const label = (node, value) => patch(`Node/${node}`, { metadata: { labels: { agent: value } } });
-const taint = (effect) =>
-  patch('Node/node-2', { spec: { taints: effect && [{ key: 'dedicated', effect }] } });
+const reserved = { key: 'reserved', effect: 'NoSchedule' };
+const taint = (...effects) =>
+  patch('Node/agents', {
+    spec: { taints: [reserved, ...effects.map((effect) => ({ key: 'dedicated', effect }))] },
+  });
 
 export const scenarios = [
   {
@@ -54,7 +57,28 @@ export const scenarios = [
   },
   {
     name: 'a DaemonSet follows the taints of Nodes',
-    isExclusive: true,
-    steps: [create(daemonSet('agent')), taint('NoExecute'), taint('NoSchedule'), taint(null)],
+    nodes: [
+      {
+        apiVersion: 'v1',
+        kind: 'Node',
+        metadata: { name: 'agents', labels: { 'frontdesk.test/simulated': 'true' } },
+        spec: { taints: [reserved] },
+      },
+    ],
+    // The taint eviction controller may delete the Pod first.
+    racingReasons: ['SuccessfulDelete'],
+    steps: [
+      create(
+        daemonSet('agent', {
+          template: podTemplate('agent', {
+            nodeSelector: { 'frontdesk.test/simulated': 'true' },
+            tolerations: [reserved],
+          }),
+        }),
+      ),
+      taint('NoExecute'),
+      taint('NoSchedule'),
+      taint(),
+    ],
   },
 ];

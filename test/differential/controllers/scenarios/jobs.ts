@@ -1,5 +1,5 @@
 import { job } from '../../../support/workloads.js';
-import { create, patch, remove, together, waitFor } from '../steps.js';
+import { create, patch, remove, together, waitFor, withPod } from '../steps.js';
 
 const finished = (name) =>
   waitFor(`Job/${name}`, ({ status }) =>
@@ -58,6 +58,17 @@ export const scenarios = [
         ),
       ),
       together(complete('leader-0'), finished('leader')),
+    ],
+  },
+  {
+    name: 'Job: a Pod that is deleted before it is scheduled',
+    isSlow: true,
+    steps: [
+      create(job('stuck', { podReplacementPolicy: 'Failed' }, { nodeSelector: { no: 'where' } })),
+      together(
+        withPod('app=stuck', remove),
+        waitFor('Job/stuck', ({ status }) => status.failed === 1 && status.active === 1),
+      ),
     ],
   },
   {

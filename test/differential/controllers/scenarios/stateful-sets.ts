@@ -40,6 +40,14 @@ export const scenarios = [
     ],
   },
   {
+    name: 'a StatefulSet without rollingUpdate restores a Pod that it has not yet updated',
+    steps: [
+      create(statefulSet('db', { replicas: 3, ...rolling(undefined), ...withImage('db:1') })),
+      change(withImage('db:2', 'never-ready')),
+      remove('Pod/db-0'),
+    ],
+  },
+  {
     name: 'an OnDelete StatefulSet updates only deleted and failed Pods',
     steps: [
       create(statefulSet('db', { replicas: 2, updateStrategy: { type: 'OnDelete' } })),

@@ -1,3 +1,4 @@
+import { pod } from '../../../support/reconcile.js';
 import { claim, volume } from '../../../support/workloads.js';
 import { create, together, waitFor } from '../steps.js';
 
@@ -33,4 +34,14 @@ export const scenarios = [
     ],
   },
   { name: 'PersistentVolumeClaim: the default class', steps: [create(claim('data'))] },
+  {
+    name: 'PersistentVolumeClaim: an ephemeral volume',
+    steps: [
+      create(
+        pod('web', {
+          volumes: [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: claim('').spec } } }],
+        }),
+      ),
+    ],
+  },
 ];
