@@ -225,6 +225,10 @@ export const mayImport = {
   'apiserver/testing': ['apiserver/index'],
   cli: [
     'apiserver/server',
+    'apiserver/test-controls',
+    'apiserver/auth/authorization/authorizer',
+    'apiserver/auth/authorization/rbac/policy-rule',
+    'apiserver/pki/self-signed',
     'console',
     'apiserver/flags',
     'apiserver/http/endpoints/version',

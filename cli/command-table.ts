@@ -34,6 +34,12 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import('./try/try.js')).tryWorkloads,
     flags: async () => (await import('./try/flags.js')).tryFlags,
   },
+  'test-controller': {
+    usage: '[-f FILE|DIR] --sample FILE... | --scenario FILE [FLAGS] -- COMMAND',
+    summary: 'Find bugs in a controller by running it under crashes and API faults.',
+    load: async () => (await import('./test-controller/test-controller.js')).testController,
+    flags: async () => (await import('./test-controller/flags.js')).testControllerFlags,
+  },
   apply: {
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
     summary: 'Create or update objects from manifests.',

@@ -53,7 +53,7 @@ function nameOf(item: unknown): string | undefined {
 }
 
 /** Appends a key to a path. A key with dots, such as a label key, goes in brackets. */
-const joinPath = (path: string, name: string): string => {
+export const joinPath = (path: string, name: string): string => {
   if (!/^[\w-]+$/.test(name)) return `${path}[${JSON.stringify(name)}]`;
   return path === '' ? name : `${path}.${name}`;
 };

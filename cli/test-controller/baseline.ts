@@ -1,0 +1,77 @@
+// What the clean runs have shown, step by step.
+import { isRejected } from '../../apiserver/test-controls/match.js';
+import type { Checkpoint } from './clean-run.js';
+import { compare, writesBetween, type Difference } from './compare.js';
+import type { Snapshot } from './journal.js';
+import { keyOf, learnRandomSuffixes, normalize, type State } from './normalize.js';
+import { isBackground } from './run.js';
+import type { IgnoreRule } from './scenario.js';
+
+/** Steps are identified by their index in `Scenario.steps`. */
+export class Baseline {
+  /** The checkpoints of the first clean runs, by run and step. */
+  readonly runs: readonly (readonly Checkpoint[])[];
+  readonly reduceKey: (key: string) => string;
+  /** The resources that the controller watches once it has started. */
+  readonly watchedResources: readonly string[];
+  readonly #ignore: readonly IgnoreRule[];
+  readonly #states: State[][] = [];
+  /** The fields that the controller changes from time to time, without a cause. */
+  readonly #periodic = new Set<string>();
+
+  constructor(runs: readonly (readonly Checkpoint[])[], ignore: readonly IgnoreRule[]) {
+    this.runs = runs;
+    this.#ignore = ignore;
+    this.reduceKey = learnRandomSuffixes(
+      runs.map((run) =>
+        [...(run.at(-1)?.snapshot.histories.values() ?? [])].map(({ latest }) => keyOf(latest)),
+      ),
+    );
+    for (const run of runs) this.add(run);
+    const watched = this.checkpoints(0).map(({ requests }) =>
+      requests
+        .filter((record) => record.verb === 'watch' && !isRejected(record) && !isBackground(record))
+        .map(({ resource }) => resource),
+    );
+    this.watchedResources = watched.reduce((common, own) =>
+      common.filter((resource) => own.includes(resource)),
+    );
+  }
+
+  checkpoints(index: number): Checkpoint[] {
+    return this.runs.flatMap((run) => run[index] ?? []);
+  }
+
+  normalize(snapshot: Snapshot): State {
+    return normalize(snapshot, { ignore: this.#ignore, reduceKey: this.reduceKey });
+  }
+
+  compare(index: number, state: State): Difference[] {
+    return compare(this.#states[index] ?? [], state);
+  }
+
+  add(run: readonly Checkpoint[]): void {
+    for (const [index, { snapshot }] of run.entries())
+      (this.#states[index] ??= []).push(this.normalize(snapshot));
+  }
+
+  /**
+   * Adds a clean run that went on waiting after its last step. Returns how the state changed
+   * during that wait. Any such difference means that the clean runs were cut short.
+   */
+  addLongRun(run: readonly Checkpoint[], late: Snapshot): Difference[] {
+    this.add(run);
+    const index = run.length - 1;
+    const states = this.#states[index] ?? [];
+    const state = this.normalize(late);
+    const differences = this.compare(index, state).filter(({ type }) => type !== 'changes');
+    for (const { message } of writesBetween(states.at(-1) ?? state, state))
+      this.#periodic.add(message);
+    states.push(state);
+    return differences;
+  }
+
+  isPeriodic({ message }: Difference): boolean {
+    return this.#periodic.has(message);
+  }
+}

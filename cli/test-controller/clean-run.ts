@@ -1,0 +1,90 @@
+// Runs the scenario without faults, and records the state after each step.
+import type { RequestRecord } from '../../apiserver/test-controls/types.js';
+import { summarizeWrites } from './evidence.js';
+import type { Snapshot } from './journal.js';
+import { seconds, Stopwatch, type Run } from './run.js';
+import type { Step } from './scenario.js';
+import { InconclusiveError } from './settings.js';
+
+export interface Checkpoint {
+  readonly snapshot: Snapshot;
+  /** The controller's requests during the step. */
+  readonly requests: readonly RequestRecord[];
+  readonly idleMs: number;
+  readonly writeCount: number;
+}
+
+const maxConnectMs = 15_000;
+/** A controller that writes this often until the timeout is never idle for long enough. */
+const manyWrites = 200;
+
+/** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
+export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
+  const afterId = run.lastRequestId;
+  await run.perform(step);
+  const { quietMs, timeoutMs } = run.settings;
+  const watch = new Stopwatch(run);
+  for (;;) {
+    await run.tick();
+    checkProcess(run, watch);
+    // A controller that has started its watches has nothing else to wait for.
+    const isStarted = step.action.type === 'start' && run.watches().length > 0;
+    const isQuiet = run.quietMs >= (isStarted ? quietMs / 3 : quietMs);
+    const isExpired =
+      watch.idleMs >= timeoutMs + quietMs ||
+      (watch.wallMs >= timeoutMs && watch.writeCount > manyWrites && !isQuiet);
+    if ((isQuiet || isExpired) && run.isConnected) {
+      const unmet = await run.unmetConditions(step);
+      if (isQuiet && unmet.length === 0) break;
+      if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
+    }
+    watch.checkProgress(timeoutMs);
+  }
+  const { idleMs, writeCount } = watch;
+  return { snapshot: await run.snapshot(), requests: run.requests(afterId), idleMs, writeCount };
+}
+
+function checkProcess(run: Run, watch: Stopwatch): void {
+  const { exits, log } = run.controller;
+  const [exit] = exits.slice(-1);
+  const hasConnected = run.lastRequestId > 0;
+  if (exit !== undefined && (!hasConnected || watch.isCrashLooping)) {
+    const hints = log.some((line) => /address already in use|EADDRINUSE/i.test(line))
+      ? ['A port is in use. Replace each port in the command with {port}.']
+      : [];
+    const when = hasConnected
+      ? `, and has now exited ${exits.length} times`
+      : ' before it connected';
+    const suffix = exit.startsWith('could not') ? '' : when;
+    throw new InconclusiveError(`the controller ${exit}${suffix}`, hints);
+  }
+  const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
+  if (!hasConnected && watch.idleMs >= limitMs)
+    throw new InconclusiveError(`the controller did not connect within ${seconds(limitMs)}`, [
+      'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.',
+    ]);
+}
+
+async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly string[]) {
+  const within = `within ${seconds(run.settings.timeoutMs)}`;
+  const pods = (await run.environment.controls.diagnose()).filter((line) =>
+    line.startsWith('Pod '),
+  );
+  const details = [...unmet, ...summarizeWrites(run, afterId), ...pods];
+  return unmet.length > 0
+    ? new InconclusiveError(`a wait condition was not met ${within}`, details)
+    : new InconclusiveError(`the controller did not settle ${within}`, [
+        ...details,
+        'If it updates a field periodically, list the field under "ignore" in a scenario.',
+      ]);
+}
+
+/** Waits for as long as a run with a fault may, to reveal work that follows a long pause. */
+export async function waitForLateWrites(run: Run, timeoutMs: number): Promise<Snapshot> {
+  const watch = new Stopwatch(run);
+  while (watch.idleMs < timeoutMs || run.quietMs < run.settings.quietMs / 3) {
+    await run.tick();
+    watch.checkProgress(timeoutMs);
+  }
+  return run.snapshot();
+}

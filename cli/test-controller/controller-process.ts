@@ -1,0 +1,69 @@
+// The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
+import { ProcessGroup } from './process-group.js';
+
+export interface ControllerDeps {
+  readonly command: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** Runs before each start. */
+  readonly prepare: () => Promise<void>;
+}
+
+const maxLogLines = 30;
+const minBackOffMs = 200;
+const maxBackOffMs = 10_000;
+
+export class ControllerProcess {
+  /** The latest output of all starts, with a line for each kill and exit. */
+  readonly log: string[] = [];
+  /** Describes each exit that was not a kill. */
+  readonly exits: string[] = [];
+  readonly #deps: ControllerDeps;
+  #group: ProcessGroup | undefined;
+  /** The monotonic time at which a controller that has exited is due to restart. */
+  #restartAtMs = Infinity;
+
+  constructor(deps: ControllerDeps) {
+    this.#deps = deps;
+  }
+
+  get isRunning(): boolean {
+    return this.#group !== undefined;
+  }
+
+  get isRunnable(): boolean {
+    return this.#group?.isRunnable === true;
+  }
+
+  async start(): Promise<void> {
+    const { command, env, prepare } = this.#deps;
+    this.#restartAtMs = Infinity;
+    await prepare();
+    const group = new ProcessGroup(command, { env, onLine: this.#append });
+    this.#group = group;
+    void group.ended.then((description) => {
+      if (this.#group !== group) return;
+      this.#group = undefined;
+      this.#append(`(the controller ${description})`);
+      const backOffMs = Math.min(minBackOffMs * 2 ** this.exits.length, maxBackOffMs);
+      this.#restartAtMs = performance.now() + backOffMs;
+      this.exits.push(description);
+    });
+  }
+
+  async restartIfDue(): Promise<void> {
+    if (performance.now() >= this.#restartAtMs) await this.start();
+  }
+
+  async kill(): Promise<void> {
+    const group = this.#group;
+    this.#group = undefined;
+    this.#restartAtMs = Infinity;
+    if (group === undefined) return;
+    await group.kill();
+    this.#append('(frontdesk killed the controller)');
+  }
+
+  readonly #append = (line: string): void => {
+    if (this.log.push(line) > maxLogLines) this.log.shift();
+  };
+}

@@ -1,0 +1,127 @@
+// The flags of `frontdesk test-controller`. They have their own file so that help does not load the
+// server.
+import {
+  durationIn,
+  integerIn,
+  list,
+  nonEmpty,
+  oneOf,
+} from '../../apiserver/flags/parser/value-parsers.js';
+import { flags } from '../../apiserver/flags/server-flags.js';
+
+export const writeFaultTypes = ['crash', 'lost-response', 'conflict', 'server-error'] as const;
+export const stepFaultTypes = [
+  'watch-lag',
+  'watch-close',
+  'watch-expiry',
+  'downtime',
+  'restart',
+  'stale-list',
+  'watch-stall',
+] as const;
+const faultTypes = [...writeFaultTypes, ...stepFaultTypes];
+export type FaultType = (typeof faultTypes)[number];
+
+export const defaultFaultTypes = faultTypes.filter((type) => type !== 'watch-stall');
+
+function parseFaultTypes(text: string): readonly FaultType[] {
+  const names = list(text).map(oneOf(...faultTypes, 'default'));
+  if (names.length === 0) throw new Error('name at least one fault');
+  return names.flatMap((name) => (name === 'default' ? defaultFaultTypes : name));
+}
+
+function parseServiceAccount(text: string): { namespace: string | undefined; name: string } {
+  const [, namespace, name] = /^(?:([^/:]+)[/:])?([^/:]+)$/.exec(text) ?? [];
+  if (name === undefined) throw new Error('expected NAME or NAMESPACE/NAME');
+  return { namespace, name };
+}
+
+const dayMs = 24 * 3600_000;
+
+export const testControllerFlags = {
+  filename: {
+    letter: 'f',
+    value: 'FILE|DIR',
+    fallback: undefined,
+    help: 'Manifests to install before the controller starts, such as CRDs and RBAC. Repeatable.',
+    isRepeated: true,
+    parse: nonEmpty,
+  },
+  sample: {
+    value: 'FILE|DIR',
+    fallback: undefined,
+    help: 'Manifests to apply as one step. Repeatable. The last step deletes all samples.',
+    isRepeated: true,
+    parse: nonEmpty,
+  },
+  scenario: {
+    value: 'FILE',
+    fallback: undefined,
+    help: 'File with the steps to run, in place of --sample.',
+    parse: nonEmpty,
+  },
+  namespace: {
+    letter: 'n',
+    value: 'NAME',
+    fallback: 'default',
+    help: "Namespace to create first, for manifests that name none and for the controller's kubeconfig.",
+    parse: nonEmpty,
+  },
+  'service-account': {
+    value: '[NAMESPACE/]NAME',
+    fallback: undefined,
+    help: 'Run the controller with the permissions of this ServiceAccount, not as an administrator.',
+    parse: parseServiceAccount,
+  },
+  faults: {
+    value: 'LIST',
+    fallback: 'default',
+    help: `Faults to apply: ${faultTypes.join(', ')}. "default" is all but watch-stall.`,
+    isRepeated: true,
+    parse: parseFaultTypes,
+  },
+  replay: {
+    value: 'RUN',
+    fallback: undefined,
+    help: 'After the clean runs, perform only the run with this ID.',
+    parse: nonEmpty,
+  },
+  parallel: {
+    value: 'COUNT',
+    fallback: undefined,
+    help: 'Number of concurrent runs. Defaults to 1, or to twice the number of cores (at most 8) if the command has a {port} placeholder.',
+    parse: integerIn(1, 64),
+  },
+  'time-budget': {
+    value: 'DURATION',
+    fallback: undefined,
+    help: 'Stop after this time. An unfinished sweep is inconclusive.',
+    parse: durationIn(1, dayMs),
+  },
+  timeout: {
+    value: 'DURATION',
+    fallback: undefined,
+    help: 'Time that the controller has to finish a step. Defaults to 70s, and to 11m after a stalled watch.',
+    parse: durationIn(100, dayMs),
+  },
+  'quiet-period': {
+    value: 'DURATION',
+    fallback: '3s',
+    help: 'Time without a change after which a step of a clean run is finished.',
+    parse: durationIn(100, 3600_000),
+  },
+  output: {
+    letter: 'o',
+    value: 'FORMAT',
+    fallback: 'text',
+    help: 'Output format: text, json or junit. Progress goes to stderr.',
+    parse: oneOf('text', 'json', 'junit'),
+  },
+  'simulated-nodes': {
+    value: 'COUNT',
+    fallback: '3',
+    help: 'Number of simulated nodes.',
+    parse: integerIn(1, 5000),
+  },
+  'pod-behavior-file': flags['pod-behavior-file'],
+};

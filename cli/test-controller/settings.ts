@@ -1,0 +1,37 @@
+// What stays the same for all runs of a sweep.
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import type { Scenario } from './scenario.js';
+
+export interface ServiceAccountRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface Settings {
+  /** The controller's command, with its placeholders. */
+  readonly command: readonly string[];
+  readonly setup: readonly SourceManifest[];
+  readonly scenario: Scenario;
+  readonly namespace: string;
+  readonly serviceAccount: ServiceAccountRef | undefined;
+  readonly simulatedNodes: number;
+  readonly podBehaviorFile: string | undefined;
+  readonly quietMs: number;
+  readonly timeoutMs: number;
+  /** The timeout after a stalled watch. */
+  readonly stallTimeoutMs: number;
+  /** A temporary directory, in which each run creates its own. */
+  readonly directory: string;
+  /** Aborts on Ctrl-C, and when the time budget is spent. */
+  readonly signal: AbortSignal;
+}
+
+/** The run cannot decide anything. In a clean run, this ends the sweep. */
+export class InconclusiveError extends Error {
+  readonly details: readonly string[];
+
+  constructor(message: string, details: readonly string[] = []) {
+    super(message);
+    this.details = details;
+  }
+}

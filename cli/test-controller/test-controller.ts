@@ -1,0 +1,153 @@
+// `frontdesk test-controller` runs a controller through a scenario, first without faults and then
+// with one fault at a time, and reports the runs that end differently.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import {
+  parseArguments,
+  requireFlag,
+  UsageError,
+  type FlagValues,
+} from '../../apiserver/flags/parser/parse.js';
+import { describeFailure } from '../output/error-message.js';
+import { printable } from '../output/sanitize.js';
+import { exitCodeFor } from '../try/run-command.js';
+import { testControllerFlags } from './flags.js';
+import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
+import { killAllProcessGroups } from './process-group.js';
+import { formatters } from './report.js';
+import { seconds } from './run.js';
+import { loadScenario, loadSetup, scenarioFromSamples, type Scenario } from './scenario.js';
+import { InconclusiveError, type Settings } from './settings.js';
+import { Sweep, type SweepOptions } from './sweep.js';
+
+type Flags = FlagValues<typeof testControllerFlags>;
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+const exitCodes = { passed: 0, failed: 1, inconclusive: 2 };
+/** kopf retries a failed handler after 60 s, and client-go renews a watch within 10 minutes. */
+const defaultTimeoutMs = 70_000;
+const defaultStallTimeoutMs = 11 * 60_000;
+
+export async function testController(argv: readonly string[]): Promise<number> {
+  try {
+    return await run(argv);
+  } catch (error) {
+    // The exit code 1 is reserved for findings.
+    throw error instanceof UsageError ? error : new UsageError(describeFailure(error).line);
+  }
+}
+
+async function run(argv: readonly string[]): Promise<number> {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const [own, command] = [argv.slice(0, end), argv.slice(end + 1)];
+  if (command.length === 0 || command[0] === '')
+    throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
+  const { flags, positionals } = parseArguments(testControllerFlags, own);
+  if (positionals[0] !== undefined)
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
+    );
+  const inputs = await readInputs(flags, command);
+  const options: SweepOptions = {
+    faults: requireFlag(flags, 'faults'),
+    replay: flags.replay,
+    parallel: chooseParallelism(flags, command, inputs.scenario),
+    replayCommand: (id) => formatReplayCommand(own, id, command),
+    onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
+  };
+  const stopping = new AbortController();
+  let interruption: NodeJS.Signals | undefined;
+  const onSignal = (signal: NodeJS.Signals): void => {
+    if (interruption !== undefined) process.exit(exitCodeFor(signal));
+    interruption = signal;
+    stopping.abort(new InconclusiveError(`the sweep was interrupted by ${signal}`));
+  };
+  const budget = startTimeBudget(flags['time-budget'], stopping);
+  const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  const cleanUp = (): void => {
+    killAllProcessGroups();
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  };
+  process.on('exit', cleanUp);
+  for (const signal of signals) process.on(signal, onSignal);
+  try {
+    const settings = { ...inputs, directory, signal: stopping.signal };
+    const report = await new Sweep(settings, options).perform();
+    process.stdout.write(formatters[requireFlag(flags, 'output')](report));
+    return interruption === undefined ? exitCodes[report.result] : exitCodeFor(interruption);
+  } finally {
+    clearTimeout(budget);
+    cleanUp();
+    process.off('exit', cleanUp);
+    for (const signal of signals) process.off(signal, onSignal);
+  }
+}
+
+function startTimeBudget(ms: number | undefined, stopping: AbortController) {
+  if (ms === undefined) return undefined;
+  return setTimeout(() => {
+    stopping.abort(new InconclusiveError(`the time budget of ${seconds(ms)} was spent`));
+  }, ms);
+}
+
+async function readInputs(
+  flags: Flags,
+  command: readonly string[],
+): Promise<Omit<Settings, 'directory' | 'signal'>> {
+  const { sample, scenario: path, 'service-account': account, timeout } = flags;
+  if (sample !== undefined && path !== undefined)
+    throw new UsageError('--sample and --scenario cannot be combined');
+  const source = sample ?? path;
+  if (source === undefined)
+    throw new UsageError('name the objects to test with: --sample FILE or --scenario FILE');
+  const scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
+  const namespace = requireFlag(flags, 'namespace');
+  if (scenario.optionalPermissions.length > 0 && account === undefined)
+    throw new UsageError(`${source}: optionalPermissions needs --service-account`);
+  return {
+    command,
+    setup: await loadSetup(flags.filename),
+    scenario,
+    namespace,
+    serviceAccount: account && { namespace: account.namespace ?? namespace, name: account.name },
+    simulatedNodes: requireFlag(flags, 'simulated-nodes'),
+    podBehaviorFile: flags['pod-behavior-file'],
+    quietMs: requireFlag(flags, 'quiet-period'),
+    timeoutMs: timeout ?? defaultTimeoutMs,
+    stallTimeoutMs: timeout ?? defaultStallTimeoutMs,
+  };
+}
+
+/** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */
+function chooseParallelism(
+  { parallel }: Flags,
+  command: readonly string[],
+  { webhooks }: Scenario,
+) {
+  const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
+  if (webhooks === undefined && uses('{cert-dir}'))
+    throw new UsageError('{cert-dir} needs a scenario with "webhooks: {}"');
+  if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
+    throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
+  if (webhooks === undefined || uses(webhookPortPlaceholder))
+    return parallel ?? (hasPortPlaceholder(command) ? Math.min(8, 2 * availableParallelism()) : 1);
+  if ((parallel ?? 1) === 1) return 1;
+  throw new UsageError(`--parallel with webhooks needs ${webhookPortPlaceholder} in the command`);
+}
+
+/** These flags select runs or the format. Every flag of this command takes a value. */
+const droppedFlag = /^(?:--(?:faults|replay|output|time-budget)(?:=|$)|-o)/;
+
+function formatReplayCommand(own: readonly string[], id: string, command: readonly string[]) {
+  const kept: string[] = [];
+  for (let at = 0; at < own.length;) {
+    const word = own[at] ?? '';
+    const length = /^(?:--[^=]+|-.)$/.test(word) ? 2 : 1;
+    if (!droppedFlag.test(word)) kept.push(...own.slice(at, at + length));
+    at += length;
+  }
+  const words = ['frontdesk', 'test-controller', ...kept, '--replay', id, '--', ...command];
+  return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
+}

@@ -1,0 +1,8 @@
+apiVersion: example.com/v1
+kind: Website
+metadata:
+  name: shop
+spec:
+  domain: shop.example
+  image: nginx
+  replicas: 3
