@@ -95,6 +95,7 @@ export interface SimulationConfig {
   /** 0 disables the simulation. */
   readonly nodeCount: number;
   readonly isStrict: boolean;
+  readonly timing: 'instant' | 'realistic';
   readonly behaviorFile: string | undefined;
 }
 
@@ -254,6 +255,7 @@ type Values = FlagValues<typeof flags>;
 const simulation = (values: Values): SimulationConfig => ({
   nodeCount: requireFlag(values, 'simulated-nodes'),
   isStrict: requireFlag(values, 'simulation-strict'),
+  timing: requireFlag(values, 'simulation-timing'),
   behaviorFile: values['pod-behavior-file'],
 });
 

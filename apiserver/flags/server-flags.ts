@@ -211,6 +211,12 @@ export const flags = {
     help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails.',
     parse: boolean,
   },
+  'simulation-timing': {
+    value: 'MODE',
+    fallback: 'instant',
+    help: 'With --simulated-nodes, how long Pods take to start and stop: instant, or realistic, which adds 1.5 seconds of ContainerCreating and honors probe delays and sleeps in hooks.',
+    parse: oneOf('instant', 'realistic'),
+  },
   'pod-behavior-file': {
     value: 'FILE',
     fallback: undefined,

@@ -52,11 +52,15 @@ export class Simulation implements SimulationHooks {
   #onPauseChange = (): void => undefined;
 
   constructor(
-    settings: Omit<SimulationSettings, 'podUsage'>,
+    settings: Omit<SimulationSettings, 'podUsage' | 'podMemories'>,
     controllers: readonly SimulatedController[],
     clock: Clock,
   ) {
-    this.settings = { ...settings, podUsage: (pod) => podUsage(pod, settings.behaviors) };
+    this.settings = {
+      ...settings,
+      podMemories: new Map(),
+      podUsage: (pod) => podUsage(pod, settings.behaviors),
+    };
     this.clock = new SimulatedClock(clock);
     this.#controllers = controllers;
   }
@@ -77,7 +81,17 @@ export class Simulation implements SimulationHooks {
   }
 
   readonly connectToPod: SimulationHooks['connectToPod'] = (rest, call, pod) =>
-    connectToPod({ rest, clock: this.clock, behaviors: this.settings.behaviors }, call, pod);
+    connectToPod(
+      {
+        rest,
+        clock: this.clock,
+        behaviors: this.settings.behaviors,
+        podMemories: this.settings.podMemories,
+        cluster: this.cluster,
+      },
+      call,
+      pod,
+    );
 
   readonly readMetrics: SimulationHooks['readMetrics'] = (rest, call) =>
     readMetrics(rest, call, this.settings.podUsage);

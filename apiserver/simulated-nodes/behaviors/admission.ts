@@ -1,15 +1,19 @@
 // Rejects an invalid behavior annotation on a Pod or a Pod template, so that the client sees the
-// error when it applies the manifest. Warns about one on the workload itself, which has no effect.
+// error when it applies the manifest. Warns about one on the workload itself, which has no effect,
+// and about a misspelled key.
 import { InputError } from '../../../runtime/fields.js';
 import type { AdmissionPlugin } from '../../admission/chain.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
+import { didYouMean } from '../../flags/parser/suggest.js';
+import { fallbackClassAnnotation } from '../../kinds/default-class.js';
 import {
   getObject,
   getObjects,
   getString,
   valueAt,
 } from '../../kinds/validation/field-accessors.js';
+import { indexAnnotation, simulatedLabel, stoppedAnnotation } from '../nodes.js';
 import { parseBehaviorAnnotation } from './parse.js';
 import { behaviorAnnotation, overrideAnnotation } from './plan.js';
 
@@ -26,6 +30,8 @@ export const podBehaviorAdmission: AdmissionPlugin = {
   name: 'PodBehavior',
   validate: ({ resource, object, oldObject, name, warn }) => {
     const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
+    for (const at of [[], path?.length ? path : template])
+      for (const message of checkKeys(object, oldObject, [...at, 'metadata'])) warn(message);
     if (path === undefined) return;
     const own = ['metadata', 'annotations', behaviorAnnotation];
     const isAdded = valueAt(object, own) !== undefined && valueAt(oldObject, own) === undefined;
@@ -46,6 +52,42 @@ export const podBehaviorAdmission: AdmissionPlugin = {
     }
   },
 };
+
+const knownKeys = {
+  annotations: [
+    behaviorAnnotation,
+    overrideAnnotation,
+    stoppedAnnotation,
+    indexAnnotation,
+    fallbackClassAnnotation,
+  ],
+  labels: [simulatedLabel],
+};
+const prefix = 'frontdesk.test/';
+const withoutPrefix = (key: string): string => key.slice(key.indexOf('/') + 1);
+const allNames = Object.values(knownKeys).flat().map(withoutPrefix);
+
+/** Returns a warning for each new label or annotation that is meant for frontdesk but is unknown. */
+function* checkKeys(
+  object: JsonObject | undefined,
+  oldObject: JsonObject | undefined,
+  metadata: readonly string[],
+): Generator<string> {
+  for (const [map, known] of Object.entries(knownKeys)) {
+    const path = [...metadata, map];
+    for (const key of Object.keys(getObject({ map: valueAt(object, path) }, 'map') ?? {})) {
+      if (!key.startsWith('frontdesk') || known.includes(key)) continue;
+      const name = withoutPrefix(key);
+      const isOurs = key.startsWith(prefix) || allNames.includes(name);
+      if (!isOurs || valueAt(oldObject, [...path, key]) !== undefined) continue;
+      const hint =
+        key.startsWith(prefix) && allNames.includes(name)
+          ? `; move it to the ${map === 'labels' ? 'annotations' : 'labels'}`
+          : didYouMean(name, allNames, prefix);
+      yield `${path.join('.')}: ${key} has no effect${hint}`;
+    }
+  }
+}
 
 function findProblem(text: string, spec: JsonObject | undefined): string | undefined {
   const names = ['initContainers', 'containers', 'ephemeralContainers']

@@ -7,6 +7,9 @@ export interface LogLine {
   readonly text: string;
 }
 
+export const formatOutput = (lines: readonly LogLine[]): string =>
+  lines.map(({ text }) => `${text}\n`).join('');
+
 export interface Prediction {
   /** Infinity if the command never exits. */
   durationMs: number;

@@ -26,8 +26,13 @@ const behaviorNames: readonly PodBehaviorName[] = [
   'manual',
 ];
 
-/** A validated PodBehaviorOptions. */
+/** The validated PodBehaviorOptions for one container, combined. */
 export interface Behavior {
+  /** The effects of `pending`, `image-pull-error` and `slow-terminate`. */
+  readonly createAfterMs?: number | undefined;
+  readonly pullFailures?: number | undefined;
+  readonly stopAfterMs?: number | undefined;
+  /** One of the other names, which decide how the container runs, and its delay. */
   readonly name?: PodBehaviorName | undefined;
   readonly delayMs?: number | undefined;
   readonly exitCode?: number | undefined;
@@ -87,25 +92,59 @@ const behaviorKeys = [
   'container',
 ];
 
-/** @throws InputError if `input` is not a PodBehavior. */
-export const parseBehavior = (input: unknown): Behavior[] =>
-  [input].flat().map((item) => {
-    const field = fieldsOf(isString(item) ? { name: item } : item, 'behavior', behaviorKeys);
-    const text = field('name', string);
-    const name = behaviorNames.find((known) => known === text);
-    if (name !== text)
-      throw new InputError(`unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`);
-    return {
-      name,
-      delayMs: field('delay', duration),
-      exitCode: field('exitCode', integer(1, 255)),
-      failures: field('failures', integer(0, 1_000_000)),
-      logs: field('logs', lines),
-      cpuMillis: field('cpu', quantityIn(1)),
-      memoryBytes: field('memory', quantityIn(1000)),
-      container: field('container', string),
-    };
-  });
+function parseItem(item: unknown): Behavior {
+  const field = fieldsOf(isString(item) ? { name: item } : item, 'behavior', behaviorKeys);
+  const text = field('name', string);
+  const name = behaviorNames.find((known) => known === text);
+  if (name !== text)
+    throw new InputError(`unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`);
+  const delayMs = field('delay', duration);
+  const common = {
+    exitCode: field('exitCode', integer(1, 255)),
+    failures: field('failures', integer(0, 1_000_000)),
+    logs: field('logs', lines),
+    cpuMillis: field('cpu', quantityIn(1)),
+    memoryBytes: field('memory', quantityIn(1000)),
+    container: field('container', string),
+  };
+  if (name === 'pending') return { ...common, createAfterMs: delayMs ?? Infinity };
+  if (name === 'slow-terminate') return { ...common, stopAfterMs: delayMs ?? Infinity };
+  if (name !== 'image-pull-error') return { ...common, name, delayMs };
+  const { failures = Infinity, ...others } = common;
+  return { ...others, createAfterMs: delayMs, pullFailures: failures };
+}
+
+/** Returns why a parameter would have no effect. */
+function findUnused(behavior: Behavior): string | undefined {
+  const { name = '', delayMs, exitCode, failures, createAfterMs, pullFailures } = behavior;
+  const { stopAfterMs } = behavior;
+  const effect = delayMs ?? exitCode ?? failures ?? createAfterMs ?? pullFailures ?? stopAfterMs;
+  if (name === 'manual' && effect !== undefined)
+    return 'manual cannot be combined with delay, exitCode, failures or another behavior';
+  const fails = ['fail', 'crash-loop', 'oom-kill'].includes(name) || failures !== undefined;
+  if (exitCode === undefined || fails) return undefined;
+  return 'exitCode has no effect without failures, or the name fail, crash-loop or oom-kill';
+}
+
+/**
+ * Returns one behavior for each container that is named, and one for the others.
+ * @throws InputError if `input` is not a PodBehavior.
+ */
+export function parseBehavior(input: unknown): Behavior[] {
+  const combined = new Map<string | undefined, Behavior>();
+  for (const item of [input].flat()) {
+    const { container, ...fields } = parseItem(item);
+    const earlier = combined.get(container) ?? { container };
+    const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+    if (given.some(([key]) => key in earlier))
+      throw new InputError(`${show(item)} conflicts with an earlier item for the same container`);
+    combined.set(container, { ...earlier, ...Object.fromEntries(given) });
+  }
+  const behaviors = [...combined.values()];
+  const unused = behaviors.map(findUnused).find(Boolean);
+  if (unused !== undefined) throw new InputError(unused);
+  return behaviors;
+}
 
 /** Parses a name or JSON. @throws InputError if it is not a PodBehavior. */
 export function parseBehaviorAnnotation(text: string): Behavior[] {

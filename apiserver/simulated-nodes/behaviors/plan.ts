@@ -2,10 +2,20 @@
 // outcomes that the kubelet follows.
 import { matchesPattern } from '../../../runtime/wildcard.js';
 import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
 import { predictCommand, type LogLine, type Prediction } from './command.js';
+import { environmentOf, expand, unknownValue } from './environment.js';
+import { withLifecycleDelays, withLifecycleFailures } from './lifecycle.js';
 import { parseBehavior, parseBehaviorAnnotation, type Behavior, type Rule } from './parse.js';
-import { checkConfig, checkImage, checkPort, checkStart } from './spec-rules.js';
+import {
+  checkAdmission,
+  checkConfig,
+  checkImage,
+  checkSandbox,
+  checkStart,
+  type PodProblem,
+} from './spec-rules.js';
 import type { PodBehaviorFunction } from './types.js';
 
 export const behaviorAnnotation = 'frontdesk.test/behavior';
@@ -20,65 +30,99 @@ export interface BehaviorSources {
   readonly rules: readonly Rule[];
 }
 
+export interface PlanOptions {
+  /** Whether Pods take time to start, and probes and hooks take the time that their spec gives. */
+  readonly isRealistic?: boolean;
+  /** The source of the Node, and of the variables that come from ConfigMaps and Secrets. */
+  readonly cluster?: ClusterView | undefined;
+}
+
+export interface RunEvent {
+  readonly afterMs: number;
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
 /** One run of a container. Times count from its start, and Infinity means never. */
 export interface Run {
+  /** The time until the startup probe succeeds. */
+  readonly startedAfterMs?: number;
   readonly readyAfterMs: number;
   readonly exitAfterMs: number;
   readonly exitCode: number;
   readonly reason?: string;
-  /** Why the runtime cannot start the process. */
-  readonly startError?: string | undefined;
-  readonly failsPostStart?: boolean;
-  /** The errors of the probes that cannot run. */
-  readonly probeErrors?: Readonly<Record<string, string | undefined>>;
+  readonly events?: readonly RunEvent[];
 }
 
 export interface ContainerPlan {
   readonly container: Container;
   readonly role: Role;
   readonly behavior: Behavior;
-  /** The time from the Pod's start until the container is created. */
+  /** The time from the Pod's start until the image is pulled and the container is created. */
   readonly createAfterMs: number;
+  readonly pullFailures: number;
+  /** The messages of `InvalidImageName`, `CreateContainerConfigError` and `StartError`. */
   readonly imageError?: string | undefined;
   readonly configError?: string | undefined;
-  readonly pullFailures: number;
+  readonly startError?: string | undefined;
+  readonly postStartMs: number;
   /** The first `failures` attempts are `failedRun`, and the others are `run`. */
   readonly failures: number;
   readonly failedRun: Run;
   readonly run: Run;
-  /** The time that the container takes to stop after SIGTERM. */
+  readonly preStopMs: number;
+  readonly failsPreStop?: boolean;
+  /** The time that the container takes to stop after SIGTERM, and its exit code then. */
   readonly stopAfterMs: number;
-  readonly logs: readonly LogLine[];
+  readonly stopExitCode: number;
+  /** Undefined if the container's output is unknown. */
+  readonly logs: readonly LogLine[] | undefined;
 }
 
 export interface PodPlan {
   /** In the order init containers and sidecars, containers, ephemeral containers. */
   readonly containers: readonly ContainerPlan[];
   readonly isManual: boolean;
-  /** Why the Pod's behavior is invalid. No container of such a Pod starts. */
-  readonly error?: string;
+  /** The time from the Pod's start until it has a sandbox and an address. */
+  readonly sandboxAfterMs: number;
+  readonly rejection: PodProblem | undefined;
+  readonly sandboxError: PodProblem | undefined;
 }
 
-export function planPod(pod: Pod, sources: BehaviorSources): PodPlan {
+/** It exceeds a second, so that objects that are created in turn get different timestamps. */
+const realisticSandboxMs = 1500;
+
+export function planPod(pod: Pod, sources: BehaviorSources, options: PlanOptions = {}): PodPlan {
+  const { isRealistic = false, cluster } = options;
   let chosen: readonly Behavior[] | undefined;
-  let error: string | undefined;
+  let configError: string | undefined;
   try {
     chosen = chooseForPod(pod, sources);
-  } catch (thrown) {
-    error = `invalid Pod behavior: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
+  } catch (error) {
+    configError = `invalid Pod behavior: ${error instanceof Error ? error.message : String(error)}`;
   }
+  const hasBehavior = (container: Container): boolean =>
+    chosen !== undefined || sources.rules.some((rule) => matchesRule(rule, pod, container));
   const containers = containersOf(pod).map(([container, role]) => {
     const behavior =
       pick(chosen ?? [], container, role === 'main') ??
       findByRule(sources.rules, pod, container, role) ??
       {};
-    const plan = planContainer(pod, container, role, behavior);
-    const isExplicit =
-      chosen !== undefined || sources.rules.some((rule) => matchesRule(rule, pod, container));
-    return isExplicit ? plan : withSpecRules(pod, plan);
+    const instant = planContainer(pod, { container, role, behavior }, options);
+    const plan = isRealistic ? withLifecycleDelays(instant) : instant;
+    if (configError !== undefined) return { ...plan, configError };
+    return hasBehavior(container) ? plan : withSpecRules(pod, plan, options);
   });
-  const isManual = containers.some(({ behavior }) => behavior.name === 'manual');
-  return error === undefined ? { containers, isManual } : { containers, isManual, error };
+  const followsSpec = !pod.spec.containers.some(hasBehavior);
+  const node = pod.spec.os && cluster?.get('Node', undefined, pod.spec.nodeName ?? '');
+  return {
+    containers,
+    isManual: containers.some(({ behavior }) => behavior.name === 'manual'),
+    sandboxAfterMs: isRealistic ? realisticSandboxMs : 0,
+    rejection: followsSpec ? checkAdmission(pod, node) : undefined,
+    sandboxError: followsSpec ? checkSandbox(pod) : undefined,
+  };
 }
 
 export const containersOf = ({ spec }: Pick<Pod, 'spec'>): (readonly [Container, Role])[] => [
@@ -136,14 +180,23 @@ const completes: Run = { readyAfterMs: 0, exitAfterMs: 0, exitCode: 0 };
 export const restartPolicyOf = ({ spec }: Pod, container: Container, role: Role): string =>
   role === 'ephemeral' ? 'Never' : (container.restartPolicy ?? spec.restartPolicy ?? 'Always');
 
-function planContainer(
+function predictContainer(
   pod: Pod,
   container: Container,
-  role: Role,
-  behavior: Behavior,
+  { cluster }: PlanOptions,
+): Prediction | undefined {
+  const environment = environmentOf(pod, container, cluster);
+  const argv = argvOf(container).map((word) => expand(word, environment));
+  return argv.some((word) => word.includes(unknownValue)) ? undefined : predictCommand(argv);
+}
+
+function planContainer(
+  pod: Pod,
+  { container, role, behavior }: Pick<ContainerPlan, 'container' | 'role' | 'behavior'>,
+  options: PlanOptions,
 ): ContainerPlan {
-  const { name, delayMs, failures } = behavior;
-  const prediction = predictCommand(argvOf(container));
+  const { name, delayMs, failures, createAfterMs = 0, pullFailures = 0, stopAfterMs } = behavior;
+  const prediction = predictContainer(pod, container, options);
   const isService = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
   const success = isService || role === 'ephemeral' ? serves : completes;
   const usual = prediction
@@ -154,65 +207,70 @@ function planContainer(
     container,
     role,
     behavior,
-    createAfterMs: name === 'pending' ? (delayMs ?? Infinity) : 0,
-    pullFailures: name === 'image-pull-error' ? (failures ?? Infinity) : 0,
-    failures: name === 'image-pull-error' ? 0 : (failures ?? (failsByName ? Infinity : 0)),
+    createAfterMs: createAfterMs + (options.isRealistic === true ? realisticSandboxMs : 0),
+    pullFailures,
+    postStartMs: 0,
+    failures: failures ?? (failsByName ? Infinity : 0),
     failedRun: {
       readyAfterMs: name === 'fail' || name === 'oom-kill' ? 0 : Infinity,
       exitAfterMs: failsByName ? (delayMs ?? 0) : 0,
       exitCode: behavior.exitCode ?? (name === 'oom-kill' ? 137 : 1),
       ...(name === 'oom-kill' && { reason: 'OOMKilled' }),
     },
-    run: failsByName ? success : runOf(behavior, role, usual),
-    stopAfterMs: name === 'slow-terminate' ? (delayMs ?? Infinity) : 0,
-    logs: logsOf(container, behavior, prediction),
+    // A container that is slow to stop must be running when it is stopped.
+    run: failsByName
+      ? success
+      : runOf(behavior, role, stopAfterMs === undefined || role === 'init' ? usual : serves),
+    preStopMs: 0,
+    stopAfterMs: stopAfterMs ?? 0,
+    // A server exits cleanly on SIGTERM, but interrupted work must not count as a success.
+    stopExitCode: isService ? 0 : 143,
+    logs: behavior.logs?.map((text) => ({ afterMs: 0, text })) ?? prediction?.logs,
   };
 }
 
-function withSpecRules(pod: Pod, plan: ContainerPlan): ContainerPlan {
-  const { container } = plan;
-  const { postStart } = container.lifecycle ?? {};
-  const probeErrors = {
-    Startup: checkPort(container, container.startupProbe),
-    Liveness: checkPort(container, container.livenessProbe),
-    Readiness: checkPort(container, container.readinessProbe),
-  };
-  const run = {
-    ...plan.run,
+/** Applies what the spec alone decides to a container that has no behavior. */
+function withSpecRules(pod: Pod, base: ContainerPlan, options: PlanOptions): ContainerPlan {
+  const { container, role, logs } = base;
+  const { isRealistic = false, cluster } = options;
+  const { shareProcessNamespace, hostPID, terminationGracePeriodSeconds = 30 } = pod.spec;
+  const plan = {
+    ...base,
+    imageError: checkImage(container),
+    configError: checkConfig(pod, container, environmentOf(pod, container, cluster)),
     startError: checkStart(container),
-    failsPostStart: (postStart?.tcpSocket ?? checkPort(container, postStart)) !== undefined,
-    probeErrors,
-    ...((probeErrors.Startup ?? probeErrors.Readiness) !== undefined && { readyAfterMs: Infinity }),
   };
-  const imageError = checkImage(container);
-  return { ...plan, run, imageError, configError: checkConfig(pod, container) };
+  if (plan.startError !== undefined) return { ...plan, postStartMs: 0, run: completes, logs: [] };
+  // Process 1 ignores the signals that it does not handle, and no predictable command handles any.
+  const isPredicted = logs !== undefined && container.command !== undefined;
+  if (isPredicted && shareProcessNamespace !== true && hostPID !== true)
+    Object.assign(plan, { stopAfterMs: isRealistic ? Infinity : 0, stopExitCode: 137 });
+  return withLifecycleFailures(plan, {
+    isRealistic,
+    restartsAfterKill: restartPolicyOf(pod, container, role) !== 'Never',
+    gracePeriodMs: terminationGracePeriodSeconds * 1000,
+  });
 }
 
 function runOf({ name, delayMs }: Behavior, role: Role, usual: Run): Run {
+  const afterMs = delayMs ?? 0;
   switch (name) {
     case 'ready':
       // An init container is ready when it has completed.
       return role === 'init'
-        ? { ...completes, exitAfterMs: delayMs ?? 0 }
-        : { ...serves, readyAfterMs: delayMs ?? 0 };
-    case 'never-ready':
-      return { ...serves, readyAfterMs: Infinity };
+        ? { ...completes, exitAfterMs: afterMs }
+        : { ...serves, readyAfterMs: afterMs };
+    case 'never-ready': {
+      const message = 'Readiness probe failed: simulated by the behavior never-ready';
+      const event = { afterMs, type: 'Warning', reason: 'Unhealthy', message } as const;
+      return { ...serves, readyAfterMs: Infinity, events: [event] };
+    }
     case 'complete':
-      return { ...completes, exitAfterMs: delayMs ?? 0 };
-    case 'slow-terminate':
-      return role === 'init' ? usual : serves;
-    case undefined:
+      return { ...completes, exitAfterMs: afterMs };
+    default:
       if (delayMs === undefined) return usual;
       return usual.exitAfterMs === Infinity
         ? { ...usual, readyAfterMs: delayMs }
         : { ...usual, exitAfterMs: delayMs };
-    default:
-      return usual;
   }
-}
-
-function logsOf({ image = '' }: Container, { logs }: Behavior, prediction?: Prediction): LogLine[] {
-  if (logs !== undefined) return logs.map((text) => ({ afterMs: 0, text }));
-  const text = `frontdesk: this container is simulated, and ${image} is not running`;
-  return prediction?.logs ?? [{ afterMs: 0, text }];
 }

@@ -1,51 +1,125 @@
 // The failures that follow from the Pod spec alone, whatever the image contains, with the messages
-// of a kubelet that uses containerd.
+// of a kubelet that uses containerd. lifecycle.ts has those of probes and hooks.
 import { parseQuantity, quantityValue } from '../../apimachinery/quantity.js';
-import type { Pod } from '../../controllers/framework/reconcile/objects.js';
+import type { Node, Pod } from '../../controllers/framework/reconcile/objects.js';
+import { expand, type Environment } from './environment.js';
 import { findImageError } from './image-reference.js';
 import type { Container } from './plan.js';
+
+export interface PodProblem {
+  readonly reason: string;
+  readonly message: string;
+}
 
 export const formatPod = ({ metadata: { name, namespace = '', uid } }: Pod): string =>
   `${name}_${namespace}(${uid})`;
 
+/** Returns why the kubelet rejects the Pod. */
+export function checkAdmission({ spec }: Pod, node: Node | undefined): PodProblem | undefined {
+  const os = node?.metadata.labels?.['kubernetes.io/os'] ?? 'linux';
+  if (spec.os === undefined || spec.os.name === os) return undefined;
+  const message = "Failed to admit pod as the OS field doesn't match node OS";
+  return { reason: 'PodOSNotSupported', message };
+}
+
+const maxHostnameLength = 64;
+
+/** Returns why the Pod never gets a sandbox. */
+export function checkSandbox(pod: Pod): PodProblem | undefined {
+  const { metadata, spec } = pod;
+  for (const volume of mountedVolumes(pod)) {
+    const items = (volume.projected?.sources ?? [volume]).flatMap(
+      ({ downwardAPI }) => downwardAPI?.items ?? [],
+    );
+    const problem = findUnknownContainer(pod, items);
+    if (problem !== undefined)
+      return { reason: 'FailedMount', message: mountFailure(volume.name, problem) };
+  }
+  const { hostname = metadata.name.slice(0, 63), subdomain, setHostnameAsFQDN, hostNetwork } = spec;
+  if (setHostnameAsFQDN !== true || subdomain === undefined || hostNetwork === true)
+    return undefined;
+  const fqdn = `${hostname}.${subdomain}.${metadata.namespace ?? ''}.svc.cluster.local`;
+  if (fqdn.length <= maxHostnameLength) return undefined;
+  const message =
+    'Failed to create pod sandbox: failed to construct FQDN from pod hostname and cluster domain, ' +
+    `FQDN ${fqdn} is too long (${maxHostnameLength} characters is the max, ${fqdn.length} characters requested)`;
+  return { reason: 'FailedCreatePodSandBox', message };
+}
+
+export const mountFailure = (volume: string, problem: string): string =>
+  `MountVolume.SetUp failed for volume "${volume}" : ${problem}`;
+
+/** A kubelet ignores the volumes that no container uses. */
+export function mountedVolumes({ spec }: Pod): NonNullable<Pod['spec']['volumes']> {
+  const { initContainers = [], containers, ephemeralContainers = [], volumes = [] } = spec;
+  const mounts = [...initContainers, ...containers, ...ephemeralContainers].flatMap(
+    ({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices],
+  );
+  return volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
+}
+
+interface ResourceFieldUser {
+  readonly resourceFieldRef?: { readonly containerName?: string | undefined } | undefined;
+}
+
+function findUnknownContainer({ spec }: Pod, users: readonly (ResourceFieldUser | undefined)[]) {
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  const unknown = users
+    .map((user) => user?.resourceFieldRef?.containerName ?? '')
+    .find((wanted) => wanted !== '' && !containers.some(({ name }) => name === wanted));
+  return unknown && `container ${unknown} not found`;
+}
+
 /** Returns the message of `InvalidImageName`. */
 export function checkImage({ image = '' }: Container): string | undefined {
   const error = findImageError(image);
+  if (error === undefined) return undefined;
   const quoted = JSON.stringify(image);
-  return (
-    error &&
-    `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${error}`
-  );
+  return `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${error}`;
 }
 
 /** Returns the message of `CreateContainerConfigError`. */
-export function checkConfig(pod: Pod, container: Container): string | undefined {
-  const { runAsNonRoot, runAsUser } = { ...pod.spec.securityContext, ...container.securityContext };
+export function checkConfig(
+  pod: Pod,
+  container: Container,
+  environment: Environment,
+): string | undefined {
+  const { name, env = [], volumeMounts = [], securityContext } = container;
+  const sources = env.map(({ valueFrom }) => valueFrom);
+  const problem = findUnknownContainer(pod, sources);
+  if (problem !== undefined) return problem;
+  for (const { subPathExpr = '' } of volumeMounts) {
+    const unset = new Set<string>();
+    const path = expand(subPathExpr, (variable) => {
+      if ((environment(variable) ?? '') === '') unset.add(variable);
+      return environment(variable);
+    });
+    if (unset.size > 0) return `missing value for ${[...unset].sort().join(', ')}`;
+    if (path.startsWith('/')) return `error SubPath \`${path}\` must not be an absolute path`;
+  }
+  const { runAsNonRoot, runAsUser } = { ...pod.spec.securityContext, ...securityContext };
   if (runAsNonRoot !== true || runAsUser !== 0) return undefined;
-  const subject = `pod: "${formatPod(pod)}", container: ${container.name}`;
-  return `container's runAsUser breaks non-root policy (${subject})`;
+  return `container's runAsUser breaks non-root policy (pod: "${formatPod(pod)}", container: ${name})`;
 }
 
 /** The runtime needs a few MiB to start a process. The exact amount depends on its version. */
 const minMemoryBytes = 2 ** 20;
+/** A path may contain spaces, but not directly after a bare name, nor before an option. */
+const unsplitCommand = /^[^/\\\s$]+\s|\s-\S|\n/;
 
 /** Returns the message of `StartError`. */
-export function checkStart({ resources }: Container): string | undefined {
+export function checkStart({ resources, command = [] }: Container): string | undefined {
+  const failure = (cause: string): string =>
+    'failed to create containerd task: failed to create shim task: OCI runtime create failed: ' +
+    `runc create failed: unable to start container process: ${cause}: unknown`;
   const limit = parseQuantity(resources?.limits?.['memory'] ?? '0');
   const bytes = limit === undefined ? 0 : Number(quantityValue(limit));
-  if (bytes === 0 || bytes >= minMemoryBytes) return undefined;
-  return (
-    'failed to create containerd task: failed to create shim task: OCI runtime create failed: ' +
-    'runc create failed: unable to start container process: ' +
-    'container init was OOM-killed (memory limit too low?): unknown'
-  );
-}
-
-type Handler = Container['readinessProbe'];
-
-/** Returns the error of a probe or a hook that names a port that its container lacks. */
-export function checkPort({ ports = [] }: Container, handler: Handler): string | undefined {
-  const { port } = handler?.httpGet ?? handler?.tcpSocket ?? {};
-  if (typeof port !== 'string' || ports.some(({ name }) => name === port)) return undefined;
-  return `strconv.Atoi: parsing "${port}": invalid syntax`;
+  if (bytes > 0 && bytes < minMemoryBytes)
+    return failure('container init was OOM-killed (memory limit too low?)');
+  const [program = ''] = command;
+  if (!unsplitCommand.test(program)) return undefined;
+  const cause = program.includes('/')
+    ? `stat ${program}: no such file or directory`
+    : 'executable file not found in $PATH';
+  return failure(`exec: ${JSON.stringify(program)}: ${cause}`);
 }

@@ -35,8 +35,8 @@ export interface PodBehaviorOptions {
 }
 
 /**
- * What a simulated Pod does. In a list, each container takes the item that names it, or else the
- * first item that names none.
+ * What a simulated Pod does. In a list, each container takes the items that name it, or else those
+ * that name none. It can take `pending` or `image-pull-error`, `slow-terminate`, and one other name.
  * @example
  *   const behavior = [{ name: 'fail', container: 'migrate', failures: 2 }, { cpu: '500m' }];
  */

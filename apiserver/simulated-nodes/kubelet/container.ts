@@ -1,101 +1,34 @@
-// The state machine of one container. Its whole state is its ContainerStatus, so it continues from
-// the stored Pod after a restart. Timestamps have whole seconds, so a delay can end a second early.
-import { createHash } from 'node:crypto';
-import type * as core from 'kubernetes-types/core/v1.js';
-import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
-import type { Event } from '../../controllers/framework/reconcile/reconciler.js';
+// The state machine of one container. It continues from the stored ContainerStatus after a restart.
+import { formatTime } from '../../apimachinery/time.js';
 import { getObjects, getString, valueAt } from '../../kinds/validation/field-accessors.js';
+import { formatOutput } from '../behaviors/command.js';
 import { restartPolicyOf, type ContainerPlan, type Run } from '../behaviors/plan.js';
-
-export type ContainerStatus = Api<core.ContainerStatus>;
-export type Terminated = Api<core.ContainerStateTerminated>;
-
-/** The inputs of one pass over a Pod, and the Events and timer that the pass produces. */
-export interface SyncContext {
-  readonly pod: Pod;
-  readonly nowMs: number;
-  readonly now: string;
-  /** When the kubelet accepted the Pod. */
-  readonly startMs: number;
-  /** The number of failed attempts in earlier Pods of the same Job. */
-  readonly earlierFailures: number;
-  readonly events: Event[];
-  wakeAtMs: number;
-}
+import { formatPod } from '../behaviors/spec-rules.js';
+import {
+  awaitingRestart,
+  creatingReason,
+  running,
+  terminated,
+  waiting,
+  type ContainerStatus,
+  type Terminated,
+} from './container-status.js';
+import {
+  isDue,
+  isNews,
+  recallTime,
+  recordEvent,
+  timeOf,
+  type SyncContext,
+} from './sync-context.js';
 
 const initialBackOffMs = 10_000;
 const maxBackOffMs = 300_000;
-/** A container that ran for this long restarts without back-off. */
+/** After a run of this length, the back-off starts again from zero. */
 const stableRunMs = 600_000;
 
 const backOffMs = (failures: number): number =>
-  failures === 0 ? 0 : Math.min(initialBackOffMs * 2 ** (failures - 1), maxBackOffMs);
-
-/** Returns true if the time has come, and otherwise schedules a pass for it. */
-export function isDue(sync: SyncContext, atMs: number): boolean {
-  if (atMs <= sync.nowMs) return true;
-  sync.wakeAtMs = Math.min(sync.wakeAtMs, atMs);
-  return false;
-}
-
-/** A missing timestamp, as in a status that a test wrote, is long ago. */
-export const timeOf = (timestamp: string | undefined): number => Date.parse(timestamp ?? '') || 0;
-
-const listFields = {
-  init: 'initContainers',
-  sidecar: 'initContainers',
-  main: 'containers',
-  ephemeral: 'ephemeralContainers',
-};
-
-export function recordEvent(
-  { pod, events }: SyncContext,
-  { container, role }: ContainerPlan,
-  [type, reason]: readonly [Event['type'], string],
-  message: string,
-): void {
-  const fieldPath = `spec.${listFields[role]}{${container.name}}`;
-  events.push({ type, object: pod, reason, message, fieldPath });
-}
-
-export const initialStatus = ({ container }: ContainerPlan): ContainerStatus => ({
-  name: container.name,
-  state: {},
-  lastState: {},
-  ready: false,
-  restartCount: 0,
-  image: container.image ?? '',
-  imageID: '',
-  started: false,
-});
-
-export const waiting = (
-  status: ContainerStatus,
-  reason: string,
-  message?: string,
-): ContainerStatus => ({
-  ...status,
-  state: { waiting: { reason, message } },
-  ready: false,
-  started: false,
-});
-
-/** Ends the current run. */
-export function terminated(
-  status: ContainerStatus,
-  now: string,
-  exitCode: number,
-  reason = exitCode === 0 ? 'Completed' : 'Error',
-): ContainerStatus {
-  const { containerID, state } = status;
-  const startedAt = state?.running?.startedAt;
-  return {
-    ...status,
-    state: { terminated: { exitCode, reason, startedAt, finishedAt: now, containerID } },
-    ready: false,
-    started: false,
-  };
-}
+  failures <= 0 ? 0 : Math.min(initialBackOffMs * 2 ** (failures - 1), maxBackOffMs);
 
 /** Applies every transition that is due. */
 export function advanceContainer(
@@ -105,70 +38,71 @@ export function advanceContainer(
 ): ContainerStatus {
   // The loop ends because every restart after the first has a back-off.
   for (let status = current; ;) {
-    const { running, terminated: exit } = status.state ?? {};
+    const { running: run, terminated: exit } = status.state ?? {};
     if (exit !== undefined) {
-      if (!shouldRestart(sync.pod, plan, exit.exitCode))
+      if (actionAfter(sync, plan, exit.exitCode) !== 'Restart')
         return { ...status, ready: plan.role === 'init' && exit.exitCode === 0 };
       status = awaitingRestart(status);
     } else {
-      status = running ? keepRunning(sync, plan, status) : tryToStart(sync, plan, status);
-      if (running ? status.state?.running : status.state?.waiting) return status;
+      status = run ? keepRunning(sync, plan, status) : tryToStart(sync, plan, status);
+      if (run ? status.state?.running : status.state?.waiting) return status;
     }
   }
 }
 
-const awaitingRestart = (status: ContainerStatus): ContainerStatus => ({
-  ...status,
-  state: {},
-  lastState: status.state,
-});
-
-function shouldRestart(pod: Pod, { container, role }: ContainerPlan, exitCode: number): boolean {
-  const isRuleMet = getObjects(container, 'restartPolicyRules').some((rule) => {
-    const codes = valueAt(rule, ['exitCodes', 'values']);
+/** Returns `Restart`, `RestartAllContainers` or undefined. The first rule that is met decides. */
+export function actionAfter(
+  { pod }: SyncContext,
+  { container, role }: ContainerPlan,
+  exitCode: number,
+): string | undefined {
+  const rule = getObjects(container, 'restartPolicyRules').find((each) => {
+    const codes = valueAt(each, ['exitCodes', 'values']);
     const isListed = Array.isArray(codes) && codes.includes(exitCode);
-    return isListed === (getString(rule, 'exitCodes', 'operator') === 'In');
+    return isListed === (getString(each, 'exitCodes', 'operator') === 'In');
   });
+  if (rule !== undefined) return getString(rule, 'action');
   const policy = restartPolicyOf(pod, container, role);
-  return (
-    isRuleMet || (exitCode === 0 ? policy === 'Always' && role !== 'init' : policy !== 'Never')
-  );
+  const restarts = exitCode === 0 ? policy === 'Always' && role !== 'init' : policy !== 'Never';
+  return restarts ? 'Restart' : undefined;
 }
 
-const currentRun = (sync: SyncContext, plan: ContainerPlan, status: ContainerStatus): Run =>
+export const currentRun = (sync: SyncContext, plan: ContainerPlan, status: ContainerStatus): Run =>
   sync.earlierFailures + status.restartCount < plan.failures ? plan.failedRun : plan.run;
+
+export const startedMsOf = (sync: SyncContext, { name, state }: ContainerStatus): number =>
+  recallTime(sync, `${name}/started`, timeOf(state?.running?.startedAt));
 
 function keepRunning(
   sync: SyncContext,
   plan: ContainerPlan,
   status: ContainerStatus,
 ): ContainerStatus {
+  const { name, containerID = '' } = status;
   if (status.image !== plan.container.image)
     return restartNow(sync, plan, status, 'definition changed, will be restarted');
-  const { readyAfterMs, exitAfterMs, exitCode, reason } = currentRun(sync, plan, status);
-  const { startError, failsPostStart } = plan.run;
-  if (startError !== undefined) {
-    const failed = terminated(status, sync.now, 128, 'StartError');
-    const exit = { exitCode: 128, ...failed.state?.terminated, message: startError };
-    return { ...failed, state: { terminated: exit } };
+  const run = currentRun(sync, plan, status);
+  const startedMs = startedMsOf(sync, status);
+  for (const [at, { afterMs, type, reason, message }] of (run.events ?? []).entries())
+    if (isDue(sync, startedMs + afterMs) && isNews(sync, `${name}/${at}`, containerID + message))
+      recordEvent(sync, plan, [type, reason], message);
+  if (isDue(sync, startedMs + run.exitAfterMs)) {
+    sync.memory.set(`${name}/finished`, sync.nowMs);
+    return terminated(status, sync.now, exitOf(plan, run));
   }
-  if (failsPostStart === true) {
-    recordEvent(sync, plan, ['Warning', 'FailedPostStartHook'], 'PostStartHook failed');
-    recordEvent(sync, plan, ['Normal', 'Killing'], 'FailedPostStartHook');
-    return terminated(status, sync.now, 137);
-  }
-  const startedMs = timeOf(status.state?.running?.startedAt);
-  if (isDue(sync, startedMs + exitAfterMs)) return terminated(status, sync.now, exitCode, reason);
-  const canBeReady = plan.role === 'main' || plan.role === 'sidecar';
-  const ready = canBeReady && isDue(sync, startedMs + readyAfterMs);
-  if (plan.behavior.name === 'never-ready' && (status.ready || startedMs === timeOf(sync.now)))
-    recordEvent(
-      sync,
-      plan,
-      ['Warning', 'Unhealthy'],
-      'Readiness probe failed: simulated by the behavior never-ready',
-    );
-  return { ...status, ready };
+  if (plan.role === 'ephemeral') return { ...status, started: undefined };
+  const started = run.startedAfterMs === undefined || isDue(sync, startedMs + run.startedAfterMs);
+  const ready = plan.role !== 'init' && isDue(sync, startedMs + run.readyAfterMs);
+  return { ...status, started, ready };
+}
+
+function exitOf({ container, startError, logs = [] }: ContainerPlan, run: Run): Terminated {
+  if (startError !== undefined)
+    return { exitCode: 128, reason: 'StartError', message: startError, startedAt: formatTime(0) };
+  const { exitCode, reason, exitAfterMs } = run;
+  const usesLogs = exitCode !== 0 && container.terminationMessagePolicy === 'FallbackToLogsOnError';
+  const lines = usesLogs ? logs.filter(({ afterMs }) => afterMs <= exitAfterMs) : [];
+  return { exitCode, reason, message: formatOutput(lines.slice(-80)).slice(-2048) || undefined };
 }
 
 /** Replaces a running container without back-off, after a change to its spec. */
@@ -179,8 +113,9 @@ export function restartNow(
   why: string,
 ): ContainerStatus {
   recordEvent(sync, plan, ['Normal', 'Killing'], `Container ${status.name} ${why}`);
-  const stopped = awaitingRestart(terminated(status, sync.now, 0));
-  const started = pull(sync, plan, stopped) ?? start(sync, plan, stopped);
+  sync.memory.set(`${status.name}/forgiven`, status.restartCount + 1);
+  const stopped = awaitingRestart(terminated(status, sync.now, { exitCode: 0 }));
+  const started = start(sync, plan, stopped);
   return started.state?.running ? keepRunning(sync, plan, started) : started;
 }
 
@@ -189,17 +124,20 @@ function tryToStart(
   plan: ContainerPlan,
   status: ContainerStatus,
 ): ContainerStatus {
+  const { name, restartCount } = status;
   const last = status.lastState?.terminated;
   if (last === undefined) {
     if (!isDue(sync, sync.startMs + plan.createAfterMs))
       return waiting(status, 'ContainerCreating');
   } else if (status.image === plan.container.image) {
-    const finishedMs = timeOf(last.finishedAt);
-    const isStable = finishedMs - timeOf(last.startedAt) >= stableRunMs;
-    const delayMs = isStable ? 0 : backOffMs(status.restartCount);
+    const runMs = timeOf(last.finishedAt) - timeOf(last.startedAt);
+    if (runMs >= stableRunMs && last.reason !== 'StartError')
+      sync.memory.set(`${name}/forgiven`, restartCount);
+    const delayMs = backOffMs(restartCount - Number(sync.memory.get(`${name}/forgiven`) ?? 0));
+    const finishedMs = recallTime(sync, `${name}/finished`, timeOf(last.finishedAt));
     if (!isDue(sync, finishedMs + delayMs)) return backOff(sync, plan, status, delayMs);
   }
-  return pull(sync, plan, status) ?? start(sync, plan, status);
+  return start(sync, plan, status);
 }
 
 function backOff(
@@ -208,8 +146,7 @@ function backOff(
   status: ContainerStatus,
   delayMs: number,
 ): ContainerStatus {
-  const { name, namespace = '', uid } = sync.pod.metadata;
-  const pod = `${name}_${namespace}(${uid})`;
+  const pod = formatPod(sync.pod);
   const seconds = delayMs / 1000;
   const delay = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
   if (status.state?.waiting?.reason !== 'CrashLoopBackOff')
@@ -229,7 +166,7 @@ function pull(
   plan: ContainerPlan,
   old: ContainerStatus,
 ): ContainerStatus | undefined {
-  const { pullFailures, container, imageError, configError } = plan;
+  const { pullFailures, container, imageError, createAfterMs } = plan;
   if (imageError !== undefined) {
     if (old.state?.waiting?.message !== imageError) {
       recordEvent(sync, plan, ['Warning', 'InspectFailed'], imageError);
@@ -237,16 +174,11 @@ function pull(
     }
     return waiting(old, 'InvalidImageName', imageError);
   }
-  if (configError !== undefined) {
-    if (old.state?.waiting?.message !== configError)
-      recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${configError}`);
-    return waiting(old, 'CreateContainerConfigError', configError);
-  }
   // The back-off doubles five times, and then stays at its maximum.
   const doublings = Math.min(pullFailures, 5);
   const delayMs =
     initialBackOffMs * (2 ** doublings - 1) + (pullFailures - doublings) * maxBackOffMs;
-  if (pullFailures === 0 || isDue(sync, sync.startMs + delayMs)) return undefined;
+  if (pullFailures === 0 || isDue(sync, sync.startMs + createAfterMs + delayMs)) return undefined;
   const { image = '' } = container;
   const status = { ...old, image };
   const reason = old.image === image ? old.state?.waiting?.reason : undefined;
@@ -264,58 +196,43 @@ function pull(
   return waiting(status, 'ErrImagePull', cause);
 }
 
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+function recordPull(sync: SyncContext, plan: ContainerPlan): void {
+  const { image = '', imagePullPolicy } = plan.container;
+  const isPulled = imagePullPolicy === 'Always' || plan.pullFailures > 0;
+  if (isPulled) recordEvent(sync, plan, ['Normal', 'Pulling'], `Pulling image "${image}"`);
+  const message = isPulled
+    ? `Successfully pulled image "${image}" in 0s`
+    : `Container image "${image}" already present on machine`;
+  recordEvent(sync, plan, ['Normal', 'Pulled'], message);
+}
 
+/** Pulls the image, then creates and starts the container. Returns a running or waiting status. */
 function start(sync: SyncContext, plan: ContainerPlan, status: ContainerStatus): ContainerStatus {
-  const { name, image = '', imagePullPolicy, resources = {} } = plan.container;
-  const restartCount = status.restartCount + (status.lastState?.terminated ? 1 : 0);
-  if (imagePullPolicy === 'Always' || plan.pullFailures > 0) {
-    recordEvent(sync, plan, ['Normal', 'Pulling'], `Pulling image "${image}"`);
-    recordEvent(sync, plan, ['Normal', 'Pulled'], `Successfully pulled image "${image}" in 0s`);
-  } else
-    recordEvent(
-      sync,
-      plan,
-      ['Normal', 'Pulled'],
-      `Container image "${image}" already present on machine`,
-    );
-  recordEvent(sync, plan, ['Normal', 'Created'], `Created container: ${name}`);
-  const { startError, probeErrors = {} } = plan.run;
-  if (startError === undefined)
-    recordEvent(sync, plan, ['Normal', 'Started'], `Started container ${name}`);
-  else recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${startError}`);
-  for (const [probe, error] of Object.entries(probeErrors)) {
-    const message = `${probe} probe errored and resulted in unknown state: ${error ?? ''}`;
-    if (error !== undefined) recordEvent(sync, plan, ['Warning', 'Unhealthy'], message);
+  const { container, configError, startError } = plan;
+  const { name } = container;
+  const unpulled = pull(sync, plan, status);
+  if (unpulled !== undefined) return unpulled;
+  if (configError !== undefined) {
+    if (status.state?.waiting?.message !== configError) {
+      recordPull(sync, plan);
+      recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${configError}`);
+    }
+    return waiting(status, 'CreateContainerConfigError', configError);
   }
-  return {
-    ...status,
-    state: { running: { startedAt: sync.now } },
-    ready: false,
-    restartCount,
-    image,
-    imageID: image.includes('@')
-      ? image
-      : `${image.replace(/:[^:/]*$/, '')}@sha256:${sha256(image)}`,
-    containerID: `simulated://${sha256(`${sync.pod.metadata.uid}/${name}/${restartCount}`)}`,
-    started: probeErrors['Startup'] === undefined,
-    allocatedResources: status.resources ? status.allocatedResources : resources.requests,
-    resources: status.resources ?? resources,
-  };
+  if (isNews(sync, `${name}/startedAfter`, status.containerID ?? '')) {
+    sync.memory.set(`${name}/started`, sync.nowMs);
+    recordPull(sync, plan);
+    recordEvent(sync, plan, ['Normal', 'Created'], `Created container: ${name}`);
+    if (startError === undefined)
+      recordEvent(sync, plan, ['Normal', 'Started'], `Started container ${name}`);
+    else recordEvent(sync, plan, ['Warning', 'Failed'], `Error: ${startError}`);
+  }
+  const startedMs = Number(sync.memory.get(`${name}/started`));
+  // A kubelet reports a container as running only when its postStart hook has ended.
+  if (!isDue(sync, startedMs + plan.postStartMs)) return waiting(status, creatingReason(sync.pod));
+  sync.memory.delete(`${name}/startedAfter`);
+  return running(sync.pod, container, status, formatTime(startedMs));
 }
 
-/** Ends a container for good. One that is waiting to restart keeps the result of its last run. */
-export function stopContainer(
-  status: ContainerStatus,
-  now: string,
-  exitCode: number,
-): ContainerStatus {
-  if (status.state?.terminated !== undefined) return status;
-  if (status.state?.running !== undefined) return terminated(status, now, exitCode);
-  if (status.lastState?.terminated !== undefined) return { ...status, state: status.lastState };
-  const message = 'The container could not be located when the pod was terminated';
-  return {
-    ...status,
-    state: { terminated: { exitCode: 137, reason: 'ContainerStatusUnknown', message } },
-  };
-}
+export const isInPostStart = ({ memory }: SyncContext, { name }: ContainerStatus): boolean =>
+  memory.has(`${name}/startedAfter`);

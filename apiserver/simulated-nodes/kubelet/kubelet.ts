@@ -31,13 +31,17 @@ const byAwaitedReference: Index<Pod> = (pod) =>
     ? requiredReferences(pod).map(({ name }) => keyFor(pod.metadata.namespace, name))
     : [];
 
+const awaitedKinds = ['ConfigMap', 'PersistentVolumeClaim', 'Secret'] as const;
+
 const podsAwaiting = (object: Observed, cluster: ClusterView): string[] =>
   cluster.byIndex('Pod', byAwaitedReference, keyOf(object)).map(keyOf);
 
 const podsAwaitingResize = (nodeName: string | undefined, cluster: ClusterView): string[] =>
   cluster.byIndex('Pod', byDeferredResize, nodeName ?? '').map(keyOf);
 
-export function createKubelet({ behaviors, isStrict }: SimulationSettings): Reconciler {
+export function createKubelet(settings: SimulationSettings): Reconciler {
+  const { behaviors, isStrict, timing, podMemories } = settings;
+  podMemories.clear();
   const nextOffsets = new Map<number, number>();
   return reconcilerFor({
     kind: 'Pod',
@@ -57,16 +61,30 @@ export function createKubelet({ behaviors, isStrict }: SimulationSettings): Reco
       watchChanges('Pod', (before, _, cluster) =>
         podsAwaitingResize(before?.spec.nodeName, cluster),
       ),
-      ...(isStrict ? [watch('Secret', podsAwaiting), watch('ConfigMap', podsAwaiting)] : []),
+      ...(isStrict ? awaitedKinds.map((kind) => watch(kind, podsAwaiting)) : []),
+      watchChanges('Pod', (before, after) => {
+        const uid = before?.metadata.uid;
+        if (uid !== undefined && uid !== after?.metadata.uid) podMemories.delete(uid);
+        return [];
+      }),
     ],
     reconcile: (pod, context) => {
       const { cluster } = context;
       const node = cluster.get('Node', undefined, pod.spec.nodeName ?? '');
       // A Node that a user has just created has no address until its status is reported.
       if (node?.status.conditions === undefined || !isKubeletRunning(node)) return {};
-      const plan = planPod(pod, behaviors);
+      const plan = planPod(pod, behaviors, { isRealistic: timing === 'realistic', cluster });
       const allocateIp = (): string => allocate(node, cluster, nextOffsets);
-      return syncPod(pod, { plan, isStrict, hostIp: addressOf(node), allocateIp }, context);
+      const { uid, namespace, name } = pod.metadata;
+      const memory = new Map(podMemories.get(uid));
+      const options = { plan, isStrict, hostIp: addressOf(node), memory, allocateIp };
+      // The memory must describe the stored status, so a pass whose write fails leaves none.
+      const andThen = (error: unknown) => {
+        const exists = cluster.get('Pod', namespace, name)?.metadata.uid === uid;
+        if (error === undefined && exists) podMemories.set(uid, memory);
+        return {};
+      };
+      return { ...syncPod(pod, options, context), andThen };
     },
   });
 }

@@ -1,16 +1,21 @@
 // Serves pods/log. Lines are derived from the container's plan and status, so none are stored.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { formatMicroTime } from '../../apimachinery/time.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import { keyOf, type Pod } from '../../controllers/framework/reconcile/objects.js';
 import type { TextSink } from '../../rest/rest-request.js';
 import type { WatchCache } from '../../storage/cache/watch-cache.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { planPod, type BehaviorSources } from '../behaviors/plan.js';
-import { timeOf, type ContainerStatus, type Terminated } from './container.js';
+import type { ContainerStatus, Terminated } from './container-status.js';
 import { containerStatusOf } from './pod-status.js';
+import { recallTime, timeOf, type PodMemory } from './sync-context.js';
 
 export interface LogDeps {
   readonly behaviors: BehaviorSources;
+  readonly podMemories: ReadonlyMap<string, PodMemory>;
+  /** Undefined unless this server leads. */
+  readonly cluster: ClusterView | undefined;
   readonly clock: Clock;
   readonly pods: WatchCache;
 }
@@ -26,17 +31,23 @@ const isSet = (query: URLSearchParams, name: string): boolean =>
  * @throws ApiError 400 if the container has no such log.
  */
 export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink: TextSink) => void {
-  const { clock } = deps;
+  const { clock, cluster } = deps;
   const name = query.get('container') || (pod.spec.containers[0]?.name ?? '');
   const run = selectRun(pod, name, isSet(query, 'previous'));
-  const plan = planPod(pod, deps.behaviors).containers.find(
+  const plan = planPod(pod, deps.behaviors, { cluster }).containers.find(
     ({ container }) => container.name === name,
   );
   const sinceMs = query.has('sinceSeconds')
     ? clock.now() - Number(query.get('sinceSeconds')) * 1000
     : timeOf(query.get('sinceTime') ?? undefined);
-  const lines = (plan?.logs ?? [])
-    .map(({ afterMs, text }) => ({ atMs: timeOf(run.startedAt) + afterMs, text }))
+  const memory = new Map(deps.podMemories.get(pod.metadata.uid));
+  // For a run that has ended, the rounded time matches the rounding of `finishedAt`.
+  const startedMs = run.finishedAt
+    ? timeOf(run.startedAt)
+    : recallTime({ memory, nowMs: clock.now() }, `${name}/started`, timeOf(run.startedAt));
+  const note = `frontdesk: this container is simulated, and ${plan?.container.image ?? ''} is not running`;
+  const lines = (plan?.logs ?? [{ afterMs: 0, text: note }])
+    .map(({ afterMs, text }) => ({ atMs: startedMs + afterMs, text }))
     .filter(({ atMs }) => atMs >= sinceMs);
   /** `finishedAt` is rounded down, so the lines of its whole second belong to the run. */
   const countLogged = ({ finishedAt }: LoggedRun): number =>

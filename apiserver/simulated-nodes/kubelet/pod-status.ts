@@ -5,7 +5,7 @@ import {
   type Pod,
 } from '../../controllers/framework/reconcile/objects.js';
 import type { ContainerPlan, PodPlan, Role } from '../behaviors/plan.js';
-import { initialStatus, stopContainer, type ContainerStatus } from './container.js';
+import { initialStatus, stopContainer, type ContainerStatus } from './container-status.js';
 
 export type PodStatus = Pod['status'];
 
@@ -50,16 +50,27 @@ export function phaseOf(states: readonly ContainerState[]): string {
   return main.every(hasRun) ? 'Running' : 'Pending';
 }
 
+/** A kubelet keeps only the init containers in the order of the spec. */
+const byName = (a: ContainerStatus, b: ContainerStatus): number => (a.name < b.name ? -1 : 1);
+
+interface Progress {
+  readonly phase: string;
+  readonly now: string;
+  /** Default: true. */
+  readonly hasSandbox?: boolean;
+}
+
 /** Returns `base` with these container statuses, this phase, and the conditions that follow. */
 export function buildPodStatus(
   pod: Pod,
   base: PodStatus,
   states: readonly ContainerState[],
-  { phase, now }: { readonly phase: string; readonly now: string },
+  progress: Progress,
 ): PodStatus {
+  const { phase, now } = progress;
   const observedGeneration = pod.metadata.generation;
   let { conditions = [] } = base;
-  for (const [type, problem] of Object.entries(findProblems(pod, base, states, phase))) {
+  for (const [type, problem] of Object.entries(findProblems(pod, states, progress))) {
     const isCompleted = phase === 'Succeeded' && type === 'Initialized';
     const condition = {
       type,
@@ -79,8 +90,8 @@ export function buildPodStatus(
     phase,
     conditions,
     initContainerStatuses: statuses('init', 'sidecar'),
-    containerStatuses: statuses('main'),
-    ephemeralContainerStatuses: statuses('ephemeral'),
+    containerStatuses: statuses('main')?.sort(byName),
+    ephemeralContainerStatuses: statuses('ephemeral')?.sort(byName),
   };
   return status;
 }
@@ -90,9 +101,8 @@ type Problem = { readonly reason?: string; readonly message?: string } | undefin
 
 function findProblems(
   pod: Pod,
-  { podIP }: PodStatus,
   states: readonly ContainerState[],
-  phase: string,
+  { phase, hasSandbox = true }: Progress,
 ): Record<string, Problem> {
   const listed = (reason: string, adjective: string, found: readonly ContainerState[]): Problem => {
     if (found.length === 0) return undefined;
@@ -108,7 +118,7 @@ function findProblems(
   const unready = withRole(states, 'sidecar', 'main').filter(({ status }) => !status.ready);
   const containersReady = finished ?? listed('ContainersNotReady', 'unready', unready);
   return {
-    PodReadyToStartContainers: podIP === undefined || finished ? {} : undefined,
+    PodReadyToStartContainers: !hasSandbox || finished ? {} : undefined,
     Initialized: listed('ContainersNotInitialized', 'incomplete', incomplete),
     Ready: containersReady ?? checkReadinessGates(pod),
     ContainersReady: containersReady,

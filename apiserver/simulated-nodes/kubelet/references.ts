@@ -1,11 +1,14 @@
-// Finds the Secrets and ConfigMaps that a Pod requires, and reports those that are missing.
+// Finds the Secrets, ConfigMaps and claims that a Pod requires, and reports those that are missing.
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Pod } from '../../controllers/framework/reconcile/objects.js';
+import { warningEvent } from '../../controllers/framework/reconcile/reconciler.js';
 import { getObject } from '../../kinds/validation/field-accessors.js';
 import { containersOf } from '../behaviors/plan.js';
+import { mountedVolumes, mountFailure } from '../behaviors/spec-rules.js';
+import { isNews, type SyncContext } from './sync-context.js';
 
 export interface Reference {
-  readonly kind: 'ConfigMap' | 'Secret';
+  readonly kind: 'ConfigMap' | 'PersistentVolumeClaim' | 'Secret';
   readonly name: string;
   readonly keys: readonly string[];
   /** The volume that needs the object. Otherwise `container` needs it for its environment. */
@@ -37,9 +40,13 @@ export function requiredReferences(pod: Pod): Reference[] {
     const keys = key === undefined ? items.map((item) => item.key) : [key];
     references.push({ kind: configMap ? 'ConfigMap' : 'Secret', name, keys, ...user });
   };
-  for (const volume of pod.spec.volumes ?? [])
+  for (const volume of mountedVolumes(pod)) {
+    const name = volume.persistentVolumeClaim?.claimName;
+    if (name !== undefined)
+      references.push({ kind: 'PersistentVolumeClaim', name, keys: [], volume: volume.name });
     for (const { configMap, secret } of volume.projected?.sources ?? [volume])
       add({ volume: volume.name }, configMap, secret);
+  }
   for (const [{ name: container, envFrom = [], env = [] }] of containersOf(pod)) {
     for (const { configMapRef, secretRef } of envFrom) add({ container }, configMapRef, secretRef);
     for (const { valueFrom } of env)
@@ -53,28 +60,68 @@ export interface MissingReference extends Reference {
   readonly message: string;
 }
 
-export function findMissingReferences(pod: Pod, cluster: ClusterView): MissingReference[] {
-  return requiredReferences(pod).flatMap((reference) => {
-    const problem = findProblem(reference, pod.metadata.namespace ?? '', cluster);
-    if (problem === undefined) return [];
-    const { volume } = reference;
-    const prefix = volume === undefined ? '' : `MountVolume.SetUp failed for volume "${volume}" : `;
-    return { ...reference, message: prefix + problem };
+/** Records Events, and returns the references that block the Pod. Only strict mode has any. */
+export function checkReferences(
+  sync: SyncContext,
+  isStrict: boolean,
+  cluster: ClusterView,
+): MissingReference[] {
+  const { pod, events } = sync;
+  const { namespace = '' } = pod.metadata;
+  const isNew = pod.status.startTime === undefined;
+  if (isNew) checkPullSecrets(sync, cluster);
+  if (isStrict ? pod.status.phase !== 'Pending' : !isNew) return [];
+  const missing = requiredReferences(pod).flatMap((reference) => {
+    const message = findProblem(reference, namespace, cluster, isStrict);
+    return message === undefined ? [] : { ...reference, message };
   });
+  for (const { volume, message } of missing) {
+    if (!isStrict) {
+      const note = 'The simulated Pod starts anyway; with --simulation-strict it would wait.';
+      events.push(warningEvent(pod, 'MissingReference', `${message}. ${note}`));
+    } else if (volume !== undefined && isNews(sync, `/${message}`, 1))
+      events.push(warningEvent(pod, 'FailedMount', message));
+  }
+  return isStrict ? missing : [];
+}
+
+function checkPullSecrets({ pod, events }: SyncContext, cluster: ClusterView): void {
+  const names = (pod.spec.imagePullSecrets ?? [])
+    .map(({ name = '' }) => name)
+    .filter((name) => name !== '' && !cluster.get('Secret', pod.metadata.namespace, name));
+  if (names.length === 0) return;
+  const message = `Unable to retrieve some image pull secrets (${names.join(', ')}); attempting to pull the image may not succeed.`;
+  events.push(warningEvent(pod, 'FailedToRetrieveImagePullSecret', message));
 }
 
 function findProblem(
   { kind, name, keys, volume }: Reference,
   namespace: string,
   cluster: ClusterView,
+  isStrict: boolean,
 ): string | undefined {
+  if (kind === 'PersistentVolumeClaim') {
+    const claim = cluster.get(kind, namespace, name);
+    // Most claims are bound a moment later, so only a Pod that waits reports an unbound one.
+    if (claim !== undefined && (claim.status.phase === 'Bound' || !isStrict)) return undefined;
+    const cause = claim
+      ? 'PVC is not bound'
+      : `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
+    const volumes = `[${volume ?? ''}]`;
+    return `Unable to attach or mount volumes: unmounted volumes=${volumes}, unattached volumes=[], failed to process volumes=${volumes}: error processing PVC ${namespace}/${name}: ${cause}`;
+  }
   const object = cluster.get(kind, namespace, name);
-  if (object === undefined) return `${kind.toLowerCase()} "${name}" not found`;
-  const data = { ...object.data, ...getObject(object, 'binaryData') };
+  const data = { ...object?.data, ...getObject(object, 'binaryData') };
   const key = keys.find((required) => !Object.hasOwn(data, required));
+  if (object === undefined) {
+    const problem = `${kind.toLowerCase()} "${name}" not found`;
+    return volume === undefined ? problem : mountFailure(volume, problem);
+  }
   if (key === undefined) return undefined;
   if (volume === undefined) return `couldn't find key ${key} in ${kind} ${namespace}/${name}`;
-  return kind === 'Secret'
-    ? `references non-existent secret key: ${key}`
-    : `configmap references non-existent config key: ${key}`;
+  const problem =
+    kind === 'Secret'
+      ? `references non-existent secret key: ${key}`
+      : `configmap references non-existent config key: ${key}`;
+  return mountFailure(volume, problem);
 }

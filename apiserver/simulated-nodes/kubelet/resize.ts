@@ -9,8 +9,9 @@ import {
 import { normalEvent, warningEvent } from '../../controllers/framework/reconcile/reconciler.js';
 import { semanticDeepEqual } from '../../kinds/validation/field-accessors.js';
 import { allocatableOf, allocatedRequestsOf, desiredRequestsOf } from '../resources.js';
-import { restartNow, type SyncContext } from './container.js';
+import { restartNow } from './container.js';
 import type { ContainerState, PodStatus } from './pod-status.js';
+import type { SyncContext } from './sync-context.js';
 
 const pendingType = 'PodResizePending';
 

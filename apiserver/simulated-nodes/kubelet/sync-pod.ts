@@ -1,9 +1,11 @@
-// The state machine of a Pod: a pure function from the Pod, its plan and the time to its next
+// The state machine of a Pod: a function from the Pod, its plan, its memory and the time to its next
 // status. One pass applies every transition that is due, so most Pods need a single write.
 import {
   controllerOf,
+  findCondition,
   isPodFinished,
   isTerminating,
+  withCondition,
   type Pod,
 } from '../../controllers/framework/reconcile/objects.js';
 import {
@@ -17,21 +19,19 @@ import {
   byController,
   type ClusterView,
 } from '../../controllers/framework/reconcile/object-cache.js';
-import { getInt } from '../../kinds/validation/field-accessors.js';
-import { restartPolicyOf, type PodPlan } from '../behaviors/plan.js';
+import type { PodPlan } from '../behaviors/plan.js';
 import {
-  advanceContainer,
-  isDue,
-  recordEvent,
+  awaitingRestart,
+  creatingReason,
   stopContainer,
-  timeOf,
+  terminated,
   waiting,
-  type SyncContext,
-} from './container.js';
+} from './container-status.js';
+import { actionAfter, advanceContainer, isInPostStart } from './container.js';
 import {
   buildPodStatus,
   containerStates,
-  failedStatus,
+  exitCodeOf,
   hasRun,
   isInitialized,
   phaseOf,
@@ -39,20 +39,31 @@ import {
   type ContainerState,
   type PodStatus,
 } from './pod-status.js';
-import { findMissingReferences, type MissingReference } from './references.js';
+import { checkReferences, type MissingReference } from './references.js';
 import { resize } from './resize.js';
+import { isRunning, recordKilling, stopContainers } from './stop-containers.js';
+import {
+  isDue,
+  isNews,
+  recallTime,
+  timeOf,
+  type PodMemory,
+  type SyncContext,
+} from './sync-context.js';
 
 export interface SyncOptions {
   readonly plan: PodPlan;
   readonly isStrict: boolean;
   readonly hostIp: string | undefined;
+  /** The pass updates it. */
+  readonly memory: PodMemory;
   /** Called at most once, for a Pod that has no address. */
   readonly allocateIp: () => string;
 }
 
 export function syncPod(pod: Pod, options: SyncOptions, context: ReconcileContext): Result {
   const { cluster, nowMs, now } = context;
-  const { plan } = options;
+  const { plan, memory } = options;
   const mustRemove = isTerminating(pod) && pod.metadata.deletionGracePeriodSeconds !== 0;
   const removal = mustRemove ? remove(pod, { gracePeriodSeconds: 0 }) : undefined;
   if (isPodFinished(pod)) return { writes: [removal] };
@@ -61,19 +72,19 @@ export function syncPod(pod: Pod, options: SyncOptions, context: ReconcileContex
     pod,
     nowMs,
     now,
-    startMs: timeOf(pod.status.startTime ?? now),
+    startMs: recallTime({ memory, nowMs }, '/started', timeOf(pod.status.startTime ?? now)),
     earlierFailures: countEarlierFailures(pod, plan, cluster),
+    memory,
     events: [],
     wakeAtMs: Infinity,
   };
   const status = isTerminating(pod)
     ? terminate(sync, plan)
-    : (enforceDeadline(sync, plan) ?? run(sync, options, cluster));
-  const write = updateStatus(pod, status);
+    : (reject(sync, plan) ?? enforceDeadline(sync, plan) ?? run(sync, options, cluster));
   const isFinished = isPodFinished({ ...pod, status });
   return {
-    writes: [write, isFinished ? removal : undefined],
-    events: write && sync.events,
+    writes: [updateStatus(pod, status), isFinished ? removal : undefined],
+    events: sync.events,
     requeueAtMs: isFinished ? undefined : sync.wakeAtMs,
   };
 }
@@ -91,40 +102,65 @@ function countEarlierFailures(pod: Pod, { containers }: PodPlan, cluster: Cluste
     .filter((other) => other.status.phase === 'Failed' && indexOf(other) === indexOf(pod)).length;
 }
 
+/** A controller replaces a rejected Pod at once, so without a delay the cluster would never rest. */
+const rejectionDelayMs = 10_000;
+
+function reject(sync: SyncContext, { rejection }: PodPlan): PodStatus | undefined {
+  const { pod, startMs, now } = sync;
+  if (rejection === undefined || pod.status.containerStatuses !== undefined) return undefined;
+  const { qosClass, startTime = now } = pod.status;
+  if (controllerOf(pod) !== undefined && !isDue(sync, startMs + rejectionDelayMs))
+    return { ...pod.status, startTime };
+  const { reason, message } = rejection;
+  sync.events.push(warningEvent(pod, reason, message));
+  const status = { phase: 'Failed', reason, message: `Pod was rejected: ${message}`, qosClass };
+  const observed = { startTime, observedGeneration: pod.metadata.generation };
+  return { ...status, ...observed };
+}
+
 function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefined {
   const { pod, startMs, now } = sync;
-  if (!isDue(sync, startMs + (pod.spec.activeDeadlineSeconds ?? Infinity) * 1000)) return undefined;
+  const { activeDeadlineSeconds = Infinity, terminationGracePeriodSeconds = 30 } = pod.spec;
+  if (!isDue(sync, startMs + activeDeadlineSeconds * 1000)) return undefined;
   const reason = 'DeadlineExceeded';
   const message = 'Pod was active on the node longer than the specified deadline';
-  sync.events.push(normalEvent(pod, reason, message));
-  return failedStatus(pod, plan, { exitCode: 137, reason, message }, now);
+  if (!sync.memory.has('/expired')) {
+    sync.memory.set('/expired', sync.nowMs);
+    sync.events.push(normalEvent(pod, reason, message));
+  }
+  const states = containerStates(pod, plan);
+  const sinceMs = Number(sync.memory.get('/expired'));
+  stopContainers(sync, states, sinceMs, terminationGracePeriodSeconds * 1000);
+  if (states.some(isRunning)) return stillStopping(sync, states);
+  return buildPodStatus(pod, { ...pod.status, reason, message }, states, { phase: 'Failed', now });
 }
+
+function terminate(sync: SyncContext, plan: PodPlan): PodStatus {
+  const { pod, now } = sync;
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
+  const gracePeriodMs = deletionGracePeriodSeconds * 1000;
+  const sinceMs = recallTime(sync, '/deleted', timeOf(deletionTimestamp) - gracePeriodMs);
+  const states = containerStates(pod, plan);
+  stopContainers(sync, states, sinceMs, gracePeriodMs);
+  if (states.some(isRunning)) return stillStopping(sync, states);
+  return buildPodStatus(pod, pod.status, states, { phase: phaseOf(states), now });
+}
+
+const stillStopping = ({ pod, now }: SyncContext, states: readonly ContainerState[]): PodStatus =>
+  buildPodStatus(pod, pod.status, states, { phase: pod.status.phase ?? 'Running', now });
 
 function run(sync: SyncContext, options: SyncOptions, cluster: ClusterView): PodStatus {
   const { pod, now } = sync;
   const { plan, hostIp } = options;
   const states = containerStates(pod, plan);
-  const conditions = resize(sync, states, cluster);
-  const missing = checkReferences(sync, options, cluster);
-  const isMounted = states.some(hasRun) || missing.every(({ volume }) => volume === undefined);
-  const inits = withRole(states, 'init', 'sidecar');
-  // A sidecar that restarts later does not hold up the containers after it.
-  const lastStarted = states.findLastIndex(
-    (state) => hasRun(state) && state.plan.role !== 'ephemeral',
-  );
-  let isBlocked = !isMounted;
-  for (const [at, state] of states.entries()) {
-    const { role, container } = state.plan;
-    const error = plan.error ?? missing.find((each) => each.container === container.name)?.message;
-    if (isBlocked && role !== 'ephemeral' && !hasRun(state))
-      state.status = waiting(
-        state.status,
-        inits.length > 0 ? 'PodInitializing' : 'ContainerCreating',
-      );
-    else if (error !== undefined && !hasRun(state)) failConfiguration(sync, state, error);
-    else state.status = advanceContainer(sync, state.plan, state.status);
-    if (at < inits.length && at >= lastStarted && !isInitialized(state)) isBlocked = true;
-  }
+  let conditions = resize(sync, states, cluster);
+  const missing = checkReferences(sync, options.isStrict, cluster);
+  const hasSandbox = states.some(hasRun) || createSandbox(sync, plan, missing);
+  advanceContainers(sync, states, hasSandbox, missing);
+  const isRestarting = restartAllIfDue(sync, states);
+  const type = 'AllContainersRestarting';
+  if (isRestarting || findCondition(conditions, type) !== undefined)
+    conditions = withCondition(conditions, { type, status: isRestarting ? 'True' : 'False' }, now);
   const phase = phaseOf(states);
   if (phase === 'Succeeded' || phase === 'Failed')
     for (const state of withRole(states, 'sidecar', 'ephemeral').filter(hasRun).reverse()) {
@@ -133,69 +169,76 @@ function run(sync: SyncContext, options: SyncOptions, cluster: ClusterView): Pod
     }
   const base = { ...pod.status, conditions, startTime: pod.status.startTime ?? now };
   if (hostIp !== undefined) Object.assign(base, { hostIP: hostIp, hostIPs: [{ ip: hostIp }] });
-  if (isMounted && base.podIP === undefined) {
-    const ip = (pod.spec.hostNetwork === true ? hostIp : undefined) ?? options.allocateIp();
+  const sharedIp = pod.spec.hostNetwork === true ? hostIp : undefined;
+  if (base.podIP === undefined && (hasSandbox || sharedIp !== undefined)) {
+    const ip = sharedIp ?? options.allocateIp();
     Object.assign(base, { podIP: ip, podIPs: [{ ip }] });
   }
-  return buildPodStatus(pod, base, states, { phase, now });
+  return buildPodStatus(pod, base, states, { phase, now, hasSandbox });
 }
 
-/** Returns the missing references that block the Pod, which none do outside strict mode. */
-function checkReferences(
-  { pod, events }: SyncContext,
-  { isStrict }: SyncOptions,
-  cluster: ClusterView,
-): MissingReference[] {
-  const isNew = pod.status.startTime === undefined;
-  if (isStrict ? pod.status.phase !== 'Pending' : !isNew) return [];
-  const missing = findMissingReferences(pod, cluster);
-  for (const { volume, message } of missing) {
-    if (!isStrict) {
-      const note = 'The simulated Pod starts anyway; with --simulation-strict it would wait.';
-      events.push(warningEvent(pod, 'MissingReference', `${message}. ${note}`));
-    } else if (volume !== undefined && isNew)
-      events.push(warningEvent(pod, 'FailedMount', message));
+/** Returns true when the volumes are mounted and the sandbox exists. */
+function createSandbox(
+  sync: SyncContext,
+  { sandboxError, sandboxAfterMs }: PodPlan,
+  missing: readonly MissingReference[],
+): boolean {
+  if (sandboxError !== undefined && isNews(sync, '/sandboxError', sandboxError.message))
+    sync.events.push(warningEvent(sync.pod, sandboxError.reason, sandboxError.message));
+  const isMounted = missing.every(({ volume }) => volume === undefined);
+  return isMounted && sandboxError === undefined && isDue(sync, sync.startMs + sandboxAfterMs);
+}
+
+/** The reason of the containers that a `RestartAllContainers` rule has stopped. */
+const restartAllReason = 'RestartingAllContainers';
+
+/** Returns true if the container has run since the Pod last started from its first container. */
+const hasStarted = (state: ContainerState): boolean =>
+  hasRun(state) && state.status.state?.waiting?.reason !== restartAllReason;
+
+/** Advances each container that the ones before it do not hold up. Updates `states`. */
+function advanceContainers(
+  sync: SyncContext,
+  states: readonly ContainerState[],
+  hasSandbox: boolean,
+  missing: readonly MissingReference[],
+): void {
+  const initCount = withRole(states, 'init', 'sidecar').length;
+  // A sidecar that restarts later does not hold up the containers after it.
+  const lastStarted = states.findLastIndex(
+    (state) => hasStarted(state) && state.plan.role !== 'ephemeral',
+  );
+  let isBlocked = !hasSandbox;
+  for (const [at, state] of states.entries()) {
+    const { plan, status } = state;
+    if (isBlocked && plan.role !== 'ephemeral' && !hasStarted(state)) {
+      if (!hasRun(state)) state.status = waiting(status, creatingReason(sync.pod));
+      continue;
+    }
+    const configError =
+      missing.find(({ container }) => container === status.name)?.message ?? plan.configError;
+    state.status = advanceContainer(sync, { ...plan, configError }, status);
+    isBlocked ||= at < initCount && at >= lastStarted && !isInitialized(state);
+    isBlocked ||= isInPostStart(sync, status);
   }
-  return isStrict ? missing : [];
 }
 
-function failConfiguration(sync: SyncContext, state: ContainerState, message: string): void {
-  if (state.status.state?.waiting?.message !== message)
-    recordEvent(sync, state.plan, ['Warning', 'Failed'], `Error: ${message}`);
-  state.status = waiting(state.status, 'CreateContainerConfigError', message);
-}
-
-function recordKilling(sync: SyncContext, { plan, status }: ContainerState): void {
-  if (status.state?.running !== undefined)
-    recordEvent(sync, plan, ['Normal', 'Killing'], `Stopping container ${status.name}`);
-}
-
-/** Stops the containers, then the sidecars in reverse order, and kills the rest at the deadline. */
-function terminate(sync: SyncContext, plan: PodPlan): PodStatus {
-  const { pod, now } = sync;
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0, generation } = pod.metadata;
-  const deadlineMs = timeOf(deletionTimestamp);
-  const signaledMs = deadlineMs - deletionGracePeriodSeconds * 1000;
-  const states = containerStates(pod, plan);
-  const isRunning = ({ status }: ContainerState): boolean => status.state?.running !== undefined;
-  const order = [
-    ...withRole(states, 'init', 'main', 'ephemeral'),
-    ...withRole(states, 'sidecar').reverse(),
-  ];
-  // A deletion increments the generation, so this is true only in the first pass after it.
-  const isFirstPass = getInt(pod.status, 'observedGeneration') !== generation;
-  for (const [at, state] of order.entries()) {
-    const { container, role, stopAfterMs } = state.plan;
-    if (isFirstPass) recordKilling(sync, state);
-    const mustWait = role === 'sidecar' && order.slice(0, at).some(isRunning);
-    const stopMs = signaledMs + stopAfterMs;
-    const isSlow = isRunning(state) && stopAfterMs > 0;
-    if (mustWait || (isSlow && !isDue(sync, Math.min(stopMs, deadlineMs)))) continue;
-    // A server exits cleanly on SIGTERM, but interrupted work must not count as a success.
-    const isServer = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
-    const exitCode = isSlow && stopMs > deadlineMs ? 137 : isServer ? 0 : 143;
-    state.status = stopContainer(state.status, now, exitCode);
+/** Stops every container if one has met a `RestartAllContainers` rule. Updates `states`. */
+function restartAllIfDue(sync: SyncContext, states: readonly ContainerState[]): boolean {
+  const cause = states.find((state) => {
+    const exitCode = exitCodeOf(state);
+    return exitCode !== undefined && actionAfter(sync, state.plan, exitCode) !== undefined;
+  });
+  if (cause === undefined) return false;
+  for (const state of withRole(states, 'init', 'sidecar', 'main').filter(hasRun)) {
+    const { status } = state;
+    const stopped = isRunning(state)
+      ? terminated(status, sync.now, { exitCode: 137, reason: restartAllReason })
+      : status;
+    // Only the container that exited backs off, which keeps a repeated failure from spinning.
+    if (state !== cause) sync.memory.set(`${status.name}/forgiven`, status.restartCount);
+    const reset = stopped.state?.terminated ? awaitingRestart(stopped) : stopped;
+    state.status = waiting(reset, restartAllReason);
   }
-  const phase = states.some(isRunning) ? (pod.status.phase ?? 'Running') : phaseOf(states);
-  return buildPodStatus(pod, pod.status, states, { phase, now });
+  return true;
 }

@@ -45,6 +45,9 @@ it.each([
   ['{"delay":"soon"}', 'invalid delay "soon": expected a duration'],
   ['{"exitCode":0}', 'invalid exitCode 0: expected an integer from 1 to 255'],
   ['{"cpu":"-1"}', 'invalid cpu "-1": expected a quantity'],
+  ['["ready","fail"]', '"fail" conflicts with an earlier item for the same container'],
+  ['{"name":"complete","exitCode":3}', 'exitCode has no effect without failures'],
+  ['{"name":"manual","delay":"1s"}', 'manual cannot be combined with delay'],
   ['[null]', 'expected a behavior, not null'],
 ])('the annotation %s is rejected', (text, message) => {
   expect(() => parseBehaviorAnnotation(text)).toThrow(message);

@@ -30,9 +30,12 @@ function summarize({ status }) {
   return `${isReady ? 'Ready' : status.phase} ${containers.join(' ')}`;
 }
 
+const newKubelet = (settings = {}) =>
+  createKubelet({ behaviors: { rules: [] }, podMemories: new Map(), ...settings });
+
 /** Applies the kubelet's writes and follows its timers. Each step is `second state containers`. */
 function run(initial, { from = 0, until = 100, others = [], ...settings } = {}) {
-  const kubelet = createKubelet({ isStrict: false, behaviors: { rules: [] }, ...settings });
+  const { kubelet = newKubelet(settings) } = settings;
   const outcome = { pod: initial, steps: [], events: [] };
   for (let second = from; second <= until && outcome.steps.length < 50;) {
     const objects = [outcome.pod, buildNode(1, timeAt(0)), ...others];
@@ -124,7 +127,7 @@ describe('the kubelet', () => {
       'an active deadline',
       undefined,
       { activeDeadlineSeconds: 7 },
-      ['0 Ready running', '7 Failed Error:137'],
+      ['0 Ready running', '7 Failed Completed:0'],
     ],
     [
       'init containers in order',
@@ -165,6 +168,23 @@ describe('the kubelet', () => {
       { ...never, containers: [app(), init('b')] },
       ['0 Failed Completed:0 Error:1'],
     ],
+    [
+      'a slow pull that fails',
+      { name: 'image-pull-error', delay: '20s', failures: 1 },
+      {},
+      [
+        '0 Pending ContainerCreating',
+        '20 Pending ErrImagePull',
+        '20 Pending ImagePullBackOff',
+        '30 Ready running',
+      ],
+    ],
+    [
+      'a slow start and then a failure',
+      [{ name: 'pending', delay: '3s' }, 'fail'],
+      never,
+      ['0 Pending ContainerCreating', '3 Failed Error:1'],
+    ],
   ])('follows %s', (_, behavior, spec, steps) => {
     expect(run(podWith(behavior, spec)).steps).toEqual(steps);
   });
@@ -188,6 +208,54 @@ describe('the kubelet', () => {
     expect(status.containerStatuses[0].state.waiting.message).toBe(
       'back-off 5m0s restarting failed container=app pod=web_default(uid-web)',
     );
+  });
+
+  it('starts the back-off again after ten stable minutes', () => {
+    const kubelet = newKubelet();
+    const stable = run(podWith({ name: 'crash-loop', failures: 4 }), { kubelet }).pod;
+    stable.metadata.annotations['frontdesk.test/behavior'] = 'crash-loop';
+    expect(run(stable, { kubelet, from: 700, until: 730 }).steps).toEqual([
+      '700 Running CrashLoopBackOff*5',
+      '710 Running CrashLoopBackOff*6',
+      '730 Running CrashLoopBackOff*7',
+    ]);
+  });
+
+  it.each([
+    ['a command', undefined, { ...never, ...shell('sleep 1') }, 'Succeeded Completed:0'],
+    ['readiness', { delay: '1s' }, {}, 'Ready running'],
+    ['creation', { name: 'pending', delay: '1s' }, {}, 'Ready running'],
+    ['a deadline', undefined, { activeDeadlineSeconds: 1 }, 'Failed Completed:0'],
+  ])('does not end the delay of %s early, even after a restart', (_, behavior, spec, state) => {
+    expect(run(podWith(behavior, spec), { from: 0.75 }).steps.at(-1)).toBe(`1.75 ${state}`);
+    const started = run(podWith(behavior, spec), { from: 0.75, until: 1 }).pod;
+    expect(run(started, { from: 1.25 }).steps).toEqual([`1.999 ${state}`]);
+  });
+
+  it('restarts every container in order for a RestartAllContainers rule', () => {
+    const rule = { action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [88] } };
+    const behavior = [
+      { container: 'setup', delay: '2s' },
+      { container: 'watcher', name: 'fail', exitCode: 88, delay: '5s', failures: 1 },
+      'ready',
+    ];
+    const initContainers = [init('setup'), sidecar('watcher', { restartPolicyRules: [rule] })];
+    const { steps, pod } = run(podWith(behavior, { ...never, initContainers }));
+    expect(steps).toEqual([
+      '0 Pending running PodInitializing PodInitializing',
+      '2 Ready Completed:0 running running',
+      '7 Running RestartingAllContainers RestartingAllContainers RestartingAllContainers',
+      '7 Running running*1 RestartingAllContainers RestartingAllContainers',
+      '9 Ready Completed:0*1 running*1 running*1',
+    ]);
+    expect(conditionOf(pod, 'AllContainersRestarting').status).toBe('False');
+  });
+
+  it('backs off if a RestartAllContainers rule is met every time', () => {
+    const rule = { action: 'RestartAllContainers', exitCodes: { operator: 'NotIn', values: [0] } };
+    const failing = app({ name: 'b', command: ['false'], ...never, restartPolicyRules: [rule] });
+    const { steps } = run(podWith(undefined, { containers: [app(), failing] }), { until: 30 });
+    expect(steps.at(-1)).toBe('30 Running running*4 CrashLoopBackOff*3');
   });
 
   it("counts a Job's failed Pods as earlier attempts", () => {
@@ -268,16 +336,27 @@ describe('the kubelet', () => {
   });
 
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'tls' }, data: { a: '' } };
+  const claim = { ...secret, kind: 'PersistentVolumeClaim', status: { phase: 'Bound' } };
+  const mounting = (source) => ({
+    containers: [app({ volumeMounts: [{ name: 'v', mountPath: '/v' }] })],
+    volumes: [{ name: 'v', ...source }],
+  });
   const fromKey = (key) => ({
     containers: [app({ env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'tls', key } } }] })],
   });
 
   it.each([
     [
-      { volumes: [{ name: 'v', secret: { secretName: 'tls' } }] },
+      mounting({ secret: { secretName: 'tls' } }),
       [],
       'ContainerCreating',
       'FailedMount: MountVolume.SetUp failed for volume "v" : secret "tls" not found',
+    ],
+    [
+      mounting({ persistentVolumeClaim: { claimName: 'tls' } }),
+      [],
+      'ContainerCreating',
+      expect.stringMatching(/^FailedMount: .*persistentvolumeclaims "tls" not found$/),
     ],
     [fromKey('a'), [], 'CreateContainerConfigError', 'Failed: Error: secret "tls" not found'],
     [
@@ -291,8 +370,8 @@ describe('the kubelet', () => {
     expect(lenient.steps).toEqual(['0 Ready running']);
     expect(lenient.events[0]).toMatch(/^MissingReference: .*tls/);
     const strict = run(podWith(undefined, spec), { others, isStrict: true });
-    expect([strict.steps, strict.events]).toEqual([[`0 Pending ${reason}`], [event]]);
-    expect(run(strict.pod, { others: [secret], isStrict: true }).steps).toEqual([
+    expect([strict.steps, strict.events.at(-1)]).toEqual([[`0 Pending ${reason}`], event]);
+    expect(run(strict.pod, { others: [secret, claim], isStrict: true }).steps).toEqual([
       '0 Ready running',
     ]);
   });
@@ -340,11 +419,48 @@ describe('the rules that the Pod spec decides', () => {
     [{ livenessProbe: unknownPort }, 'Ready running', 'Liveness probe errored'],
     [{ lifecycle: { postStart: unknownPort } }, 'Running CrashLoopBackOff*1', 'PostStartHook'],
     [{ resources: { limits: { memory: '512m' } } }, 'Running CrashLoopBackOff*1', 'too low'],
+    [{ command: ['sleep 10'] }, 'Running CrashLoopBackOff*1', 'executable file not found'],
   ])('apply to %j unless the Pod has a behavior', (fields, state, event) => {
     const spec = { containers: [app(fields)] };
     const { steps, events } = run(podWith(undefined, spec), { until: 5 });
     expect(steps.at(-1)).toBe(`0 ${state}`);
     expect(events.join('\n')).toContain(event);
     expect(run(podWith('ready', spec)).steps).toEqual(['0 Ready running']);
+  });
+
+  it.each([
+    { image: 'localhost:5000/a/b_c__d.e--f:V1.2_3-x' },
+    { image: `Registry.Example.com/app:1@sha256:${'a'.repeat(64)}` },
+    { image: '[::1]:5000/app' },
+    { command: ['/opt/My App/run', '--flag'] },
+    { securityContext: { runAsNonRoot: true } },
+    { resources: { limits: { memory: '0' } } },
+    { ports: [{ name: 'health', containerPort: 80 }], readinessProbe: unknownPort },
+    { readinessProbe: { exec: { command: ['sh', '-c', 'test -f /ready || exit 1'] } } },
+    {
+      envFrom: [{ secretRef: { name: 'a', optional: true } }],
+      volumeMounts: [{ subPathExpr: '$(A)' }],
+    },
+  ])('do not fail %j', (fields) => {
+    expect(run(podWith(undefined, { containers: [app(fields)] })).steps).toEqual([
+      '0 Ready running',
+    ]);
+  });
+
+  it('still apply to the containers that no rule matches', () => {
+    const rules = parseRules([{ image: 'A', behavior: 'ready' }]);
+    const containers = [app({ image: 'A' }), app({ name: 'b', image: 'B' })];
+    expect(run(podWith(undefined, { containers }), { behaviors: { rules } }).steps).toEqual([
+      '0 Pending running InvalidImageName',
+    ]);
+  });
+
+  it('give no sandbox to a Pod whose hostname is too long', () => {
+    const spec = { hostname: 'h'.repeat(40), subdomain: 'db', setHostnameAsFQDN: true };
+    const { steps, events } = run(podWith(undefined, spec));
+    expect(steps).toEqual(['0 Pending ContainerCreating']);
+    expect(events).toEqual([
+      expect.stringMatching(/^FailedCreatePodSandBox: .* 69 characters req/),
+    ]);
   });
 });

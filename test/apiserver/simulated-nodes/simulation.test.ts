@@ -147,7 +147,11 @@ describe('simulated Pods', () => {
   });
 
   it('start in strict mode once a missing ConfigMap is created', async () => {
-    await create(pod('web', { volumes: [{ name: 'v', configMap: { name: 'settings' } }] }));
+    const containers = [
+      { name: 'app', image: 'a', volumeMounts: [{ name: 'v', mountPath: '/v' }] },
+    ];
+    const volumes = [{ name: 'v', configMap: { name: 'settings' } }];
+    await create(pod('web', { containers, volumes }));
     expect((await read('web')).status.phase).toBe('Pending');
     await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' } });
     expect((await read('web')).status.phase).toBe('Running');
@@ -208,6 +212,22 @@ describe('the PodBehavior admission plugin', () => {
     expect(warningsFor('Deployment', annotated)).toEqual([
       'frontdesk.test/behavior has no effect on a Deployment: move it to spec.template.metadata.annotations',
     ]);
+  });
+
+  it.each([
+    ['annotations', 'frontdesk.test/behaviour', '; did you mean frontdesk.test/behavior?'],
+    ['annotations', 'frontdesk.io/behavior', '; did you mean frontdesk.test/behavior?'],
+    ['annotations', 'frontdesk.test/delay', ''],
+    ['annotations', 'frontdesk.test/simulated', '; move it to the labels'],
+    ['labels', 'frontdesk.test/behavior', '; move it to the annotations'],
+  ])('warns once about the %s key %s', (map, key, hint) => {
+    const object = { metadata: { [map]: { [key]: 'fail', 'frontdesk.example/team': 'a' } } };
+    const warning = `metadata.${map}: ${key} has no effect${hint}`;
+    expect(warningsFor('Node', object)).toEqual([warning]);
+    expect(warningsFor('Job', { spec: { template: object } })).toEqual([
+      `spec.template.${warning}`,
+    ]);
+    expect(warningsFor('Pod', object, object)).toEqual([]);
   });
 
   it('does not warn about a Pod, an annotated template or an unrelated update', () => {

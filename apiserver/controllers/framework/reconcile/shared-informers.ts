@@ -51,9 +51,10 @@ function parse(kind: Kind, entry: StoredEntry): Observed {
   const object = parseTrustedJson(textWithoutManagedFields(entry.bytes)) as JsonObject & Observed;
   // An assignment keeps the object's hidden class, which `delete` would not.
   Object.assign(object.metadata, { managedFields: undefined });
-  // Only the keys of ConfigMaps and Secrets matter, and their values can be large.
+  // The values of ConfigMaps and Secrets can be large, and only those in commands matter.
   if (kind === 'ConfigMap' || kind === 'Secret')
     for (const data of [getObject(object, 'data') ?? {}, getObject(object, 'binaryData') ?? {}])
-      for (const key of Object.keys(data)) data[key] = '';
+      for (const [key, value] of Object.entries(data))
+        if (typeof value === 'string' && value.length > 256) data[key] = '';
   return object;
 }
