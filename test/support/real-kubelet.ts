@@ -108,7 +108,11 @@ export async function startRealKubelet(kubeconfigPath: string, config = {}) {
   await startDaemon('containerd', [`--config=${dir}/containerd.toml`], () => fs.existsSync(socket));
   run('ctr', '-n', 'k8s.io', 'images', 'import', '--snapshotter', 'native', buildImage());
 
-  fs.writeFileSync(`${dir}/kubelet.json`, JSON.stringify({ ...kubeletConfig, ...config }));
+  const featureGates = { ...config.featureGates, KubeletInUserNamespace: true };
+  fs.writeFileSync(
+    `${dir}/kubelet.json`,
+    JSON.stringify({ ...kubeletConfig, ...config, featureGates }),
+  );
   const flags = [
     `--config=${dir}/kubelet.json`,
     `--kubeconfig=${kubeconfigPath}`,
@@ -182,7 +186,6 @@ conf_dir = "${dir}/cni"
 const kubeletConfig = {
   apiVersion: 'kubelet.config.k8s.io/v1beta1',
   kind: 'KubeletConfiguration',
-  featureGates: { KubeletInUserNamespace: true },
   containerRuntimeEndpoint: `unix://${socket}`,
   address: '127.0.0.1',
   authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
