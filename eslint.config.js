@@ -23,7 +23,7 @@ export const mayImport = {
   'store/member-api': storeBase,
   'store/consensus/raft': [],
   'store/consensus/wal': [...storeBase, 'store/consensus/raft'],
-  'store/backend': storeBase,
+  'store/backend': [...storeBase, 'store/data-dir'],
   'store/auth': [...storeBase, 'store/member-api', 'store/backend'],
   'store/state': [...storeBase, 'store/member-api', 'store/backend', 'store/auth'],
   'store/consensus': [
@@ -176,6 +176,7 @@ export const mayImport = {
     'store/index',
   ],
   'apiserver/simulated-nodes': [
+    'apiserver/bootstrap',
     ...apiBase,
     'apiserver/kinds',
     'apiserver/rest',

@@ -127,28 +127,22 @@ export class ObjectStore {
   private readonly caches: RevisionWaiter;
   private readonly timeline: Timeline | undefined;
   private readonly trace: Tracer | undefined;
-  private readonly locks: KeyLocks;
-  private readonly fence: Fence | undefined;
+  private locks = new KeyLocks();
+  private fence: Fence | undefined;
 
-  constructor(
-    store: WritableStore,
-    caches: RevisionWaiter,
-    timeline?: Timeline,
-    trace?: Tracer,
-    locks = new KeyLocks(),
-    fence?: Fence,
-  ) {
+  constructor(store: WritableStore, caches: RevisionWaiter, timeline?: Timeline, trace?: Tracer) {
     this.trace = trace;
     this.store = store;
     this.caches = caches;
     this.timeline = timeline;
-    this.locks = locks;
-    this.fence = fence;
   }
 
   /** Returns a view that shares the locks, and commits through `fence`. */
   fencedBy(fence: Fence): ObjectStore {
-    return new ObjectStore(this.store, this.caches, this.timeline, this.trace, this.locks, fence);
+    const view = new ObjectStore(this.store, this.caches, this.timeline, this.trace);
+    view.locks = this.locks;
+    view.fence = fence;
+    return view;
   }
 
   async read(target: StorageTarget): Promise<StoredObject | undefined> {

@@ -104,7 +104,7 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 
 /** Creates the routes that run after the filter chain. */
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
-  const { config, deps, metrics } = handlerDeps;
+  const { deps, metrics } = handlerDeps;
   const resources = new ResourceRoutes(
     deps.catalog,
     handlerDeps.rest,

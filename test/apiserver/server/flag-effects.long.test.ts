@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from 'node:http2';
+import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { eventScanIntervalMs } from '../../../apiserver/controllers/event-ttl.js';
@@ -20,7 +20,7 @@ import { freePorts } from '../../support/free-ports.js';
 import { issuerKey, TestIssuer } from '../../support/issuer.js';
 import { configMap, pod } from '../../support/objects.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
-import { ServerProcess } from '../../support/server-process.js';
+import { runCommand, ServerProcess } from '../../support/server-process.js';
 import { until } from '../../support/until.js';
 
 const pods = '/api/v1/namespaces/default/pods';
@@ -219,15 +219,18 @@ it('the peer TLS flags admit only clients with a certificate from the trusted CA
     `--peer-key-file=${tls.server.key}`,
     '--peer-client-cert-auth',
   ];
-  await expect(start(flags)).rejects.toThrow('--peer-trusted-ca-file');
+  const { stderr } = await runCommand(['serve', '--secure-port=0', `--data-dir=${dir}`, ...flags]);
+  expect(stderr).toContain('--peer-trusted-ca-file');
   const server = await ServerProcess.start([...flags, `--peer-trusted-ca-file=${tls.server.ca}`]);
   onTestFinished(() => server.kill());
   const isAdmitted = (client) =>
     new Promise((resolve) => {
-      const session = connect(url, { ...client, ca: tls.client.ca });
-      onTestFinished(() => session.destroy());
-      session.on('remoteSettings', () => resolve(true));
-      for (const event of ['error', 'close']) session.on(event, () => resolve(false));
+      const options = { ...client, ca: tls.client.ca, ALPNProtocols: ['h2'] };
+      const socket = connect(Number(new URL(url).port), '127.0.0.1', options);
+      onTestFinished(() => socket.destroy());
+      // The server begins an accepted connection with its HTTP/2 settings.
+      socket.on('data', () => resolve(true));
+      for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
     });
   expect(await Promise.all([tls.client, other.client, {}].map(isAdmitted))).toEqual([
     true,
