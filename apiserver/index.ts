@@ -23,6 +23,11 @@ import type {
 } from './simulated-nodes/behaviors/types.js';
 import type { TestControls } from './test-controls/test-controls.js';
 import type {
+  CommandOptions,
+  CommandResult,
+  ExecFunction,
+  ExecRule,
+  ExecScriptHandle,
   FaultHandle,
   FaultRule,
   RequestQuery,
@@ -148,7 +153,7 @@ export interface Cluster {
    * The path of the admin kubeconfig, for kubectl, helm and other programs. A temporary file is
    * written on first access if there is none.
    *
-   * Start such programs with `execFile` or `spawn`. `execFileSync` blocks this process, so the
+   * Start such programs with {@link Cluster.exec}. `execFileSync` blocks this process, so the
    * server cannot respond.
    * @throws ClusterError if a temporary file is needed and the cluster is stopped.
    */
@@ -187,8 +192,8 @@ export interface Cluster {
    */
   settled(options?: SettledOptions): Promise<void>;
   /**
-   * Returns the open HTTPS requests and the last 10,000 finished ones, oldest first. Calls of
-   * in-process clients are not logged.
+   * Returns the open HTTPS requests and the last 10,000 finished ones, oldest first. Of the
+   * in-process calls, only the rejected writes of `client(user)` are logged.
    * @throws ClusterError if the query is invalid.
    * @example
    *   const denied = cluster.requests({ user: 'operator', code: 403 });
@@ -206,6 +211,22 @@ export interface Cluster {
    *   await fault.applied();
    */
   inject(rule: FaultRule): FaultHandle;
+  /**
+   * Gives the output and exit code of commands in simulated Pods, as run by `kubectl exec`. The
+   * first script that matches wins. No command is executed.
+   * @throws ClusterError if the rule is invalid, or the cluster has no simulated nodes.
+   * @example
+   *   cluster.scriptExec({ match: { command: 'pg_isready*' }, stdout: 'accepting connections\n' });
+   */
+  scriptExec(script: ExecRule | ExecFunction): ExecScriptHandle;
+  /**
+   * Runs a program on this machine, without a shell, in an environment that leads to this cluster
+   * only. It acts as the administrator. `stop()` kills it.
+   * @throws ClusterError if it fails. The error has `exitCode`, `stdout` and `stderr`.
+   * @example
+   *   const { stdout } = await cluster.exec('kubectl', ['get', 'namespaces']);
+   */
+  exec(program: string, args?: readonly string[], options?: CommandOptions): Promise<CommandResult>;
   /** Returns the rules that were added since the last reset and have affected nothing. */
   unmatchedRules(): UnmatchedRule[];
   /**
@@ -400,9 +421,8 @@ class LocalCluster implements Cluster {
   client(name?: string, groups: readonly string[] = []): LocalClient {
     if (name === undefined) return bindMethods(this.#server.client(admin));
     checkUser({ name, groups });
-    return bindMethods(
-      this.#server.client(withImpliedGroups({ name, groups, uid: '', extra: {} })),
-    );
+    const user = withImpliedGroups({ name, groups, uid: '', extra: {} });
+    return bindMethods(this.#controls.client(user));
   }
 
   async addUser(user: User): Promise<string> {
@@ -424,6 +444,19 @@ class LocalCluster implements Cluster {
 
   inject(rule: FaultRule): FaultHandle {
     return this.#controls.inject(rule);
+  }
+
+  scriptExec(script: ExecRule | ExecFunction): ExecScriptHandle {
+    return this.#controls.scriptExec(script);
+  }
+
+  exec(
+    program: string,
+    args: readonly string[] = [],
+    options: CommandOptions = {},
+  ): Promise<CommandResult> {
+    // The temporary file also keeps kubectl's cache out of a data directory.
+    return this.#controls.exec(() => this.#file.path, program, args, options);
   }
 
   unmatchedRules(): UnmatchedRule[] {

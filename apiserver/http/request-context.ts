@@ -48,6 +48,12 @@ export type Reply =
       readonly code: number;
       readonly contentType: string;
       readonly start: (output: Output) => void;
+    }
+  | {
+      /** A switch of protocols. `start` takes over the socket and sends the response itself. */
+      readonly type: 'upgrade';
+      readonly code: 101;
+      readonly start: () => void;
     };
 
 /** The writable side of a streaming response. */

@@ -58,6 +58,7 @@ export interface ClientOptions {
   readonly guards?: RestRequest['guards'];
   /** Receives every warning, in addition to the call's own `onWarning`. */
   readonly onAnyWarning?: (text: string) => void;
+  readonly onRejectedWrite?: (call: RestRequest, error: unknown) => void;
   /** Returns only the `metadata` of single objects, for a caller that would discard the rest. */
   readonly returnsOnlyMetadata?: boolean;
 }
@@ -90,12 +91,19 @@ class Client implements LocalClient {
   readonly #manager: string;
   readonly #guards: RestRequest['guards'];
   readonly #returnsOnlyMetadata: boolean;
+  readonly #onRejectedWrite: ClientOptions['onRejectedWrite'];
   readonly #onAnyWarning: ((text: string) => void) | undefined;
 
   constructor(
     rest: RestDeps,
     user: UserInfo,
-    { manager = user.name, guards, onAnyWarning, returnsOnlyMetadata = false }: ClientOptions,
+    {
+      manager = user.name,
+      guards,
+      onAnyWarning,
+      onRejectedWrite,
+      returnsOnlyMetadata = false,
+    }: ClientOptions,
   ) {
     this.#rest = rest;
     this.#handler = new RestHandler(rest);
@@ -103,6 +111,7 @@ class Client implements LocalClient {
     this.#manager = manager;
     this.#guards = guards;
     this.#onAnyWarning = onAnyWarning;
+    this.#onRejectedWrite = onRejectedWrite;
     this.#returnsOnlyMetadata = returnsOnlyMetadata;
   }
 
@@ -292,7 +301,14 @@ class Client implements LocalClient {
       return this.#handler.handle(call);
     };
     const call = this.#buildRequest(verb, target, input);
-    return auditHook === undefined || reads.has(verb) ? work(call) : auditHook(call, work);
+    if (reads.has(verb)) return work(call);
+    const reply = auditHook === undefined ? work(call) : auditHook(call, work);
+    const onRejected = this.#onRejectedWrite;
+    if (onRejected !== undefined)
+      reply.catch((error: unknown) => {
+        onRejected(call, error);
+      });
+    return reply;
   }
 
   #buildRequest(verb: Verb, target: Target, input: RequestInput): RestRequest {

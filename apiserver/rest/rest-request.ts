@@ -102,12 +102,23 @@ export type RestReply =
   | { readonly type: 'nothing' }
   /** A plain-text stream, such as a container's log. */
   | { readonly type: 'text'; readonly start: (sink: TextSink) => void }
+  /** A command in a simulated Pod. */
+  | { readonly type: 'exec'; readonly command: ScriptedCommand }
   | {
       readonly type: 'watch';
       readonly timeoutMs: number;
       /** Starts sending events to the sink. The response headers have been sent by then. */
       readonly start: (sink: WatchSink) => Stop;
     };
+
+export interface CommandOutput {
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly exitCode: number;
+}
+
+/** `stdin` resolves when the client has closed its input. The result never rejects. */
+export type ScriptedCommand = (stdin: Promise<Uint8Array>) => Promise<CommandOutput>;
 
 export interface TextSink {
   write(bytes: Uint8Array): unknown;

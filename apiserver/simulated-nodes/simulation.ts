@@ -16,7 +16,7 @@ import type { SimulationHooks } from '../rest/rest-deps.js';
 import type { Clock } from '../../runtime/clock.js';
 import { podBehaviorAdmission } from './behaviors/admission.js';
 import { Controls } from './controls.js';
-import { connectToPod } from './kubelet/connect.js';
+import { connectToPod, type FindExecScript } from './kubelet/connect.js';
 import { podUsage } from './kubelet/usage.js';
 import { readMetrics, registerMetricsApi } from './metrics-api.js';
 import { buildNode } from './nodes.js';
@@ -43,6 +43,8 @@ export class Simulation implements SimulationHooks {
   readonly clock: SimulatedClock;
   readonly admissionPlugins = [podBehaviorAdmission];
   readonly registerMetricsApi = registerMetricsApi;
+  /** It is set while the test controls are on. */
+  findExecScript: FindExecScript | undefined;
   readonly #controllers: readonly SimulatedController[];
   #deps: SimulationDeps | undefined;
   #runner: Runner | undefined;
@@ -88,6 +90,7 @@ export class Simulation implements SimulationHooks {
         behaviors: this.settings.behaviors,
         podMemories: this.settings.podMemories,
         cluster: this.cluster,
+        findExecScript: this.findExecScript,
       },
       call,
       pod,

@@ -1,4 +1,5 @@
 // The request log: all open HTTP requests and the latest finished ones. It holds no bodies.
+import { ApiError } from '../apimachinery/api-error.js';
 import { metadataText } from '../apimachinery/json/metadata-offsets.js';
 import { isJsonObject, type Json, type ObjectMeta } from '../apimachinery/kube-object.js';
 import { testControlsPrefix } from '../http/filters/request-info.js';
@@ -114,6 +115,28 @@ export class RequestLog {
     }
   }
 
+  /** Logs a rejected write of an in-process client, which has no path. */
+  readonly addRejection = (call: RestRequest, error: unknown): void => {
+    if (!(error instanceof ApiError)) return;
+    const { verb, resource, subresource = '', namespace = '', name = '', value = null } = call;
+    const record = {
+      ...this.#createRecord(this.#rest.clock.now(), call.userAgent),
+      user: call.user.name,
+      verb,
+      group: resource.group,
+      resource: resource.plural,
+      kind: resource.kind,
+      subresource,
+      namespace,
+      name,
+      code: error.code,
+      reason: error.reason,
+      message: error.message.slice(0, maxMessageLength),
+    };
+    noteBody(record, value);
+    this.#add(record);
+  };
+
   #createRecord(timeMs: number, userAgent: string): MutableRecord {
     return {
       id: ++this.#lastId,
@@ -182,9 +205,11 @@ export class RequestLog {
   }
 }
 
-/** Reviews and token requests are sent as creates, but store nothing. */
-export const isStored = ({ resource, subresource }: RestRequest): boolean =>
-  !resource.virtual && subresource !== 'token';
+const unstoredSubresources = ['token', 'exec', 'attach', 'portforward', 'proxy'];
+
+/** Reviews and some subresources use the verbs of writes, but store nothing. */
+export const isStored = ({ resource, subresource = '' }: RestRequest): boolean =>
+  !resource.virtual && !unstoredSubresources.includes(subresource);
 
 const dryRuns = new WeakSet<RequestRecord>();
 export const isDryRun = (record: RequestRecord): boolean => dryRuns.has(record);

@@ -126,6 +126,13 @@ const routes: Readonly<Record<string, Route>> = {
   'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
   'GET unmatched-rules': { run: ({ controls }) => ({ items: controls.unmatchedRules() }) },
   'POST faults': { run: ({ controls, body }) => controls.inject(body) },
+  'POST exec-rules': { run: ({ controls, body }) => ({ id: controls.scriptExec(body).id }) },
+  'DELETE exec-rules/ID': {
+    run: ({ controls, id }) => {
+      if (!controls.removeExecScript(Number(id)))
+        throw new ApiError(404, 'NotFound', `exec rule ${id} not found`);
+    },
+  },
   'GET faults': { run: ({ controls }) => ({ items: controls.faults() }) },
   'GET faults/ID': { run: faultIn },
   'POST faults/ID/applied': faultRoute(['count', 'timeoutMs'], (fault, body) =>

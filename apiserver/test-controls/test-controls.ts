@@ -1,8 +1,11 @@
 // The one implementation of each test control. The library and the JSON routes both call it, so it
 // validates all of its input.
+import { setMaxListeners } from 'node:events';
 import { InputError, fieldsOf } from '../../runtime/fields.js';
 import { formatOptionValue } from '../../store/index.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
+import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
 import { ClusterError, WaitTimeoutError } from '../server/cluster-error.js';
 import type { ResetPoint } from '../server/initial-objects/reset.js';
@@ -16,12 +19,24 @@ import {
   describeRequest,
   describeUnreadyPods,
 } from './diagnosis.js';
+import { ExecScripts, parseExecRule } from './exec-scripts.js';
 import { FaultSet } from './fault-set.js';
 import type { Fault } from './fault.js';
 import { isRejected, writeVerbs } from './match.js';
 import { count, parseFaultRule, parseQuery } from './parse.js';
 import type { RequestLog } from './request-log.js';
-import type { FaultHandle, FaultRule, RequestRecord, UnmatchedRule } from './types.js';
+import type { Rules } from './rules-file.js';
+import type {
+  CommandOptions,
+  CommandResult,
+  ExecFunction,
+  ExecRule,
+  ExecScriptHandle,
+  FaultHandle,
+  FaultRule,
+  RequestRecord,
+  UnmatchedRule,
+} from './types.js';
 
 export interface TestControlsDeps {
   readonly rest: RestDeps;
@@ -32,7 +47,8 @@ export interface TestControlsDeps {
   /** Undefined unless the store is in memory. */
   readonly resetPoint: ResetPoint | undefined;
   /** The rules of flags. They are part of the initial state, which a reset restores. */
-  readonly initialRules: { readonly faults: readonly FaultRule[] };
+  readonly initialRules: Rules;
+  readonly onWarning: (text: string) => void;
   /** Is called at a reset and at the end, for each rule that has affected nothing. */
   readonly onUnmatched: (unmatched: UnmatchedRule) => void;
 }
@@ -48,6 +64,7 @@ const recentMs = 60_000;
 export class TestControls {
   readonly #deps: TestControlsDeps;
   readonly #faults = new FaultSet();
+  readonly #execScripts: ExecScripts;
   readonly #stopped = new AbortController();
   #lastRuleId = 0;
   /** The initial rules span all tests, so they are reported only if none of their copies applied. */
@@ -56,6 +73,10 @@ export class TestControls {
   constructor(deps: TestControlsDeps) {
     this.#deps = deps;
     deps.requestLog.interceptor = this.#faults.intercept;
+    this.#execScripts = new ExecScripts(deps.initialRules.exec);
+    if (deps.simulation) deps.simulation.findExecScript = this.#execScripts.find;
+    // Each running command adds a listener.
+    setMaxListeners(0, this.#stopped.signal);
     this.#addInitialRules();
   }
 
@@ -68,6 +89,12 @@ export class TestControls {
 
   #addFault(rule: FaultRule): Fault {
     return this.#faults.add(++this.#lastRuleId, rule, this.#deps.requestLog.revision);
+  }
+
+  /** Returns an in-process client whose rejected writes are logged, so that reports show them. */
+  client(user: UserInfo): LocalClient {
+    const { rest, requestLog, onWarning: onAnyWarning } = this.#deps;
+    return localClient(rest, user, { onAnyWarning, onRejectedWrite: requestLog.addRejection });
   }
 
   requests(query: unknown = {}): RequestRecord[] {
@@ -170,6 +197,7 @@ export class TestControls {
     const unmatched = this.unmatchedRules();
     for (const rule of unmatched) onUnmatched(rule);
     this.#faults.clear();
+    this.#execScripts.clear();
     try {
       const restore = resetPoint.restore.bind(resetPoint);
       await (simulation?.reset(restore) ?? restore());
@@ -234,6 +262,30 @@ export class TestControls {
     await this.#controls('startNode').setNodeStopped(name, false);
   }
 
+  scriptExec(source: ExecRule | ExecFunction): ExecScriptHandle {
+    this.#simulation('scriptExec');
+    const script = typeof source === 'function' ? source : validate(() => parseExecRule(source));
+    return this.#execScripts.add(++this.#lastRuleId, script);
+  }
+
+  /** Returns false if there is no such script. */
+  removeExecScript(id: number): boolean {
+    return this.#execScripts.remove(id);
+  }
+
+  /** Runs a program on this machine, so it has no route. */
+  async exec(
+    kubeconfigPath: () => string,
+    program: string,
+    args: readonly string[],
+    options: CommandOptions,
+  ): Promise<CommandResult> {
+    const { runCommand } = await import('./run-command.js');
+    this.checkRunning();
+    const cluster = { kubeconfigPath: kubeconfigPath(), stopped: this.#stopped.signal };
+    return runCommand(program, args, options, cluster);
+  }
+
   #idle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
     return waitUntilIdle(this.#deps.rest, simulation, { timeoutMs, signal: this.#stopped.signal });
   }
@@ -275,8 +327,8 @@ const isRejectedWrite = (record: RequestRecord): boolean =>
   isRejected(record) && writeVerbs.includes(record.verb) && record.resource !== 'leases';
 
 /** Is equal for the attempts of one write. */
-const attemptOf = ({ user, verb, path, name, generateName }: RequestRecord): string =>
-  JSON.stringify([user, verb, path, generateName ?? name]);
+const attemptOf = (record: RequestRecord): string =>
+  JSON.stringify([describeRequest(record), record.namespace, record.generateName ?? record.name]);
 
 function validate<T>(parse: () => T): T {
   try {

@@ -141,3 +141,60 @@ export interface UnmatchedRule {
   readonly rule: FaultRule;
   readonly count: 0;
 }
+
+/** What a scripted command prints and returns. Default: no output, and the exit code 0. */
+export interface ExecResult {
+  readonly stdout?: string | undefined;
+  readonly stderr?: string | undefined;
+  readonly exitCode?: number | undefined;
+}
+
+export interface ExecRule extends ExecResult {
+  /** Default: all commands. */
+  readonly match?:
+    | {
+        readonly namespace?: Pattern | undefined;
+        readonly pod?: Pattern | undefined;
+        readonly container?: Pattern | undefined;
+        /** Is compared with the command and its arguments, joined by spaces. */
+        readonly command?: Pattern | undefined;
+      }
+    | undefined;
+}
+
+/** A command that a client runs in a simulated Pod. */
+export interface ExecCall {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly command: readonly string[];
+  /** Resolves to the client's input when the client has closed it. */
+  readonly stdin: () => Promise<string>;
+}
+
+/** Returns undefined to leave the command to later scripts, unless it has called `stdin`. */
+export type ExecFunction = (
+  call: ExecCall,
+) => ExecResult | undefined | Promise<ExecResult | undefined>;
+
+export interface ExecScriptHandle {
+  readonly id: number;
+  /** The number of commands that the script has answered. */
+  readonly count: number;
+  remove(): void;
+}
+
+export interface CommandOptions {
+  /** The command's standard input. Default: empty. */
+  readonly input?: string | undefined;
+  /** Variables in addition to those of this process. They cannot select another cluster. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly cwd?: string | undefined;
+  /** The time after which the command is killed, in milliseconds. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface CommandResult {
+  readonly stdout: string;
+  readonly stderr: string;
+}

@@ -7,15 +7,28 @@ import {
   type LogLine,
   type ObjectRef,
   type Stored,
+  type UnmatchedRule,
 } from '../index.js';
-import { warnOnConcurrentTests, type Framework } from './framework.js';
-import { until, untilGone } from './wait-for.js';
+import { afterLastTest, warnOnConcurrentTests, type Framework } from './framework.js';
+import {
+  fromAssertion,
+  fromPredicate,
+  poll,
+  until,
+  untilGone,
+  withDiagnosis,
+  type Wait,
+} from './wait-for.js';
 
 /** The options of {@link testCluster}. */
 export interface TestClusterOptions extends ClusterOptions {
   /** Whether to reset the cluster to its initial state before each test. Default: true. */
   readonly resetBetweenTests?: boolean;
 }
+
+/** The default type of an awaited object, so that `object.status` compiles without a type. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- a test asserts the fields that it reads
+export type UntypedObject = Record<string, any>;
 
 /** A {@link Cluster} with helpers for tests, as returned by {@link testCluster}. */
 export interface TestCluster extends Cluster {
@@ -26,17 +39,35 @@ export interface TestCluster extends Cluster {
   newNamespace(): Promise<string>;
   /**
    * Waits until the object exists and satisfies `predicate`, and returns it. The predicate runs
-   * after every change, and an exception counts as false.
+   * after every change, and an exception or `undefined` counts as false.
    * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
    * @throws Error on timeout, showing the object, its field managers and its Events.
    * @example
    *   await cluster.until(pod, ({ metadata }) => metadata.labels?.ready === 'true');
    */
-  until<T extends object>(
+  until<T extends object = UntypedObject>(
     ref: ObjectRef,
     predicate?: (object: Stored<T>) => unknown,
     timeoutMs?: number,
   ): Promise<Stored<T>>;
+  /**
+   * Waits until the object exists and `assertion` neither throws nor returns false, and returns it.
+   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
+   * @throws Error on timeout, with the assertion's last message and the report of `until`.
+   * @example
+   *   await cluster.eventually(website, ({ status }) => assert.equal(status.phase, 'Ready'));
+   */
+  eventually<T extends object = UntypedObject>(
+    ref: ObjectRef,
+    assertion: (object: Stored<T>) => unknown,
+    timeoutMs?: number,
+  ): Promise<Stored<T>>;
+  /**
+   * Repeats `assertion` until it neither throws nor returns false.
+   * @example
+   *   await cluster.eventually(() => assert.equal(cluster.requests({ verb: 'watch' }).length, 2));
+   */
+  eventually(assertion: () => unknown, timeoutMs?: number): Promise<void>;
   /**
    * Waits until the object no longer exists.
    * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
@@ -71,18 +102,45 @@ export function testCluster(
   }
   let started: Cluster | undefined;
   beforeAll(async () => {
-    started = await startCluster({ log, ...options });
+    started = await startCluster({
+      log,
+      watchLag: process.env['FRONTDESK_WATCH_LAG'] || undefined,
+      ...options,
+    });
   });
   if (resetBetweenTests) {
     warnOnConcurrentTests(framework);
     // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
     beforeEach(async () => started?.reset());
   }
-  afterAll(async () => started?.stop());
-  return createLazyCluster(() => {
+  const waits: Waits = new Set();
+  afterLastTest(framework, async () => {
+    // The framework's timeout ends a test without the report of its wait.
+    const unfinished = [...waits];
+    waits.clear();
+    for (const { report } of unfinished)
+      console.warn(`frontdesk: the test ended during a wait: ${await report().catch(String)}`);
+    if (resetBetweenTests) failOnUnmatchedRules(started?.unmatchedRules());
+  });
+  afterAll(async () => {
+    // Without resets, a rule can be meant for a later test.
+    const unmatched = resetBetweenTests ? [] : started?.unmatchedRules();
+    await started?.stop();
+    failOnUnmatchedRules(unmatched);
+  });
+  return createLazyCluster(waits, () => {
     if (started !== undefined) return started;
     throw new Error('the cluster starts before the first test: use it in tests and in their hooks');
   });
+}
+
+/** The waits that are in progress. */
+type Waits = Set<Wait<unknown>>;
+
+function failOnUnmatchedRules(unmatched: readonly UnmatchedRule[] = []): void {
+  if (unmatched.length === 0) return;
+  const heading = 'these rules never matched, so no fault was tested (or set optional: true):';
+  throw new Error([heading, ...unmatched.map(({ rule }) => JSON.stringify(rule))].join('\n  '));
 }
 
 /** Prints API warnings, which most clients discard. */
@@ -91,8 +149,28 @@ function printWarning({ warning }: LogLine): void {
 }
 
 /** Returns a proxy that forwards to the cluster once it has started, and adds the test helpers. */
-function createLazyCluster(cluster: () => Cluster): TestCluster {
-  const helpers: Pick<TestCluster, 'newNamespace' | 'until' | 'untilGone'> = {
+function createLazyCluster(waits: Waits, cluster: () => Cluster): TestCluster {
+  const track = async <T>(start: (running: Cluster) => Wait<T>): Promise<T> => {
+    const wait = start(cluster());
+    waits.add(wait);
+    return wait.result.finally(() => waits.delete(wait));
+  };
+  const eventually = (
+    ...args: [ObjectRef, (object: never) => unknown, number?] | [() => unknown, number?]
+  ): Promise<unknown> => {
+    const [first, second, third] = args;
+    if (typeof first === 'function' && typeof second !== 'function')
+      return track((running) => poll(running, first, second));
+    if (typeof first === 'function' || typeof second !== 'function')
+      return Promise.reject(
+        new Error('expected eventually(ref, assertion) or eventually(assertion)'),
+      );
+    return track((running) => until<never>(running, first, fromAssertion(second), third));
+  };
+  const helpers: Pick<
+    TestCluster,
+    'newNamespace' | 'until' | 'eventually' | 'untilGone' | 'settled'
+  > = {
     newNamespace: async () => {
       const namespace = {
         apiVersion: 'v1',
@@ -101,8 +179,16 @@ function createLazyCluster(cluster: () => Cluster): TestCluster {
       };
       return (await cluster().client().create(namespace)).metadata.name;
     },
-    until: (ref, predicate, timeoutMs) => until(cluster().client(), ref, predicate, timeoutMs),
-    untilGone: (ref, timeoutMs) => untilGone(cluster().client(), ref, timeoutMs),
+    until: (ref, predicate, timeoutMs) =>
+      track((running) => until(running, ref, fromPredicate(predicate), timeoutMs)),
+    // Safe because the function implements both overloads.
+    eventually: eventually as TestCluster['eventually'],
+    untilGone: (ref, timeoutMs) => track((running) => untilGone(running, ref, timeoutMs)),
+    settled: (options) =>
+      track((running) => ({
+        result: running.settled(options),
+        report: () => withDiagnosis(running, 'the cluster has not settled'),
+      })),
   };
   return new Proxy(helpers, {
     get(_, name) {

@@ -1,64 +1,116 @@
 // Waits for an object to reach a state. It uses a watch, so no intermediate state is missed. A
-// timeout error shows the object, its field managers and its Events.
+// timeout error shows the cluster's diagnosis, the object, its field managers and its Events.
+import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { ApiError, type LocalClient, type ObjectRef, type Stored } from '../index.js';
+import { ApiError, type Cluster, type LocalClient, type ObjectRef, type Stored } from '../index.js';
 
 /**
  * Shorter than the five-second default of test frameworks, so that this error is reported first.
  */
 const defaultTimeoutMs = 4000;
 
-/** Resolves with the first state of the object that satisfies `predicate`. */
-export async function until<T extends object>(
-  client: LocalClient,
+const pollMs = 20;
+
+/** A running wait. `report` describes its present state, for a test that ends before it does. */
+export interface Wait<T> {
+  readonly result: Promise<T>;
+  readonly report: () => Promise<string>;
+}
+
+const undefinedHint =
+  ': the predicate returned undefined, which counts as false (for assertions, use eventually)';
+
+export const fromPredicate =
+  <T>(predicate: (object: T) => unknown = () => true) =>
+  async (object: T): Promise<true | string> => {
+    const result = await predicate(object);
+    return result ? true : result === undefined ? undefinedHint : '';
+  };
+
+/** `false` fails too, so that a predicate that is passed by mistake cannot pass at once. */
+export const fromAssertion =
+  <T>(assertion: (object: T) => unknown) =>
+  async (object: T): Promise<true | string> =>
+    (await assertion(object)) !== false || ': the function returned false';
+
+/** Errors of test frameworks can come from another realm, so `instanceof` would miss them. */
+const asSuffix = (error: unknown): string =>
+  `: ${String(typeof error === 'object' && error !== null && 'message' in error ? error.message : error)}`;
+
+/** Resolves with the first state of the object that passes `check`. */
+export function until<T extends object>(
+  cluster: Cluster,
   ref: ObjectRef,
-  predicate: (object: Stored<T>) => unknown = () => true,
+  check: (object: Stored<T>) => Promise<true | string>,
   timeoutMs: number = defaultTimeoutMs,
-): Promise<Stored<T>> {
-  let cause: unknown;
+): Wait<Stored<T>> {
+  const key = toObjectKey(ref);
   let last: Stored<T> | undefined;
-  for await (const object of states<T>(client, toObjectKey(ref), AbortSignal.timeout(timeoutMs))) {
-    last = object;
-    cause = undefined;
-    if (object === undefined) continue;
-    try {
-      if (await predicate(object)) return object;
-    } catch (error) {
-      cause = error;
+  let reason = '';
+  const report = (when = '') => describe(cluster, key, `is not as expected${when}${reason}`, last);
+  const run = async (): Promise<Stored<T>> => {
+    for await (last of states<T>(cluster.client(), key, AbortSignal.timeout(timeoutMs))) {
+      const outcome = last === undefined ? '' : await check(last).catch(asSuffix);
+      if (outcome !== true) reason = outcome;
+      else if (last !== undefined) return last;
     }
-  }
-  const reason = cause instanceof Error ? `: ${cause.message}` : '';
-  return fail(
-    client,
-    toObjectKey(ref),
-    `is not as expected after ${timeoutMs / 1000} s${reason}`,
-    last,
-  );
+    throw new Error(await report(` after ${timeoutMs / 1000} s`));
+  };
+  return { result: run(), report };
 }
 
-export async function untilGone(
-  client: LocalClient,
+export function untilGone(
+  cluster: Cluster,
   ref: ObjectRef,
   timeoutMs: number = defaultTimeoutMs,
-): Promise<void> {
+): Wait<void> {
+  const key = toObjectKey(ref);
   let last: Stored<object> | undefined;
-  for await (last of states(client, toObjectKey(ref), AbortSignal.timeout(timeoutMs))) {
-    if (last === undefined) return;
-  }
-  await fail(client, toObjectKey(ref), `is still there after ${timeoutMs / 1000} s`, last);
+  const report = (when = '') => describe(cluster, key, `is still there${when}`, last);
+  const run = async (): Promise<void> => {
+    for await (last of states(cluster.client(), key, AbortSignal.timeout(timeoutMs)))
+      if (last === undefined) return;
+    throw new Error(await report(` after ${timeoutMs / 1000} s`));
+  };
+  return { result: run(), report };
 }
 
-async function fail(
-  client: LocalClient,
+/** Repeats `assertion` until it passes. It polls, because the function can depend on anything. */
+export function poll(
+  cluster: Cluster,
+  assertion: () => unknown,
+  timeoutMs: number = defaultTimeoutMs,
+): Wait<void> {
+  let reason = '';
+  const report = (when = '') => withDiagnosis(cluster, `the assertion still fails${when}${reason}`);
+  const run = async (): Promise<void> => {
+    const deadline = AbortSignal.timeout(timeoutMs);
+    for (;;) {
+      const outcome = await fromAssertion(assertion)(undefined).catch(asSuffix);
+      if (outcome === true) return;
+      reason = outcome;
+      if (deadline.aborted) throw new Error(await report(` after ${timeoutMs / 1000} s`));
+      await delay(pollMs);
+    }
+  };
+  return { result: run(), report };
+}
+
+export const withDiagnosis = async (cluster: Cluster, heading: string): Promise<string> =>
+  [heading, ...(await cluster.diagnose())].join('\n  ');
+
+async function describe(
+  cluster: Cluster,
   key: ObjectKey,
   what: string,
   last: Stored<object> | undefined,
-): Promise<never> {
+): Promise<string> {
+  const client = cluster.client();
   const found =
     last === undefined
       ? await describeAlternatives(client, key)
       : await describeObject(client, last);
-  throw new Error(`${key.kind} ${key.name} ${what}\n${found}`);
+  return `${await withDiagnosis(cluster, `${key.kind} ${key.name} ${what}`)}\n${found}`;
 }
 
 /** Yields the object's current state and every later one, or undefined while it does not exist. */
@@ -107,10 +159,19 @@ async function describeObject(client: LocalClient, object: Stored<object>): Prom
   );
   const events = items.map(({ type, reason, message }) => `${type} ${reason}: ${message}`);
   return [
-    inspect({ ...object, metadata }, { depth: 10, breakLength: 100 }),
+    format(withShortSpec({ ...object, metadata })),
     `written by\n  ${writers.join('\n  ') || 'unknown'}`,
     `events\n  ${events.join('\n  ') || 'none'}`,
   ].join('\n');
+}
+
+const format = (value: unknown, depth = 10): string => inspect(value, { depth, breakLength: 100 });
+const maxSpecLines = 15;
+
+/** Shows only the top level of a long spec, such as a Pod template, which would hide the status. */
+function withShortSpec(object: object): object {
+  if (!('spec' in object) || format(object.spec).split('\n').length <= maxSpecLines) return object;
+  return { ...object, spec: { [inspect.custom]: () => format(object.spec, 0) } };
 }
 
 interface Event {

@@ -10,6 +10,7 @@ import {
   yieldToEventLoop,
   yieldIfOverBudget,
 } from '../../../runtime/scheduler/yield.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 import type { ListPage, WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 import type { RequestContext, Reply } from '../request-context.js';
@@ -57,6 +58,8 @@ export interface RenderTarget {
   readonly media: MediaChoice;
 }
 
+const loadExec = loadOnDemand(() => import('../exec/exec-reply.js'));
+
 const noContent: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
 
 /** YAML has no framing for watch events. */
@@ -81,6 +84,8 @@ export function render(
   deps: RenderDeps,
 ): Reply | Promise<Reply> {
   if (reply.type === 'nothing') return noContent;
+  if (reply.type === 'exec')
+    return loadExec().then(({ execReply }) => execReply(context, reply.command));
   if (reply.type === 'text')
     return { type: 'stream', code: 200, contentType: 'text/plain', start: reply.start };
   if (target.media.format === 'protobuf' && reply.type !== 'watch')

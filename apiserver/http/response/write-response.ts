@@ -59,6 +59,9 @@ export async function writeReply(
       if (!allowsBody) return;
       if (reply.reusedChunks !== undefined) return writeReusedChunks(context, reply.reusedChunks);
       return writeChunks(context, reply.chunks);
+    case 'upgrade':
+      reply.start();
+      return;
     case 'stream':
       if (response.socket === null && !(await waitForSocket(response))) return;
       writeHead(context, reply.code, { 'Content-Type': reply.contentType });

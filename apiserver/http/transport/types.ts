@@ -1,6 +1,6 @@
 // The protocol-independent request and response interfaces that the filter chain uses. Node's
 // HTTP/1.1 objects satisfy them directly, and HTTP/2 streams go through an adapter.
-import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 
@@ -19,7 +19,15 @@ export interface HttpRequest {
   reset?(): void;
 }
 
+export interface UpgradeRequest {
+  readonly request: IncomingMessage;
+  /** Any bytes that were received after the request. */
+  readonly early: Buffer;
+}
+
 export interface HttpResponse extends Writable {
+  /** Present if the client asks for another protocol and the socket can be taken over. */
+  readonly upgrade?: UpgradeRequest;
   readonly headersSent: boolean;
   /** Absent for HTTP/2. Null while the connection is busy with an earlier response. */
   readonly socket?: Socket | null;

@@ -15,7 +15,7 @@ export function handleUpgrades(
   const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    if (activeResponse(socket) === undefined && isWebSocketWatch(request)) {
+    if (activeResponse(socket) === undefined && (isWebSocketWatch(request) || isExec(request))) {
       socket.on('error', () => undefined); // A 'close' event follows.
       loadWebSocket().then(
         ({ WebSocketResponse }) => {
@@ -39,6 +39,13 @@ function isWebSocketWatch({ method, url = '', headers }: IncomingMessage): boole
   const isWatch = /[?&]watch=(1|true)(&|$)/i.test(url) || /\/watch\//.test(url);
   const isUpgrade = headers.upgrade?.toLowerCase() === 'websocket' && method === 'GET';
   return isUpgrade && isWatch && 'sec-websocket-key' in headers && isSameOrigin(headers);
+}
+
+function isExec({ url = '', headers }: IncomingMessage): boolean {
+  const hasBody = Number(headers['content-length'] ?? 0) > 0 || 'transfer-encoding' in headers;
+  const isUpgrade = /^(?:websocket|SPDY\/3\.1)$/i.test(headers.upgrade ?? '') && !hasBody;
+  const isExecPath = /^\/api\/v1\/namespaces\/[^/?]+\/pods\/[^/?]+\/exec\?/.test(url);
+  return isUpgrade && isExecPath && isSameOrigin(headers);
 }
 
 /**

@@ -1,12 +1,13 @@
 // Watches over WebSocket, which fabric8's Java client tries first. Each event is one message. The
 // filter chain sees an ordinary response. The handshake completes only when that response is a
-// successful watch, so errors are sent as plain HTTP.
+// successful watch, so errors are sent as plain HTTP. An exec request gets this response too, and
+// takes over its socket on success.
 import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Writable } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
-import type { HttpResponse } from './types.js';
+import type { HttpResponse, UpgradeRequest } from './types.js';
 
 const handshakes = new WebSocketServer({
   noServer: true,
@@ -26,8 +27,7 @@ type Done = (error?: Error | null) => void;
 
 export class WebSocketResponse extends Writable implements HttpResponse {
   readonly socket: Socket;
-  readonly #request: IncomingMessage;
-  readonly #early: Buffer;
+  readonly upgrade: UpgradeRequest;
   headersSent = false;
   #webSocket: WebSocket | undefined;
 
@@ -35,8 +35,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   constructor(request: IncomingMessage, early: Buffer) {
     super();
     this.socket = request.socket;
-    this.#request = request;
-    this.#early = early;
+    this.upgrade = { request, early };
     // A write fails if the client has just disconnected, which only ends this response.
     this.on('error', () => undefined);
     this.socket.on('end', () => this.end());
@@ -59,7 +58,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   }
 
   #upgrade(): void {
-    handshakes.handleUpgrade(this.#request, this.socket, this.#early, (webSocket) => {
+    handshakes.handleUpgrade(this.upgrade.request, this.socket, this.upgrade.early, (webSocket) => {
       this.#webSocket = webSocket;
       webSocket.on('error', () => undefined); // ws closes the connection itself.
       webSocket.on('ping', (payload) => {

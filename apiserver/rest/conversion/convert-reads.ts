@@ -80,6 +80,7 @@ export async function handleConvertedRead(
     case 'status':
     case 'nothing':
     case 'text':
+    case 'exec':
       return reply;
   }
 }

@@ -1,7 +1,7 @@
 // Sets up initial objects, the request log and the test controls. Their code is loaded on demand.
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { authenticatedGroup, mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { Config } from '../../flags/config.js';
+import { UsageError, type Config } from '../../flags/config.js';
 import type { TestHooks } from '../../http/filter-chain.js';
 import { adminName } from '../../pki/pki.js';
 import { localClient } from '../../rest/local-client.js';
@@ -27,7 +27,10 @@ function lazyRequestLog(rest: RestDeps, hooks: TestHooks): () => Promise<Request
 }
 
 /** Returns undefined if the flags ask for no test controls. */
-export async function readTestRules({ testControls }: Config): Promise<Rules | undefined> {
+export async function readTestRules({
+  testControls,
+  simulation,
+}: Config): Promise<Rules | undefined> {
   const { servesRoutes, rulesFile, watchLagMs: ms } = testControls;
   if (!servesRoutes && rulesFile === undefined && ms === 0) return undefined;
   const { parseRulesFile } = await import('../../test-controls/rules-file.js');
@@ -35,6 +38,8 @@ export async function readTestRules({ testControls }: Config): Promise<Rules | u
     rulesFile === undefined
       ? parseRulesFile('')
       : await readFlagFile('test-rules-file', rulesFile, parseRulesFile);
+  if (rules.exec.length > 0 && simulation.nodeCount === 0)
+    throw new UsageError('--test-rules-file: exec rules require --simulated-nodes');
   const lag = ms === 0 ? [] : [{ action: { type: 'watch-lag', ms } } as const];
   return { ...rules, faults: [...lag, ...rules.faults] };
 }
@@ -82,7 +87,7 @@ interface StartTestControlsDeps {
 /** The current state becomes the one that a reset restores. */
 async function startTestControls(
   { testControls: { servesRoutes, rulesFile, watchLagMs } }: Config,
-  { testRules, alwaysHasTestControls, inMemory, simulation, log }: ServerContext,
+  { testRules, alwaysHasTestControls, inMemory, simulation, log, onWarning }: ServerContext,
   { rest, hooks, startRequestLog, client }: StartTestControlsDeps,
 ): Promise<TestControls | undefined> {
   if (testRules === undefined && alwaysHasTestControls !== true) return undefined;
@@ -94,7 +99,8 @@ async function startTestControls(
     client,
     simulation,
     resetPoint: inMemory && (await ResetPoint.take(inMemory, rest.caches)),
-    initialRules: testRules ?? { faults: [] },
+    initialRules: testRules ?? { faults: [], exec: [] },
+    onWarning,
     onUnmatched: ({ rule }) => {
       log('rule never matched', { rule: JSON.stringify(rule) });
     },

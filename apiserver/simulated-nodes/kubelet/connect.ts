@@ -1,14 +1,30 @@
 // Answers the requests that kube-apiserver would forward to a kubelet. It opens no connection.
-import { badRequest, serviceUnavailable } from '../../apimachinery/api-error.js';
+import { badRequest, internalError, serviceUnavailable } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Node, Pod } from '../../controllers/framework/reconcile/objects.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import type { RestReply, RestRequest } from '../../rest/rest-request.js';
+import type { RestReply, RestRequest, ScriptedCommand } from '../../rest/rest-request.js';
 import { isKubeletRunning, isSimulatedNode } from '../nodes.js';
 import { openLog, type LogDeps } from './logs.js';
+import { containerStatusOf } from './pod-status.js';
+
+export interface ExecTarget {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly command: readonly string[];
+}
+
+/** Resolves to undefined if the command has no script. */
+export type FindExecScript = (target: ExecTarget) => Promise<ScriptedCommand | undefined>;
+
+interface ConnectDeps extends Omit<LogDeps, 'pods'> {
+  readonly rest: RestDeps;
+  readonly findExecScript: FindExecScript | undefined;
+}
 
 export async function connectToPod(
-  { rest, ...deps }: Omit<LogDeps, 'pods'> & { readonly rest: RestDeps },
+  { rest, findExecScript, ...deps }: ConnectDeps,
   { resource, subresource = '', query }: RestRequest,
   object: KubeObject,
 ): Promise<RestReply | undefined> {
@@ -20,12 +36,20 @@ export async function connectToPod(
   // Safe because the cache holds Nodes.
   const node = entry?.read() as Node | undefined;
   if (!isSimulatedNode(node)) return undefined;
-  if (subresource !== 'log') {
-    const action = subresource === 'portforward' ? 'port-forward' : subresource;
-    throw badRequest(
-      `${action} is not supported: pod ${pod.metadata.name} is simulated, and no container is running`,
-    );
-  }
+  const action = subresource === 'portforward' ? 'port-forward' : subresource;
+  const unsupported = `${action} is not supported: pod ${pod.metadata.name} is simulated, and no container is running`;
+  const find = subresource === 'exec' ? findExecScript : undefined;
+  if (subresource !== 'log' && find === undefined) throw badRequest(unsupported);
   if (!isKubeletRunning(node)) throw serviceUnavailable(`simulated node ${nodeName} is stopped`);
+  if (find !== undefined) {
+    const { namespace = '', name } = pod.metadata;
+    const container = query.get('container') || (pod.spec.containers[0]?.name ?? '');
+    if (containerStatusOf(pod, container)?.state?.running === undefined)
+      throw internalError(`unable to upgrade connection: container not found ("${container}")`);
+    const words = query.getAll('command');
+    const command = await find({ namespace, pod: name, container, command: words });
+    if (command !== undefined) return { type: 'exec', command };
+    throw badRequest(`${unsupported}; no exec rule matches ${JSON.stringify(words.join(' '))}`);
+  }
   return { type: 'text', start: openLog(pod, query, { ...deps, pods: cacheOf(rest, resource) }) };
 }

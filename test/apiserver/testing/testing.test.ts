@@ -1,7 +1,9 @@
 // Tests frontdesk/testing as its users run it, with jest's global hooks.
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { testCluster, type Framework } from '../../../apiserver/testing/index.js';
-import { configMap } from '../../support/objects.js';
+import { ApiClient } from '../../support/api-client.js';
+import { configMap, pod } from '../../support/objects.js';
 
 describe('testCluster', () => {
   const cluster = testCluster({ objects: [configMap('from-the-start')] });
@@ -95,6 +97,21 @@ describe('testCluster warnings', () => {
   beforeAll(() => call('beforeAll'));
   afterAll(() => call('afterAll'));
 
+  it('report a wait that outlives its test', async () => {
+    await call('beforeEach');
+    const waiting = cluster.until(configMap('late'));
+    await call('afterEach');
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('during a wait: ConfigMap late')]]);
+    await cluster.client().create(configMap('late'));
+    await waiting;
+  });
+
+  it('fail a test whose rule never matched', async () => {
+    await call('beforeEach');
+    cluster.inject({ action: { type: 'watch-close' } });
+    await expect(call('afterEach')).rejects.toThrow(/never matched[^]*"watch-close"/);
+  });
+
   it("are printed when concurrent tests would reset each other's objects", async () => {
     for (const name of ['beforeEach', 'afterEach', 'beforeEach']) await call(name);
     expect(warn).not.toHaveBeenCalled();
@@ -107,6 +124,66 @@ describe('testCluster warnings', () => {
     for (const name of ['one', 'other'])
       await cluster.client().create({ ...kind, metadata: { name } });
     expect(warn.mock.calls).toEqual([[expect.stringContaining('unknown field "colour"')]]);
+  });
+});
+
+describe('the waits of testCluster', () => {
+  const cluster = testCluster({ simulatedNodes: 1 });
+
+  it('eventually() passes when the assertions do, where until() explains undefined', async () => {
+    const object = await cluster.client().create(configMap('a', { step: '1' }));
+    const assertion = ({ data }) => {
+      expect(data.step).toBe('2');
+    };
+    await expect(cluster.eventually(object, assertion, 30)).rejects.toThrow(/Received: .*"1"/);
+    await expect(cluster.eventually(() => false, 30)).rejects.toThrow('returned false');
+    let calls = 0;
+    await cluster.eventually(() => expect(++calls).toBe(3));
+    await cluster.client().patch(object, { data: { step: '2' } });
+    expect((await cluster.eventually(object, assertion)).data.step).toBe('2');
+    await expect(cluster.until(object, (c) => void c.data.step, 30)).rejects.toThrow(
+      'use eventually',
+    );
+  });
+
+  it.each(['HTTPS', 'an in-process client'])(
+    'name a write over %s that keeps being denied',
+    async (via) => {
+      const api = new ApiClient(cluster.url, await cluster.addUser({ name: 'operator' }));
+      const write = () =>
+        via === 'HTTPS'
+          ? api.post('/api/v1/namespaces/default/configmaps', configMap('a'))
+          : cluster.client('operator').create(configMap('a')).catch(String);
+      let isRunning = true;
+      await write();
+      const retrying = (async () => {
+        while (isRunning) await write().then(() => delay(5));
+      })();
+      const line = /\n {2}\d+ x create ConfigMap by operator: 403 configmaps is forbidden/;
+      try {
+        await expect(cluster.settled({ quietMs: 2000, timeoutMs: 50 })).rejects.toThrow(line);
+        await expect(cluster.until(configMap('a'), undefined, 30)).rejects.toThrow(line);
+      } finally {
+        isRunning = false;
+        await retrying;
+        api.close();
+      }
+    },
+  );
+
+  it('name the crashing Pod of a Deployment first, and shorten the spec', async () => {
+    const labels = { app: 'web' };
+    const metadata = { labels, annotations: { 'frontdesk.test/behavior': 'crash-loop' } };
+    const deployment = await cluster.client().create({
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name: 'web' },
+      spec: { selector: { matchLabels: labels }, template: { metadata, spec: pod('web').spec } },
+    });
+    await cluster.advanceTime(15_000);
+    await expect(cluster.until(deployment, () => false, 30)).rejects.toThrow(
+      /^.*\n {2}Pod default\/web-\S+ is not ready: .*CrashLoopBackOff[^]*template: \[Object\]/,
+    );
   });
 });
 

@@ -1,0 +1,109 @@
+import { PassThrough } from 'node:stream';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { Exec, KubeConfig } from '@kubernetes/client-node';
+import { controlledCluster } from '../../support/controlled-cluster.js';
+import { Kubectl } from '../../support/kubectl.js';
+import { pod } from '../../support/objects.js';
+
+const t = controlledCluster({ simulatedNodes: 1, enableTestControls: true });
+const execPath = '/api/v1/namespaces/default/pods/db/exec?stdout=true&command=ls';
+
+beforeEach(async () => {
+  await t.cluster.client().create(pod('db'));
+  await t.cluster.advanceTime(0);
+});
+
+describe.each([
+  ['WebSocket', 'true', 'get'],
+  ['SPDY', 'false', 'create'],
+])('kubectl exec over %s', (_, usesWebSocket, verb) => {
+  async function kubectl(args: string[], input?: string) {
+    const { path } = await Kubectl.newest('', '');
+    const env = { KUBECTL_REMOTE_COMMAND_WEBSOCKETS: usesWebSocket };
+    return t.cluster.exec(path, ['exec', 'db', ...args], { env, input });
+  }
+
+  it('gets the output and exit code of the first rule that matches', async () => {
+    t.cluster.scriptExec({ match: { pod: 'web' } });
+    t.cluster.scriptExec({ match: { command: 'psql *' }, stdout: 'o', stderr: 'e\n', exitCode: 3 });
+    t.cluster.scriptExec({});
+    await expect(kubectl(['--', 'psql', '-c', 'select 1'])).rejects.toMatchObject({
+      exitCode: 3,
+      stdout: 'o',
+      stderr: 'e\ncommand terminated with exit code 3\n',
+    });
+    expect(t.cluster.requests({ subresource: 'exec' })).toMatchObject([
+      { verb, code: 101, command: ['psql', '-c', 'select 1'] },
+    ]);
+  });
+
+  it('passes a long input to a function, and gets its result', async () => {
+    t.cluster.scriptExec(async ({ stdin }) => ({ stdout: (await stdin()).toUpperCase() }));
+    const { stdout } = await kubectl(['-i', '--', 'upper'], 'é'.repeat(200_000));
+    expect(stdout).toBe('É'.repeat(200_000));
+  });
+});
+
+describe('scripted exec', () => {
+  it('answers the JavaScript client from a rule of the JSON route', async () => {
+    await t.api.post('/test-controls/v1/exec-rules', { stdout: 'hello' });
+    const config = new KubeConfig();
+    config.loadFromString(t.cluster.kubeconfig);
+    const stdout = new PassThrough();
+    const status = await new Promise((resolve, reject) => {
+      new Exec(config)
+        .exec('default', 'db', '', ['ls'], stdout, null, null, false, resolve)
+        .catch(reject);
+    });
+    expect([status, String(stdout.read())]).toEqual([{ metadata: {}, status: 'Success' }, 'hello']);
+  });
+
+  it('rejects a command without a script, also after a reset', async () => {
+    t.cluster.scriptExec({});
+    expect((await t.api.post(execPath, '')).json['message']).toBe('Upgrade request required');
+    await t.cluster.reset();
+    await t.cluster.client().create(pod('db'));
+    await t.cluster.advanceTime(0);
+    t.cluster.scriptExec(() => undefined);
+    expect((await t.api.post(execPath, '')).json['message']).toContain('no exec rule matches "ls"');
+  });
+
+  it('rejects a command in a container that is not running', async () => {
+    t.cluster.scriptExec({});
+    await t.cluster.failPod('db');
+    expect((await t.api.post(execPath, '')).json['message']).toContain('container not found');
+  });
+
+  it('names the mistake in a rule, or in the result of a function', async () => {
+    expect(() => t.cluster.scriptExec({ exitCode: 256 })).toThrow('invalid exitCode 256');
+    t.cluster.scriptExec(() => ({ output: '' }) as never);
+    expect((await t.api.post(execPath, '')).json['message']).toContain('unknown field "output"');
+  });
+});
+
+describe('cluster.exec()', () => {
+  it('removes the variables that would select another cluster', async () => {
+    const env = {
+      KUBECONFIG: 'x',
+      KUBERNETES_SERVICE_HOST: 'x',
+      HELM_KUBEAPISERVER: 'x',
+      KEPT: 'x',
+    };
+    const { stdout } = await t.cluster.exec(
+      process.execPath,
+      ['-p', 'JSON.stringify(process.env)'],
+      { env },
+    );
+    const seen = JSON.parse(stdout);
+    expect(Object.keys(env).filter((name) => seen[name] === 'x')).toEqual(['KEPT']);
+    expect(seen.KUBECONFIG).toBe(t.cluster.kubeconfigPath);
+  });
+
+  it('says why a program did not finish', async () => {
+    await expect(t.cluster.exec('./no-such-program')).rejects.toThrow(/could not be run.*ENOENT/);
+    const endless = t.cluster.exec(process.execPath, ['-e', 'setInterval(Date, 1e3)'], {
+      timeoutMs: 20,
+    });
+    await expect(endless).rejects.toThrow('was killed after 0.02 s');
+  });
+});
