@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { optionRows } from '../../apiserver/flags/library-options.js';
 import { flags } from '../../apiserver/flags/server-flags.js';
+import { Kubectl } from '../support/kubectl.js';
 import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
 import { createProject } from './run-page.js';
 
@@ -14,12 +15,15 @@ const programs = handwrittenPages
   .map(({ code }) => code);
 
 let cwd = '';
+let env = process.env;
 beforeAll(async () => {
   cwd = await createProject();
+  const { path } = await Kubectl.newest('', '');
+  env = { ...env, PATH: `${dirname(path)}${delimiter}${env['PATH']}` };
 });
 afterAll(() => rm(cwd, { recursive: true }));
 
-const node = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd });
+const node = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd, env });
 
 it.each(programs)('JavaScript example %# prints what its comments show', async (program) => {
   await writeFile(join(cwd, 'program.mjs'), program);

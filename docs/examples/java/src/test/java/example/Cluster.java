@@ -28,15 +28,23 @@ public class Cluster implements BeforeAllCallback, AfterAllCallback {
 
   /** Returns a client that impersonates the user and has only that user's RBAC permissions. */
   public KubernetesClient as(String user, String... groups) {
-    var his = new ConfigBuilder(config).withImpersonateUsername(user).withImpersonateGroups(groups).build();
-    return new KubernetesClientBuilder().withConfig(his).build();
+    var impersonating = new ConfigBuilder(config).withImpersonateUsername(user).withImpersonateGroups(groups).build();
+    return new KubernetesClientBuilder().withConfig(impersonating).build();
+  }
+
+  /** Posts a JSON body to one of the server's test controls, such as "reset", and returns the response. */
+  public Map<?, ?> control(String route, String body) {
+    try (var client = admin()) {
+      return Serialization.unmarshal(client.raw("/test-controls/v1/" + route, "POST", body), Map.class);
+    }
   }
 
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
     Path folder = Files.createTempDirectory("frontdesk");
     server = new ProcessBuilder("frontdesk", "serve", "--in-memory", "--secure-port=0", "--data-dir=" + folder,
-        "--ready-format=json", "--exit-with-stdin").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        "--ready-format=json", "--exit-with-stdin", "--enable-test-controls")
+        .redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String ready = server.inputReader().readLine();
     if (ready == null) throw new IOException("frontdesk has not started; standard error says why");
     var kubeconfig = (String) Serialization.unmarshal(ready, Map.class).get("kubeconfig");

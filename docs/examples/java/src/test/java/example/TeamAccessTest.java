@@ -10,8 +10,8 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,17 +19,18 @@ class TeamAccessTest {
   @RegisterExtension
   static final Cluster cluster = new Cluster();
 
-  static KubernetesClient admin;
-  static TeamAccess controller;
+  KubernetesClient admin;
+  TeamAccess controller;
 
-  @BeforeAll
-  static void start() {
+  @BeforeEach
+  void start() {
+    cluster.control("reset", "{}");
     admin = cluster.admin();
     controller = new TeamAccess(admin);
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     controller.close();
     admin.close();
   }
@@ -56,12 +57,22 @@ class TeamAccessTest {
     waitForBinding("archive", false);
   }
 
+  @Test
+  void theControllerRecoversFromAnExpiredWatch() {
+    var fault = cluster.control("faults", """
+        {"match": {"resource": "namespaces"}, "action": {"type": "watch-expiry"}}""");
+    cluster.control("faults/" + fault.get("id") + "/applied", "{}");
+    admin.resource(namespace("shop", "sellers")).create();
+    waitForBinding("shop", true);
+    cluster.control("settled", "{}"); // This fails if the controller keeps writing.
+  }
+
   static Namespace namespace(String name, String team) {
     var namespace = new NamespaceBuilder().withNewMetadata().withName(name).endMetadata();
     return (team == null ? namespace : namespace.editMetadata().addToLabels("team", team).endMetadata()).build();
   }
 
-  static void waitForBinding(String namespace, boolean isThere) {
+  void waitForBinding(String namespace, boolean isThere) {
     admin.rbac().roleBindings().inNamespace(namespace).withName("team")
         .waitUntilCondition(found -> (found != null) == isThere, 10, SECONDS);
   }
