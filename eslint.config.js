@@ -225,7 +225,10 @@ export const mayImport = {
   'apiserver/index': ['apiserver', 'store/index', 'runtime'],
   // The test helpers use only the public API.
   'apiserver/testing': ['apiserver/index'],
+  // The checks apply the server's own rules to the objects of a run.
+  'cli/try': ['apiserver', 'cli'],
   cli: [
+    'cli/try',
     'apiserver/server',
     'apiserver/test-controls',
     'apiserver/auth/authorization/authorizer',

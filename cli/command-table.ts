@@ -29,8 +29,8 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./learn/flags.js')).learnFlags,
   },
   try: {
-    usage: '[-f FILE|DIR|-] [-o json] [FLAGS] [-- COMMAND]',
-    summary: 'Check in a temporary, simulated cluster that workloads become ready.',
+    usage: '[-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
+    summary: 'Install in a temporary, simulated cluster, and report what would break.',
     load: async () => (await import('./try/try.js')).tryWorkloads,
     flags: async () => (await import('./try/flags.js')).tryFlags,
   },

@@ -57,10 +57,12 @@ export const isAdmissionConfigResource = ({ group }: Resource): boolean =>
 const isNamespaces = ({ group, plural }: Resource): boolean =>
   group === '' && plural === 'namespaces';
 
+type MatchedRequest = Pick<AdmissionRequest, 'resource' | 'operation' | 'subresource' | 'name'>;
+
 function matchesRule(
   rule: MatchRule,
   resource: Resource,
-  { operation, subresource, name }: AdmissionRequest,
+  { operation, subresource, name }: MatchedRequest,
 ): boolean {
   if (!matchesName(rule.operations, operation)) return false;
   if (!matchesName(rule.groups, resource.group) || !matchesName(rule.versions, resource.version))
@@ -92,7 +94,7 @@ function matchesResource(
 /** Returns the resource in the version that a rule matches, or undefined if no rule matches. */
 export function matchedResource(
   { rules, excluded, isExact }: MatchCriteria,
-  request: AdmissionRequest,
+  request: MatchedRequest,
   equivalents: (resource: Resource) => readonly Resource[],
 ): Resource | undefined {
   const { resource } = request;

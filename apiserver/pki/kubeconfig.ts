@@ -14,9 +14,12 @@ export interface KubeconfigOptions {
   /** The name of the user entry. */
   readonly user: string;
   readonly client: KeyPair;
+  /** The context's default namespace. */
+  readonly namespace?: string | undefined;
 }
 
-export function formatKubeconfig({ url, authority, user, client }: KubeconfigOptions): string {
+export function formatKubeconfig(options: KubeconfigOptions): string {
+  const { url, authority, user, client, namespace } = options;
   // Quote the name, because YAML would read a name such as `no` as a boolean. JSON strings are
   // valid YAML.
   const name = JSON.stringify(user);
@@ -36,7 +39,7 @@ contexts:
 - name: frontdesk
   context:
     cluster: frontdesk
-    user: ${name}
+    user: ${name}${namespace === undefined ? '' : `\n    namespace: ${JSON.stringify(namespace)}`}
 current-context: frontdesk
 preferences: {}
 `;

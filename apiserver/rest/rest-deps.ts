@@ -70,6 +70,8 @@ export interface RestDeps {
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation?: SimulationHooks | undefined;
   readonly writeObservers?: Set<WriteObserver>;
+  /** They are called in the same way for each get, list and watch. */
+  readonly readObservers?: Set<WriteObserver>;
 }
 
 /** Is called at the start of each write request. It must handle a rejection of `reply`. */

@@ -36,7 +36,7 @@ export class RestHandler implements Rest {
   }
 
   async handle(call: RestRequest): Promise<RestReply> {
-    const { findConversionWarning, writeObservers } = this.deps;
+    const { findConversionWarning, readObservers, writeObservers } = this.deps;
     const { converter } = call.resource;
     try {
       if (findConversionWarning && converter && converter.stored !== call.resource) {
@@ -44,8 +44,9 @@ export class RestHandler implements Rest {
         if (warning !== undefined) call.warn(warning);
       }
       const reply = this.dispatch(call);
-      if (writeObservers !== undefined && writeObservers.size > 0 && !readVerbs.has(call.verb))
-        for (const observer of writeObservers) observer(call, reply);
+      const observers = readVerbs.has(call.verb) ? readObservers : writeObservers;
+      if (observers !== undefined && observers.size > 0)
+        for (const observer of observers) observer(call, reply);
       return await reply;
     } catch (error) {
       const { group, version, plural } = call.resource;

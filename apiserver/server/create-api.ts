@@ -93,6 +93,7 @@ export function createApi(
     newUid: randomUUID,
     simulation: context.simulation,
     writeObservers: new Set(),
+    readObservers: new Set(),
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
   return rest;

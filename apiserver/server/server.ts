@@ -80,6 +80,8 @@ export interface RunningServer extends TestSupport, ConsoleHost {
   idle(options: WaitOptions): Promise<void>;
   /** Calls `observer` for each write request from now on. */
   observeWrites(observer: WriteObserver): void;
+  /** Calls `observer` for each get, list and watch from now on. */
+  observeReads(observer: WriteObserver): void;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /**
@@ -174,6 +176,16 @@ async function withDetectedLayout(config: Config, context: ServerContext): Promi
   };
 }
 
+const activityOf = (
+  deps: RestDeps,
+  simulation: Simulation | undefined,
+): Pick<RunningServer, 'settled' | 'idle' | 'observeWrites' | 'observeReads'> => ({
+  settled: (choice) => settle(deps, simulation, choice),
+  idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
+  observeWrites: (observer) => deps.writeObservers?.add(observer),
+  observeReads: (observer) => deps.readObservers?.add(observer),
+});
+
 async function serve(
   config: Config,
   context: ServerContext,
@@ -219,9 +231,7 @@ async function serve(
     client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
     ...testSupport,
     simulation,
-    settled: (choice) => settle(deps, simulation, choice),
-    idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
-    observeWrites: (observer) => deps.writeObservers?.add(observer),
+    ...activityOf(deps, simulation),
     failed: context.failed,
     removed: context.removed,
     trace: context.trace,

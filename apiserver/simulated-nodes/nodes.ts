@@ -56,6 +56,8 @@ export function buildNode(index: number, now: string): KubeObject {
         'kubernetes.io/arch': 'amd64',
         'kubernetes.io/hostname': name,
         'kubernetes.io/os': 'linux',
+        // As in k3s and minikube, the control plane Node has no taint and also runs workloads.
+        ...(index === 1 && { 'node-role.kubernetes.io/control-plane': '' }),
         'node.kubernetes.io/instance-type': 'simulated',
         'topology.kubernetes.io/region': 'region-1',
         'topology.kubernetes.io/zone': `zone-${zones[(index - 1) % zones.length] ?? ''}`,

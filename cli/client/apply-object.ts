@@ -28,15 +28,26 @@ const maxPatchAttempts = 5;
 
 const kubectlManager = 'kubectl-client-side-apply';
 
+/** Returns the configuration to record, and the annotations that include it. */
+function recordConfiguration(manifest: KubeObject) {
+  const annotations = annotationsOf(manifest);
+  const configuration = { ...manifest, metadata: { ...manifest.metadata, annotations } };
+  const recorded = { ...annotations, [lastAppliedAnnotation]: `${goJson(configuration)}\n` };
+  const isTooLarge =
+    Buffer.byteLength(Object.entries(recorded).flat().join('')) > maxAnnotationBytes;
+  return { configuration, recorded, isTooLarge };
+}
+
+export const isTooLargeForClientSideApply = (manifest: KubeObject): boolean =>
+  recordConfiguration(manifest).isTooLarge;
+
 /** Does what `kubectl apply` does, with the same last-applied-configuration annotation. */
 export async function applyClientSide(
   endpoint: ObjectEndpoint,
   manifest: KubeObject,
 ): Promise<ApplyResult> {
-  const annotations = annotationsOf(manifest);
-  const configuration = { ...manifest, metadata: { ...manifest.metadata, annotations } };
-  const recorded = { ...annotations, [lastAppliedAnnotation]: `${goJson(configuration)}\n` };
-  if (Buffer.byteLength(Object.entries(recorded).flat().join('')) > maxAnnotationBytes) {
+  const { configuration, recorded, isTooLarge } = recordConfiguration(manifest);
+  if (isTooLarge) {
     // kubectl fails here, typically on a large CRD. Server-side apply needs no annotation.
     return applyServerSide(endpoint, forServerSide(configuration), {
       force: true,

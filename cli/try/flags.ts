@@ -1,19 +1,38 @@
 // The flags of `frontdesk try`. They have their own file so that help does not load the server.
-import { durationIn, integerIn, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+import {
+  boolean,
+  durationIn,
+  integerIn,
+  oneOf,
+} from '../../apiserver/flags/parser/value-parsers.js';
 import { flags } from '../../apiserver/flags/server-flags.js';
 import { clientFlags } from '../client/flags.js';
+import { parseIgnorePatterns } from './rules.js';
 
 export const tryFlags = {
   filename: clientFlags.filename,
   recursive: clientFlags.recursive,
   namespace: {
     ...clientFlags.namespace,
-    help: 'Namespace to create first, and to use for manifests that name none.',
+    help: 'Namespace to create first, and to make the default for the manifests and the command.',
   },
   output: {
     ...clientFlags.output,
-    help: "Output format: text (the default) or json, which moves the command's output to stderr.",
-    parse: oneOf('text', 'json'),
+    help: "Output format: text (the default), or json or junit, which move the command's output to stderr.",
+    parse: oneOf('text', 'json', 'junit'),
+  },
+  'fail-on-warning': {
+    value: '',
+    fallback: 'false',
+    help: 'Exit with code 1 if there is a warning that --ignore does not accept.',
+    parse: boolean,
+  },
+  ignore: {
+    value: 'RULE[:KIND/NAME]',
+    fallback: undefined,
+    help: 'Accept the findings of a rule, for all objects or for one. Repeatable or comma-separated.',
+    isRepeated: true,
+    parse: parseIgnorePatterns,
   },
   timeout: {
     value: 'DURATION',

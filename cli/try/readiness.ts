@@ -1,8 +1,6 @@
 // Decides whether a workload is ready, and explains from its Pods and Events why it is not.
 import type { Event as ApiEvent, ContainerStatus } from 'kubernetes-types/core/v1.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import {
-  apiVersions,
   controllerOf,
   isPodReady,
   type Api,
@@ -10,6 +8,8 @@ import {
   type Observed,
   type Pod,
 } from '../../apiserver/controllers/framework/reconcile/objects.js';
+import { append } from './append.js';
+import type { Entry, History } from './history.js';
 
 export interface Readiness {
   readonly ready: boolean;
@@ -17,8 +17,6 @@ export interface Readiness {
   readonly status: string;
   /** Why the workload is not ready. */
   readonly reasons: readonly string[];
-  /** Missing references that would block a Pod in a real cluster. */
-  readonly warnings: readonly string[];
 }
 
 type Progress = Pick<Readiness, 'ready' | 'status'>;
@@ -68,55 +66,51 @@ const progressByKind = {
   },
 };
 
-// Safe because the table is a literal.
-const workloadKinds = Object.keys(progressByKind) as (keyof typeof progressByKind)[];
+/** The types that `Workloads` reads. */
+export const readinessTypes = [...Object.keys(progressByKind), 'Event'];
 
-/** The workloads, Pods and Warning Events of a cluster at one time. */
+function progressOf({ type, object }: Entry): Progress | undefined {
+  const table: Partial<Record<string, (object: never) => Progress>> = progressByKind;
+  // Safe because each function gets only objects of its kind.
+  return table[type]?.(object as never);
+}
+
+/** The workloads, Pods and Warning Events of a cluster, as of the history's last refresh. */
 export class Workloads {
-  readonly #byUid = new Map<string, { object: Observed; progress: Progress }>();
-  readonly #dependents = new Map<string, Observed[]>();
+  readonly #history: History;
+  readonly #dependents = new Map<string, Entry[]>();
   readonly #events = new Map<string, Event[]>();
 
-  static async read(client: LocalClient): Promise<Workloads> {
-    const workloads = new Workloads();
-    for (const kind of workloadKinds) {
-      // Safe because each list holds the kind that its function expects.
-      const progressOf = progressByKind[kind] as (object: Observed) => Progress;
-      const { items } = await client.list<Observed>({ apiVersion: apiVersions[kind], kind });
-      for (const item of items) {
-        const object = { ...item, kind };
-        workloads.#byUid.set(object.metadata.uid, { object, progress: progressOf(object) });
-        append(workloads.#dependents, controllerOf(object)?.uid, object);
-      }
+  constructor(history: History) {
+    this.#history = history;
+    for (const entry of Object.keys(progressByKind).flatMap((kind) => history.list(kind)))
+      append(this.#dependents, controllerOf(entry.object)?.uid, entry);
+    for (const { object } of history.list('Event')) {
+      // Safe because the list holds Events.
+      const event = object as Event;
+      if (event.type === 'Warning') append(this.#events, event.involvedObject.uid, event);
     }
-    const { items } = await client.list<Event>(
-      { apiVersion: 'v1', kind: 'Event' },
-      { fieldSelector: 'type=Warning' },
-    );
-    for (const event of items) append(workloads.#events, event.involvedObject.uid, event);
-    return workloads;
   }
 
-  /** Returns undefined if the object is not a workload. */
+  /** Returns undefined if the object is not a workload. For one that is gone, it is the last state. */
   readinessOf(uid: string): Readiness | undefined {
-    const found = this.#byUid.get(uid);
-    if (found === undefined) return undefined;
-    const family = this.#withDependents(found.object);
-    const warnings = family
-      .flatMap(({ metadata }) => this.#events.get(metadata.uid) ?? [])
-      .filter(({ reason }) => reason === 'MissingReference')
-      .map(({ message = '' }) => message);
-    const reasons = found.progress.ready ? [] : family.flatMap((each) => this.#explain(each));
-    return { ...found.progress, reasons: [...new Set(reasons)], warnings: [...new Set(warnings)] };
+    const entry = this.#history.get(uid);
+    const progress = entry && progressOf(entry);
+    if (entry === undefined || progress === undefined) return undefined;
+    const family = progress.ready ? [] : this.#withDependents(entry);
+    return { ...progress, reasons: [...new Set(family.flatMap((each) => this.#explain(each)))] };
   }
 
-  #withDependents(object: Observed): Observed[] {
-    const dependents = this.#dependents.get(object.metadata.uid) ?? [];
-    return [object, ...dependents.flatMap((each) => this.#withDependents(each))];
+  #withDependents(entry: Entry): Entry[] {
+    const dependents = (this.#dependents.get(entry.object.metadata.uid) ?? []).filter(
+      ({ isGone }) => entry.isGone || !isGone,
+    );
+    return [entry, ...dependents.flatMap((each) => this.#withDependents(each))];
   }
 
-  #explain(object: Observed): string[] {
-    if (this.#byUid.get(object.metadata.uid)?.progress.ready === true) return [];
+  #explain(entry: Entry): string[] {
+    if (progressOf(entry)?.ready === true) return [];
+    const { object } = entry;
     const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
@@ -125,13 +119,6 @@ export class Workloads {
     // Safe because the kind was checked.
     return object.kind === 'Pod' ? explainPod(object as Pod, latestEvent) : latestEvent;
   }
-}
-
-function append<T>(lists: Map<string, T[]>, key: string | undefined, item: T): void {
-  if (key === undefined) return;
-  const list = lists.get(key) ?? [];
-  list.push(item);
-  lists.set(key, list);
 }
 
 function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
@@ -154,7 +141,9 @@ function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
 function explainContainer({ name, ready, state, lastState }: Api<ContainerStatus>): string[] {
   const { waiting, terminated } = state ?? {};
   const exit = terminated ?? lastState?.terminated;
-  const exitText = exit && `exit code ${exit.exitCode} (${exit.reason ?? 'unknown reason'})`;
+  const detail = exit?.message === undefined ? '' : `: ${exit.message}`;
+  const exitText =
+    exit && `exit code ${exit.exitCode} (${exit.reason ?? 'unknown reason'})${detail}`;
   const isStarting = ['PodInitializing', 'ContainerCreating'].includes(waiting?.reason ?? '');
   if (ready || isStarting || terminated?.exitCode === 0) return [];
   if (terminated !== undefined) return [`container ${name}: ${exitText ?? ''}`];

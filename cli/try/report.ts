@@ -1,25 +1,49 @@
-// The result of `frontdesk try`, which is also the schema of its JSON output, and its text form.
+// The result of `frontdesk try`, which is also the schema of its JSON output, and its text and
+// JUnit forms.
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { colorize } from '../output/colors.js';
+import { formatJUnit, type JUnitCase } from '../output/junit.js';
 import { printable } from '../output/sanitize.js';
+import { append } from './append.js';
 import type { Readiness } from './readiness.js';
+import type { ObjectName, Problem } from './rules.js';
+import type { Awaited } from './waiting-for.js';
 
-export interface CreatedObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly namespace: string | undefined;
-  readonly name: string;
+export interface Finding extends Problem {
+  readonly severity: 'warning' | 'error';
+  /** Whether --ignore has accepted it. */
+  readonly ignored: boolean;
+}
+
+export interface CommandResult {
+  readonly args: readonly string[];
+  readonly exitCode: number;
+  /** What was not ready when the command failed. */
+  readonly waitingFor?: readonly Awaited[];
+}
+
+export interface Workload extends ObjectName, Readiness {
+  /** The messages of the workload's warnings, which are also in `Report.findings`. */
+  readonly warnings: readonly string[];
 }
 
 export interface Report {
   readonly ok: boolean;
   readonly note: string;
-  readonly command: { readonly args: readonly string[]; readonly exitCode: number } | undefined;
+  readonly command: CommandResult | undefined;
   /** Manifests that were rejected, and a cluster that did not settle. */
   readonly errors: readonly string[];
-  readonly objects: readonly CreatedObject[];
-  readonly workloads: readonly (CreatedObject & Readiness)[];
+  readonly objects: readonly ObjectName[];
+  readonly workloads: readonly Workload[];
+  readonly findings: readonly Finding[];
 }
+
+export interface ReportOptions {
+  readonly failsOnWarning: boolean;
+}
+
+export const causesFailure = ({ severity, ignored }: Finding, options: ReportOptions): boolean =>
+  !ignored && (severity === 'error' || options.failsOnWarning);
 
 export const note = 'No container ran: the Pods were simulated.';
 
@@ -28,13 +52,16 @@ const maxNamesLength = 60;
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-const pathOf = ({ namespace, name }: CreatedObject): string =>
+const pathOf = ({ namespace, name }: ObjectName): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
+
+export const labelOf = (object: ObjectName | undefined): string =>
+  object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
 
 const widthOf = (texts: readonly string[]): number =>
   texts.reduce((width, { length }) => Math.max(width, length), 0);
 
-function formatObjects(objects: readonly CreatedObject[]): string[] {
+function formatObjects(objects: readonly ObjectName[]): string[] {
   if (objects.length === 0) return ['Created no objects.'];
   const kinds = [...new Set(objects.map(({ kind }) => kind))].sort();
   const width = widthOf(kinds);
@@ -49,45 +76,125 @@ function formatObjects(objects: readonly CreatedObject[]): string[] {
   return [`Created ${plural(objects.length, 'object')}:`, ...lines.map(printable)];
 }
 
-function formatWorkloads(workloads: Report['workloads']): string[] {
+/** The table of workloads already shows these findings. */
+const isReadiness = ({ rule }: Finding): boolean => rule === 'workload-not-ready';
+
+function formatWorkloads({ workloads, findings }: Report): string[] {
   if (workloads.length === 0) return [];
-  const labelOf = (workload: CreatedObject): string => `${workload.kind} ${pathOf(workload)}`;
   const width = widthOf(workloads.map(labelOf));
+  const accepted = findings
+    .filter((it) => isReadiness(it) && it.ignored)
+    .map((it) => labelOf(it.object));
   const lines = workloads.flatMap((workload) => {
-    const { ready, status, reasons, warnings } = workload;
-    const mark = ready ? colorize('create', 'ok  ') : colorize('delete', 'FAIL');
-    const details = [...reasons, ...warnings.map((warning) => `warning: ${warning}`)];
+    const { ready, status, reasons } = workload;
+    const label = labelOf(workload);
+    const failed = accepted.includes(label)
+      ? colorize('quiet', 'skip')
+      : colorize('delete', 'FAIL');
     return [
-      `  ${mark}  ${labelOf(workload).padEnd(width)}  ${status}`,
-      ...details.map((detail) => `          ${printable(detail)}`),
+      `  ${ready ? colorize('create', 'ok  ') : failed}  ${label.padEnd(width)}  ${status}`,
+      ...reasons.map((reason) => `          ${printable(reason)}`),
     ];
   });
   return ['Workloads:', ...lines];
 }
 
-function formatVerdict({ ok, command, errors, workloads }: Report): string {
-  const total = plural(workloads.length, 'workload');
-  if (ok) return workloads.length === 0 ? 'Passed, with no workloads.' : `Passed: ${total} ready.`;
-  const unready = workloads.filter(({ ready }) => !ready).length;
-  const problems = [
-    errors.length > 0 && plural(errors.length, 'error'),
-    command !== undefined &&
-      command.exitCode !== 0 &&
-      `${shellQuote(command.args[0] ?? '')} exited with code ${command.exitCode}`,
-    unready > 0 && `${unready} of ${total} not ready`,
-  ];
-  return `Failed: ${problems.filter((problem) => problem !== false).join('; ')}.`;
+function formatFindings(findings: readonly Finding[]): string[] {
+  const byObject = new Map<string, string[]>();
+  for (const { object, severity, rule, message, ignored } of findings) {
+    if (ignored) continue;
+    const mark = colorize(severity === 'error' ? 'delete' : 'update', severity);
+    append(byObject, labelOf(object), `    ${mark}: ${printable(message)} [${rule}]`);
+  }
+  const lines = [...byObject].flatMap(([label, details]) => [`  ${printable(label)}`, ...details]);
+  return lines.length === 0 ? [] : ['Findings:', ...lines];
 }
 
-export function formatReport(report: Report): string {
+const describeExit = ({ args, exitCode }: CommandResult): string =>
+  `${shellQuote(args[0] ?? '')} exited with code ${exitCode}`;
+
+function formatAwaited(command: CommandResult | undefined): string[] {
+  const lines = (command?.waitingFor ?? []).map((it) =>
+    printable(`  ${labelOf(it)}: ${it.reason}`),
+  );
+  return lines.length === 0 ? [] : ['The command may have been waiting for:', ...lines];
+}
+
+function formatVerdict(report: Report, { failsOnWarning }: ReportOptions): string[] {
+  const { ok, command, errors, workloads, findings } = report;
+  const open = findings.filter(({ ignored }) => !ignored);
+  const unready = open.filter(isReadiness).length;
+  const warningCount = open.filter(({ severity }) => severity === 'warning').length;
+  const errorCount = errors.length + open.length - warningCount - unready;
+  const ignoredCount = findings.length - open.length;
+  const readyCount = workloads.filter(({ ready }) => ready).length;
+  const problems = [
+    errorCount > 0 && plural(errorCount, 'error'),
+    command !== undefined && command.exitCode !== 0 && describeExit(command),
+    unready > 0 && `${unready} of ${plural(workloads.length, 'workload')} not ready`,
+    failsOnWarning && warningCount > 0 && plural(warningCount, 'warning'),
+  ];
+  const passed =
+    workloads.length === 0
+      ? 'Passed, with no workloads.'
+      : `Passed: ${plural(readyCount, 'workload')} ready.`;
+  const verdict = ok ? passed : `Failed: ${problems.filter((it) => it !== false).join('; ')}.`;
+  return [
+    ignoredCount > 0 && `Ignored ${plural(ignoredCount, 'finding')}.`,
+    ok &&
+      warningCount > 0 &&
+      `Found ${plural(warningCount, 'warning')}. With --fail-on-warning, this run would fail.`,
+    `${verdict} ${report.note}`,
+  ].filter((line) => line !== false);
+}
+
+function formatText(report: Report, options: ReportOptions): string {
   const errors = report.errors.flatMap((error) => error.split('\n'));
   const sections = [
     formatObjects(report.objects),
-    formatWorkloads(report.workloads),
+    formatWorkloads(report),
+    formatFindings(report.findings.filter((finding) => !isReadiness(finding))),
+    formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
-    [`${formatVerdict(report)} ${report.note}`],
+    formatVerdict(report, options),
   ].filter((lines) => lines.length > 0);
   // An empty line separates the report from the command's output.
   const gap = report.command === undefined ? '' : '\n';
   return `${gap}${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
+
+function toTestCase(finding: Finding, options: ReportOptions): JUnitCase {
+  const { rule, object, message, ignored } = finding;
+  const name = isReadiness(finding) ? labelOf(object) : `${labelOf(object)}: ${rule}`;
+  if (ignored) return { name, outcome: { type: 'skipped', message } };
+  if (causesFailure(finding, options)) return { name, outcome: { type: 'failure', message } };
+  return { name, output: `warning: ${message}` };
+}
+
+function formatXml(
+  { command, errors, workloads, findings }: Report,
+  options: ReportOptions,
+): string {
+  const step = (name: string, message: string, details = message): JUnitCase => ({
+    name,
+    outcome: message === '' ? undefined : { type: 'failure', message, details },
+  });
+  const steps = [step('manifests and cluster', errors[0] ?? '', errors.join('\n'))];
+  if (command !== undefined) {
+    const message = command.exitCode === 0 ? '' : describeExit(command);
+    steps.push(step('command', message, [message, ...formatAwaited(command)].join('\n')));
+  }
+  const casesOf = (list: Finding[]): JUnitCase[] => list.map((it) => toTestCase(it, options));
+  const ready = workloads.filter((it) => it.ready).map((it) => ({ name: labelOf(it) }));
+  return formatJUnit('frontdesk try', [
+    { name: 'run', cases: steps },
+    { name: 'workloads', cases: [...ready, ...casesOf(findings.filter(isReadiness))] },
+    { name: 'findings', cases: casesOf(findings.filter((it) => !isReadiness(it))) },
+  ]);
+}
+
+export const formatters = {
+  text: formatText,
+  json: (report: Report): string => `${JSON.stringify(report, null, 2)}\n`,
+  junit: formatXml,
+};

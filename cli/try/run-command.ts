@@ -5,6 +5,8 @@ import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environ
 
 export interface CommandOptions {
   readonly kubeconfigPath: string;
+  /** Whether the kubeconfig sets a default namespace. */
+  readonly hasNamespace: boolean;
   /** Sends the command's standard output to stderr. */
   readonly redirectsOutput: boolean;
   /** Its reason is the name of the signal to forward. */
@@ -17,9 +19,11 @@ export const exitCodeFor = (signal: NodeJS.Signals): number => 128 + constants.s
 /** Resolves to the command's exit code. Rejects if it cannot be started. */
 export function runCommand(
   [program = '', ...args]: readonly string[],
-  { kubeconfigPath, redirectsOutput, interrupted }: CommandOptions,
+  { kubeconfigPath, hasNamespace, redirectsOutput, interrupted }: CommandOptions,
 ): Promise<number> {
   const env = isolatedEnvironment(kubeconfigPath);
+  // Helm prefers this variable to the kubeconfig's namespace.
+  if (hasNamespace) delete env['HELM_NAMESPACE'];
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env, stdio: [0, redirectsOutput ? 2 : 1, 2] });
     // Safe because the caller aborts with a signal name.

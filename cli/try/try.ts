@@ -1,7 +1,8 @@
 // `frontdesk try` applies manifests and runs a command in a temporary cluster with simulated nodes,
-// and reports whether the workloads become ready.
+// and reports what would break in a real one.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { configFromOptions } from '../../apiserver/flags/library-options.js';
 import {
@@ -20,22 +21,45 @@ import { parseClientArguments, splitShorthands } from '../client/flags.js';
 import { loadManifests, type ManifestSet } from '../client/manifests.js';
 import { Applier } from '../commands/apply.js';
 import { describeFailure } from '../output/error-message.js';
-import { forgetMissing, recordCreatedObjects } from './created-objects.js';
+import { printable } from '../output/sanitize.js';
+import { checkObjects } from './checks/check-objects.js';
+import {
+  checkBehaviorRules,
+  checkManifests,
+  checkSubdirectories,
+  nothingCreated,
+} from './checks/inputs.js';
+import { checkWorkloads } from './checks/statuses.js';
 import { tryFlags } from './flags.js';
-import { Workloads, type Readiness } from './readiness.js';
-import { formatReport, note, type CreatedObject, type Report } from './report.js';
+import { History, nameOf, type Entry } from './history.js';
+import { providePlaceholders } from './placeholders.js';
+import { Workloads, readinessTypes, type Readiness } from './readiness.js';
+import {
+  causesFailure,
+  formatters,
+  labelOf,
+  note,
+  type CommandResult,
+  type Finding,
+  type Report,
+} from './report.js';
+import type { IgnorePattern, Problem } from './rules.js';
 import { exitCodeFor, runCommand } from './run-command.js';
+import { findAwaited } from './waiting-for.js';
 
 interface TryContext {
   readonly flags: FlagValues<typeof tryFlags>;
   readonly command: readonly string[];
   readonly manifests: ManifestSet;
   readonly server: RunningServer;
+  readonly history: History;
   readonly kubeconfigPath: string;
   readonly interrupted: AbortSignal;
 }
 
 const admin = { name: 'frontdesk', uid: '', groups: [mastersGroup, authenticatedGroup], extra: {} };
+/** The history does not count this user's requests as those of the command. */
+const inspector = { ...admin, name: 'system:apiserver' };
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const quietMs = 200;
 /** This covers a Deployment's default progress deadline and a Job's default retries. */
@@ -51,12 +75,10 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
         simulatedNodes: flags['simulated-nodes'],
         simulationStrict: flags['simulation-strict'],
         podBehaviorFile: flags['pod-behavior-file'],
-        // A failed Job must remain, so that the report includes it.
-        controllers: ['*', '-ttl-after-finished-controller'],
       }),
     ),
   );
-  const file = new KubeconfigFile(() => server.kubeconfigs.forAdmin());
+  const file = new KubeconfigFile(() => server.kubeconfigs.forAdmin(flags.namespace));
   const interruption = new AbortController();
   const interrupted = interruption.signal;
   const onSignal = (signal: NodeJS.Signals): void => {
@@ -67,9 +89,17 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
   for (const signal of signals) process.on(signal, onSignal);
   try {
     const kubeconfigPath = file.path;
-    const report = await run({ flags, command, manifests, server, kubeconfigPath, interrupted });
-    const isJson = flags.output === 'json';
-    process.stdout.write(isJson ? `${JSON.stringify(report, null, 2)}\n` : formatReport(report));
+    const history = new History(server);
+    const report = await run({
+      flags,
+      command,
+      manifests,
+      server,
+      history,
+      kubeconfigPath,
+      interrupted,
+    });
+    process.stdout.write(formatters[flags.output ?? 'text'](report, reportOptionsOf(flags)));
     return report.ok ? 0 : 1;
   } catch (error) {
     // Safe because `onSignal` aborts with a signal name.
@@ -98,31 +128,88 @@ function parseCommandLine(argv: readonly string[]): Pick<TryContext, 'flags' | '
   return { flags, command };
 }
 
+const reportOptionsOf = (flags: TryContext['flags']) => ({
+  failsOnWarning: flags['fail-on-warning'] === true,
+});
+
 async function run(context: TryContext): Promise<Report> {
-  const { flags, command: args, server, kubeconfigPath, interrupted } = context;
-  const client = server.client(admin);
-  const created = recordCreatedObjects(server);
-  if (flags.namespace !== undefined) await ensureNamespace(client, flags.namespace);
-  const errors = await applyManifests(context);
-  let command: Report['command'];
+  const { flags, command: args, server, history } = context;
+  const client = server.client(inspector);
+  if (flags['simulation-strict'] === true && flags.ignore !== undefined)
+    providePlaceholders(history, client, flags.ignore);
+  if (flags.namespace !== undefined) await ensureNamespace(server.client(admin), flags.namespace);
+  const { accepted, errors } = await applyManifests(context);
+  const problems = [...checkManifests(accepted, history, flags.namespace)];
   // The command may rely on the manifests, so it starts only once all of them have taken effect.
-  if (args.length > 0 && errors.length === 0) {
-    if (created.size > 0) await settle(context);
-    const options = { kubeconfigPath, interrupted, redirectsOutput: flags.output === 'json' };
-    command = { args, exitCode: await runCommand(args, options) };
-  } else if (args.length > 0) process.stderr.write('frontdesk: skipping the command\n');
+  const skipsCommand = args.length > 0 && errors.length > 0;
+  if (skipsCommand) process.stderr.write('frontdesk: skipping the command\n');
+  const command = args.length === 0 || skipsCommand ? undefined : await execute(context, problems);
   const unsettled = await settle(context);
-  await forgetMissing(created, client);
-  const waited = await waitForWorkloads(
-    context,
-    created,
-    unsettled.length > 0 ? 0 : maxSimulatedMs,
-  );
-  const { workloads } = waited;
+  await history.refresh(client);
+  const waited = await waitForWorkloads(context, unsettled.length > 0 ? 0 : maxSimulatedMs);
   errors.push(...unsettled, ...waited.errors);
+  if (waited.hasAdvanced) await history.refresh(client);
+  if (flags.filename !== undefined && flags.recursive !== true)
+    problems.push(...(await checkSubdirectories(flags.filename, history)));
+  problems.push(
+    ...checkWorkloads(history, waited.results),
+    ...(await checkObjects(history, client)),
+    ...checkBehaviorRules(server.simulation?.settings.behaviors.rules ?? [], history),
+  );
+  const findings = toFindings(problems, flags.ignore ?? []);
+  const workloads = [...waited.results].map(([entry, readiness]) => {
+    const name = nameOf(entry);
+    const warnings = findings
+      .filter(
+        (it) => it.severity === 'warning' && !it.ignored && labelOf(it.object) === labelOf(name),
+      )
+      .map(({ message }) => message);
+    return { ...name, ...readiness, warnings };
+  });
   const ok =
-    errors.length === 0 && (command?.exitCode ?? 0) === 0 && workloads.every(({ ready }) => ready);
-  return { ok, note, command, errors, objects: [...created.values()], workloads };
+    errors.length === 0 &&
+    (command?.exitCode ?? 0) === 0 &&
+    !findings.some((finding) => causesFailure(finding, reportOptionsOf(flags)));
+  const objects = history.installed.map(nameOf);
+  return { ok, note, command, errors, objects, workloads, findings };
+}
+
+/** Runs the command, and adds to `problems` if it had no effect. */
+async function execute(context: TryContext, problems: Problem[]): Promise<CommandResult> {
+  const { flags, command: args, server, history, kubeconfigPath, interrupted } = context;
+  if (history.requestCount > 0) await settle(context);
+  const { requestCount } = history;
+  const startMs = performance.now();
+  history.waitTimesMs.push(startMs);
+  const exitCode = await runCommand(args, {
+    kubeconfigPath,
+    interrupted,
+    hasNamespace: flags.namespace !== undefined,
+    redirectsOutput: (flags.output ?? 'text') !== 'text',
+  });
+  if (exitCode !== 0) {
+    // What the controllers finish at once cannot have kept the command waiting.
+    await reportTimeout(server.idle(waitOptionsOf(context)));
+    await history.refresh(server.client(inspector));
+    return { args, exitCode, waitingFor: findAwaited(history) };
+  }
+  const hasCreated = history.entries.some((entry) => entry.isOwn && entry.createdAtMs > startMs);
+  if (flags.filename === undefined && !hasCreated)
+    problems.push(nothingCreated(args, history.requestCount > requestCount));
+  return { args, exitCode };
+}
+
+/** Applies --ignore, and merges the equal findings of an object that was created repeatedly. */
+function toFindings(problems: readonly Problem[], patterns: readonly IgnorePattern[]): Finding[] {
+  for (const pattern of patterns)
+    if (!problems.some((problem) => pattern.matches(problem)))
+      process.stderr.write(`frontdesk: --ignore ${printable(pattern.text)} matches no finding\n`);
+  const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
+  return [...unique.values()].map((problem) => {
+    const { rule, severity = 'warning', object, target, message } = problem;
+    const ignored = patterns.some((pattern) => pattern.matches(problem));
+    return { rule, severity, object, target, message, ignored };
+  });
 }
 
 async function ensureNamespace(client: LocalClient, name: string): Promise<void> {
@@ -133,21 +220,25 @@ async function ensureNamespace(client: LocalClient, name: string): Promise<void>
   }
 }
 
-/** Resolves to one message for each invalid file and each rejected object. */
-async function applyManifests(context: TryContext): Promise<string[]> {
+/** `errors` has one message for each invalid file and each rejected object. */
+async function applyManifests(
+  context: TryContext,
+): Promise<{ accepted: SourceManifest[]; errors: string[] }> {
   const { flags, manifests, kubeconfigPath, interrupted } = context;
   const errors = manifests.errors.map((error) => describeFailure(error).line);
   const client = await ApiClient.open(kubeconfigPath);
   const defaults = parseClientArguments('apply', []).flags;
   const applier = new Applier(client, defaults, flags.namespace);
-  for (const { object, source } of manifests.manifests) {
+  const accepted: SourceManifest[] = [];
+  for (const manifest of manifests.manifests) {
     if (interrupted.aborted) break;
-    await applier.apply(object).catch((error: unknown) => {
-      errors.push(`${source}: ${describeFailure(error).line}`);
-    });
+    await applier.apply(manifest.object).then(
+      () => accepted.push(manifest),
+      (error: unknown) => errors.push(`${manifest.source}: ${describeFailure(error).line}`),
+    );
   }
   client.close();
-  return errors;
+  return { accepted, errors };
 }
 
 /** Resolves to the report of a wait that timed out, or else to an empty list. */
@@ -172,29 +263,29 @@ const settle = (context: TryContext): Promise<string[]> =>
 /** Skips ahead in simulated time while a workload is not ready and a timer could change that. */
 async function waitForWorkloads(
   context: TryContext,
-  created: ReadonlyMap<string, CreatedObject>,
   maxMs: number,
-): Promise<Pick<Report, 'workloads' | 'errors'>> {
-  const { server, interrupted } = context;
+): Promise<{ results: Map<Entry, Readiness>; errors: string[]; hasAdvanced: boolean }> {
+  const { server, history, interrupted } = context;
   const { simulation } = server;
   const idle = (): Promise<void> => server.idle(waitOptionsOf(context));
-  const results = new Map<string, CreatedObject & Readiness>();
+  const results = new Map<Entry, Readiness>();
   for (let elapsedMs = 0; ;) {
     interrupted.throwIfAborted();
-    const workloads = await Workloads.read(server.client(admin));
-    for (const [uid, object] of created) {
+    const workloads = new Workloads(history);
+    for (const entry of history.installed) {
       // A result stands once it is ready, so that it does not depend on the other workloads.
-      const readiness = results.get(uid)?.ready === true ? undefined : workloads.readinessOf(uid);
-      if (readiness !== undefined) results.set(uid, { ...object, ...readiness });
+      if (results.get(entry)?.ready === true) continue;
+      const readiness = workloads.readinessOf(entry.object.metadata.uid);
+      if (readiness !== undefined) results.set(entry, readiness);
     }
     const leftMs = maxMs - elapsedMs;
-    const all = [...results.values()];
-    const isDone = leftMs === 0 || all.every(({ ready }) => ready);
+    const isDone = leftMs === 0 || [...results.values()].every(({ ready }) => ready);
     if (simulation === undefined || isDone || simulation.pendingWork(leftMs).timers.length === 0)
-      return { workloads: all, errors: [] };
+      return { results, errors: [], hasAdvanced: elapsedMs > 0 };
     const stepMs = Math.min(leftMs, elapsedMs + 5000);
     const errors = await reportTimeout(simulation.advanceTime(stepMs, idle));
-    if (errors.length > 0) return { workloads: all, errors };
+    if (errors.length > 0) return { results, errors, hasAdvanced: true };
     elapsedMs += stepMs;
+    await history.refresh(server.client(inspector), readinessTypes);
   }
 }

@@ -16,8 +16,8 @@ export class Kubeconfigs {
     this.#pki = pki;
   }
 
-  forAdmin(): string {
-    return this.#text('frontdesk-admin', this.#pki.admin);
+  forAdmin(namespace?: string): string {
+    return this.#text('frontdesk-admin', this.#pki.admin, namespace);
   }
 
   /** Issues a certificate for any username. The user does not have to be registered. */
@@ -26,12 +26,13 @@ export class Kubeconfigs {
     return this.#text(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));
   }
 
-  #text(user: string, client: Pki['admin']): string {
+  #text(user: string, client: Pki['admin'], namespace?: string): string {
     return formatKubeconfig({
       url: this.#url,
       authority: this.#caBundle.serverCaPem,
       user,
       client,
+      namespace,
     });
   }
 }

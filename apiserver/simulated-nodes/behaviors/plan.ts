@@ -168,7 +168,7 @@ function findByRule(
   return undefined;
 }
 
-const matchesRule = (rule: Rule, { metadata }: Pod, container: Container): boolean =>
+export const matchesRule = (rule: Rule, { metadata }: Pod, container: Container): boolean =>
   matchesPattern(rule.namespace, metadata.namespace ?? '') &&
   Object.entries(rule.labels).every(([key, value]) => metadata.labels?.[key] === value) &&
   matchesPattern(rule.image, container.image ?? '') &&

@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { ruleNames } from '../../../cli/try/rules.js';
+import { readPage } from '../../docs/pages.js';
 import { pod } from '../../support/reconcile.js';
 import { until } from '../../support/until.js';
 import { deployment, podTemplate } from '../../support/workloads.js';
@@ -69,6 +71,44 @@ describe('frontdesk try', () => {
     expect({ ok, code }).toEqual({ ok: false, code: 1 });
   });
 
+  const secretUser = (name) => pod(name, container({ envFrom: [{ secretRef: { name: 'db' } }] }));
+
+  it('fails on the warnings that --ignore does not accept, and says so in JUnit', async () => {
+    const file = write(secretUser('a'), secretUser('b'));
+    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', 'missing-secret:pod/a'];
+    const { code, stdout } = await runCli([...args, '-o', 'junit']);
+    expect(stdout).toContain(
+      '<testsuites name="frontdesk try" tests="5" failures="1" errors="0" skipped="1"',
+    );
+    expect(stdout).toMatch(/name="Pod default\/b: missing-secret".*\n *<failure message="secret /);
+    expect(code).toBe(1);
+  });
+
+  it('lists accepted findings in JSON, and mentions a pattern that matches none', async () => {
+    const file = write(secretUser('a'), withTemplate('crash', { behavior: 'crash-loop' }));
+    const patterns = 'missing-secret:Secret/default/d*,workload-not-ready,missing-role';
+    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', patterns, '-o', 'json'];
+    const { code, stdout, stderr } = await runCli(args);
+    expect(JSON.parse(stdout).findings).toEqual([
+      expect.objectContaining({ rule: 'workload-not-ready', severity: 'error', ignored: true }),
+      {
+        rule: 'missing-secret',
+        severity: 'warning',
+        object: { apiVersion: 'v1', kind: 'Pod', namespace: 'default', name: 'a' },
+        target: { kind: 'Secret', namespace: 'default', name: 'db' },
+        message: 'secret "db" not found (environment of container app)',
+        ignored: true,
+      },
+    ]);
+    expect(stderr).toBe('frontdesk: --ignore missing-role matches no finding\n');
+    expect(code).toBe(0);
+  });
+
+  it('has each rule in the table of its manual page', () => {
+    const rows = readPage('docs/try.md').matchAll(/^\| `([a-z-]+)` +\| (?:Error|Warning)/gm);
+    expect([...rows].map(([, name]) => name)).toEqual(ruleNames);
+  });
+
   it('gives the command a kubeconfig and its own flags, and fails if it fails', async () => {
     const copy = join(directory, 'copy');
     const script = `fs.copyFileSync(process.env.KUBECONFIG, process.argv[1]); process.exit(3)`;
@@ -93,6 +133,8 @@ describe('frontdesk try', () => {
   it.each([
     [[], 2, 'nothing to try'],
     [['helm', 'install', '--wait'], 2, 'unexpected argument "helm"'],
+    [['--ignore', 'missing-secrets', '-f', 'a'], 2, 'did you mean missing-secret?'],
+    [['--ignore', 'missing-secret:web', '-f', 'a'], 2, 'expected RULE, RULE:KIND/NAME or'],
     [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
     [['--', 'helm install'], 1, 'cannot run "helm install": command not found; for a shell'],
   ])('rejects %j', async (args, code, message) => {

@@ -42,6 +42,8 @@ const sysctls: VersionedAllowlist = {
   29: 'net.ipv4.tcp_keepalive_time net.ipv4.tcp_fin_timeout net.ipv4.tcp_keepalive_intvl net.ipv4.tcp_keepalive_probes',
   32: 'net.ipv4.tcp_rmem net.ipv4.tcp_wmem',
 };
+/** The sysctls that a kubelet allows without --allowed-unsafe-sysctls. */
+export const safeSysctls = allowedAt(sysctls, Infinity);
 const selinuxTypes: VersionedAllowlist = {
   0: 'container_t container_init_t container_kvm_t',
   31: 'container_engine_t',

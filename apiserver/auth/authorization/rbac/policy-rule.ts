@@ -73,7 +73,10 @@ function toStrings(value: Json | undefined): readonly string[] {
 }
 
 /** Returns true if the rule allows the request. This is on the hot path of every request. */
-export function ruleAllows(rule: PolicyRule, { verb, resource, path }: Attributes): boolean {
+export function ruleAllows(
+  rule: PolicyRule,
+  { verb, resource, path }: Pick<Attributes, 'verb' | 'resource' | 'path'>,
+): boolean {
   if (!hasOrWildcard(rule.verbs, verb)) return false;
   if (resource === undefined)
     return rule.nonResourceURLs.some((pattern) => coversPath(pattern, path));

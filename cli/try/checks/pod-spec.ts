@@ -1,0 +1,163 @@
+// Finds mistakes within a Pod spec. They also matter in a template that has no Pods yet.
+import { posix } from 'node:path';
+import { safeSysctls } from '../../../apiserver/admission/plugins/pod-security/baseline.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import {
+  isPodFinished,
+  type Pod,
+} from '../../../apiserver/controllers/framework/reconcile/objects.js';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from '../../../apiserver/kinds/validation/field-accessors.js';
+import { environmentOf } from '../../../apiserver/simulated-nodes/behaviors/environment.js';
+import { containersOf, type Container } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
+import {
+  checkConfig,
+  checkImage,
+  checkSandbox,
+  checkStart,
+} from '../../../apiserver/simulated-nodes/behaviors/spec-rules.js';
+import type { Problem } from '../rules.js';
+import { keysOf } from './references.js';
+import type { Subject } from './subject.js';
+import { suggest } from './suggest.js';
+
+/** Restates the kubelet's errors with the wrong value, and without the name of a single Pod. */
+function explainStartErrors(pod: Pod, container: Container): (string | undefined)[] {
+  const { name, image = '', resources, command } = container;
+  const memory = resources?.limits?.['memory'] ?? '';
+  const unit = /^\d+m?$/.test(memory) ? `; did you mean ${parseInt(memory)}Mi?` : '';
+  const tag = /:\d\.\d+e\+\d+$/.test(image) ? '; quote the tag, which was read as a number' : '';
+  return [
+    checkImage(container) && `"${image}" is not a valid image reference${tag}`,
+    checkConfig(pod, container, environmentOf(pod, container))?.replace(
+      /^container's runAsUser .*/,
+      'runAsUser is 0, but runAsNonRoot is true',
+    ),
+    checkStart({ name, resources }) &&
+      `the memory limit ${memory} is too small to start a process${unit}`,
+    checkStart({ name, command }) &&
+      `${JSON.stringify(command?.[0])} is not a program; make each argument an item of the list`,
+  ];
+}
+
+export function* checkContainers({ pod }: Subject): Iterable<Problem> {
+  if (pod === undefined) return;
+  const rule = 'container-cannot-start';
+  const { message } = checkSandbox(pod) ?? {};
+  if (message !== undefined) yield { rule, message };
+  for (const [container] of containersOf(pod))
+    for (const error of explainStartErrors(pod, container))
+      if (error !== undefined) yield { rule, message: `container ${container.name}: ${error}` };
+}
+
+export function* checkProbePorts({ pod }: Subject): Iterable<Problem> {
+  for (const [container] of pod === undefined ? [] : containersOf(pod)) {
+    const { name, ports = [], startupProbe, livenessProbe, readinessProbe, lifecycle } = container;
+    const names = ports.flatMap((port) => port.name ?? []);
+    const { postStart, preStop } = lifecycle ?? {};
+    const handlers = { startupProbe, livenessProbe, readinessProbe, postStart, preStop };
+    for (const [field, handler] of Object.entries(handlers)) {
+      const { port } = handler?.httpGet ?? handler?.tcpSocket ?? {};
+      if (typeof port !== 'string' || names.includes(port)) continue;
+      const advice = suggest(port, names, 'it has');
+      const message = `container ${name} has no port named "${port}" (${field})${advice}`;
+      yield { rule: 'missing-port', message };
+    }
+  }
+}
+
+type Volume = NonNullable<Pod['spec']['volumes']>[number];
+
+/** Returns the files of a ConfigMap, Secret or projected volume, or undefined if they are unknown. */
+function filesOf(subject: Subject, volume: Volume): string[] | undefined {
+  const files: string[] = [];
+  for (const source of volume.projected?.sources ?? [volume]) {
+    const kind = source.configMap ? 'ConfigMap' : 'Secret';
+    const from = source.configMap ?? source.secret ?? source.downwardAPI;
+    const token = getObject(source, 'serviceAccountToken');
+    const items = token ? [token] : getObjects(from, 'items');
+    if (items.length > 0) {
+      files.push(...items.map((item) => getString(item, 'path')));
+      continue;
+    }
+    const name = getString(from, 'name') || getString(from, 'secretName');
+    const object = subject.find(kind, subject.namespace, name);
+    if (object === undefined || getBool(from, 'optional')) return undefined;
+    files.push(...keysOf(object));
+  }
+  return files;
+}
+
+export function* checkSubPaths(subject: Subject): Iterable<Problem> {
+  const { pod } = subject;
+  for (const [{ name, volumeMounts = [] }] of pod === undefined ? [] : containersOf(pod))
+    for (const { subPath = '', mountPath, ...mount } of volumeMounts) {
+      const path = posix.join('.', subPath, '.');
+      const volume = pod?.spec.volumes?.find((each) => each.name === mount.name);
+      const files = volume && path !== '.' ? filesOf(subject, volume) : undefined;
+      if (files?.every((file) => !posix.join(file, '/').startsWith(`${path}/`)) !== true) continue;
+      const message =
+        `volume ${mount.name} has no key "${subPath}" (subPath in container ${name}), so an empty ` +
+        `directory is mounted at ${mountPath}${suggest(subPath, files, 'it has')}`;
+      yield { rule: 'missing-key', message };
+    }
+}
+
+export function* checkSysctls({ pod }: Subject): Iterable<Problem> {
+  for (const { name } of pod?.spec.securityContext?.sysctls ?? []) {
+    if (safeSysctls.has(name.replaceAll('/', '.'))) continue;
+    const message = `a kubelet rejects the Pod with SysctlForbidden unless --allowed-unsafe-sysctls includes ${name}`;
+    yield { rule: 'unsafe-sysctl', message };
+  }
+}
+
+export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
+  const claim = subject.as('PersistentVolumeClaim');
+  if (claim === undefined || subject.entry.isGone) return;
+  const volume = subject.find('PersistentVolume', undefined, claim.spec.volumeName ?? '');
+  // These volumes are mounted without being attached, so nothing enforces their access mode.
+  if (['nfs', 'hostPath'].some((type) => getObject(volume, 'spec', type))) return;
+  if (getStrings(volume, 'spec', 'accessModes').join() !== 'ReadWriteOnce') return;
+  // Safe because the list holds Pods.
+  const users = (subject.list('Pod', subject.namespace) as Pod[]).filter(
+    (pod) =>
+      !isPodFinished(pod) &&
+      pod.spec.volumes?.some(
+        (each) => each.persistentVolumeClaim?.claimName === claim.metadata.name,
+      ),
+  );
+  const nodes = new Set(users.flatMap(({ spec }) => spec.nodeName ?? []));
+  if (nodes.size < 2) return;
+  const { history } = subject;
+  const owners = users
+    .flatMap(({ metadata }) => history.rootOf(history.get(metadata.uid))?.object ?? [])
+    .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  const message =
+    `the claim is ReadWriteOnce, but ${[...new Set(owners)].join(' and ')} would use it on ` +
+    `${nodes.size} Nodes; a real volume attaches to only one`;
+  yield { rule: 'volume-multi-attach', message };
+}
+
+/** Sends a CronJob's Pod through admission in a dry run, because its schedule may be far away. */
+export async function checkAdmission(subject: Subject, client: LocalClient): Promise<Problem[]> {
+  const { pod, entry, namespace } = subject;
+  if (pod === undefined || entry.type !== 'CronJob' || entry.isGone) return [];
+  const { name, labels, annotations } = pod.metadata;
+  const metadata = { generateName: `${name}-`, namespace, labels, annotations };
+  try {
+    await client.create({ ...pod, metadata }, { dryRun: true });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    // Other checks report missing references, and the quota may be free at the scheduled time.
+    if (error.code >= 500 || /not found|was found|exceeded quota/.test(error.message)) return [];
+    const reason = error.message.replace(/^pods "[^"]*" is forbidden: /, '');
+    return [{ rule: 'pod-rejected', message: `its Jobs could not create Pods: ${reason}` }];
+  }
+}

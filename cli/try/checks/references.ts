@@ -1,0 +1,373 @@
+// Finds references to objects, keys and Service ports that do not exist.
+import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { selectorOf } from '../../../apiserver/controllers/framework/reconcile/object-cache.js';
+import type { Pod } from '../../../apiserver/controllers/framework/reconcile/objects.js';
+import {
+  getObject,
+  getObjects,
+  getOptionalInt,
+  getOptionalString,
+  getString,
+} from '../../../apiserver/kinds/validation/field-accessors.js';
+import { requiredReferences } from '../../../apiserver/simulated-nodes/kubelet/references.js';
+import type { AnyObject } from '../history.js';
+import type { Problem, RuleName } from '../rules.js';
+import { findCreators, isNamedAfterCustomResource, mentions, producedNames } from './run-time.js';
+import type { Subject } from './subject.js';
+import { closestName, suggest } from './suggest.js';
+
+interface Reference {
+  readonly kind: keyof typeof targets;
+  /** An empty or undefined name refers to nothing. */
+  readonly name: string | undefined;
+  /** The default is the subject's namespace. */
+  readonly namespace?: string | undefined;
+  /** The part of the subject that holds the reference. */
+  readonly from: string;
+  readonly keys?: readonly string[];
+  readonly port?: string | number | undefined;
+}
+
+const namespaced = (rule: RuleName) => ({ rule, isNamespaced: true });
+const clusterScoped = (rule: RuleName) => ({ rule, isNamespaced: false });
+
+const targets = {
+  Secret: namespaced('missing-secret'),
+  ConfigMap: namespaced('missing-configmap'),
+  ServiceAccount: namespaced('missing-service-account'),
+  Service: namespaced('missing-service'),
+  PersistentVolumeClaim: namespaced('missing-claim'),
+  PersistentVolume: clusterScoped('missing-volume'),
+  Role: namespaced('missing-role'),
+  ClusterRole: clusterScoped('missing-role'),
+  IngressClass: clusterScoped('missing-class'),
+  PriorityClass: clusterScoped('missing-class'),
+  RuntimeClass: clusterScoped('missing-class'),
+  StorageClass: clusterScoped('missing-class'),
+  ValidatingAdmissionPolicy: clusterScoped('missing-policy'),
+  MutatingAdmissionPolicy: clusterScoped('missing-policy'),
+};
+
+function* fromPod(pod: Pod, { object }: Subject): Iterable<Reference> {
+  const { spec } = pod;
+  const templates = getObjects(object, 'spec', 'volumeClaimTemplates');
+  const claimed = templates.map((each) => getString(each, 'metadata', 'name'));
+  // A StatefulSet's claim template replaces the volume of the same name.
+  const volumes = (spec.volumes ?? []).filter(({ name }) => !claimed.includes(name));
+  for (const { volume, container = '', ...reference } of requiredReferences({
+    ...pod,
+    spec: { ...spec, volumes },
+  })) {
+    const from = volume ? `volume ${volume}` : `environment of container ${container}`;
+    yield { ...reference, from };
+  }
+  for (const { name, ephemeral, csi } of volumes) {
+    const from = `volume ${name}`;
+    yield {
+      kind: 'StorageClass',
+      name: ephemeral?.volumeClaimTemplate?.spec.storageClassName,
+      from,
+    };
+    yield { kind: 'Secret', name: csi?.nodePublishSecretRef?.name, from };
+  }
+  for (const template of templates) {
+    const from = `claim template ${getString(template, 'metadata', 'name')}`;
+    yield { kind: 'StorageClass', name: getString(template, 'spec', 'storageClassName'), from };
+  }
+  yield* fromPullSecrets(spec);
+  if (spec.serviceAccountName !== 'default')
+    yield { kind: 'ServiceAccount', name: spec.serviceAccountName, from: 'serviceAccountName' };
+  yield { kind: 'PriorityClass', name: spec.priorityClassName, from: 'priorityClassName' };
+  yield { kind: 'RuntimeClass', name: spec.runtimeClassName, from: 'runtimeClassName' };
+}
+
+const fromPullSecrets = (parent: JsonObject): Reference[] =>
+  getObjects(parent, 'imagePullSecrets').map((secret) => ({
+    kind: 'Secret',
+    name: getString(secret, 'name'),
+    from: 'imagePullSecrets',
+  }));
+
+function* fromIngress(ingress: AnyObject): Iterable<Reference> {
+  const paths = getObjects(ingress, 'spec', 'rules').flatMap((rule) =>
+    getObjects(rule, 'http', 'paths').map((path) => ({
+      from: `backend of ${getString(rule, 'host')}${getString(path, 'path') || '/'}`,
+      service: getObject(path, 'backend', 'service'),
+    })),
+  );
+  const service = getObject(ingress, 'spec', 'defaultBackend', 'service');
+  for (const backend of [{ from: 'defaultBackend', service }, ...paths]) {
+    const { from } = backend;
+    const port =
+      getOptionalString(backend.service, 'port', 'name') ??
+      getOptionalInt(backend.service, 'port', 'number');
+    // With this port name, the AWS Load Balancer Controller reads the backend from an annotation.
+    if (port !== 'use-annotation')
+      yield { kind: 'Service', name: getString(backend.service, 'name'), port, from };
+  }
+  for (const tls of getObjects(ingress, 'spec', 'tls'))
+    yield {
+      kind: 'Secret',
+      name: getString(tls, 'secretName'),
+      keys: ['tls.crt', 'tls.key'],
+      from: 'tls',
+    };
+  const name = getString(ingress, 'spec', 'ingressClassName');
+  yield { kind: 'IngressClass', name, from: 'ingressClassName' };
+}
+
+function* fromRoute(route: AnyObject): Iterable<Reference> {
+  for (const rule of getObjects(route, 'spec', 'rules'))
+    for (const backend of getObjects(rule, 'backendRefs'))
+      if ((backend['kind'] ?? 'Service') === 'Service' && getString(backend, 'group') === '')
+        yield fromServiceReference(backend, 'backendRefs');
+}
+
+function* fromBinding(binding: AnyObject): Iterable<Reference> {
+  const kind = getString(binding, 'roleRef', 'kind') === 'Role' ? 'Role' : 'ClusterRole';
+  yield { kind, name: getString(binding, 'roleRef', 'name'), from: 'roleRef' };
+  for (const subject of getObjects(binding, 'subjects')) {
+    const [name, namespace] = [getString(subject, 'name'), getString(subject, 'namespace')];
+    if (subject['kind'] === 'ServiceAccount')
+      yield { kind: 'ServiceAccount', name, namespace: namespace || undefined, from: 'subjects' };
+  }
+}
+
+const fromServiceReference = (service: JsonObject | undefined, from: string): Reference => ({
+  kind: 'Service',
+  name: getString(service, 'name'),
+  namespace: getOptionalString(service, 'namespace'),
+  port: getOptionalInt(service, 'port'),
+  from,
+});
+
+const fromWebhooks = (configuration: AnyObject): Reference[] =>
+  getObjects(configuration, 'webhooks').map((webhook) =>
+    fromServiceReference(
+      getObject(webhook, 'clientConfig', 'service'),
+      `webhook ${getString(webhook, 'name')}`,
+    ),
+  );
+
+const fromField = (object: AnyObject, kind: Reference['kind'], from: string): Reference => ({
+  kind,
+  name: getString(object, 'spec', from),
+  from,
+});
+
+function* fromClaim(claim: AnyObject): Iterable<Reference> {
+  if (getString(claim, 'status', 'phase') === 'Bound') return;
+  yield fromField(claim, 'StorageClass', 'storageClassName');
+  yield fromField(claim, 'PersistentVolume', 'volumeName');
+}
+
+function* fromExternalName(service: AnyObject): Iterable<Reference> {
+  const host = getString(service, 'spec', 'externalName');
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc\.cluster\.local\.?$/.exec(host) ?? [];
+  // A Service of another namespace usually belongs to another installation.
+  if (namespace === service.metadata.namespace)
+    yield { kind: 'Service', name, from: 'externalName' };
+}
+
+function* fromTokenSecret({ type, metadata }: AnyObject): Iterable<Reference> {
+  const from = 'kubernetes.io/service-account.name';
+  if (type === 'kubernetes.io/service-account-token')
+    yield { kind: 'ServiceAccount', name: metadata.annotations?.[from], from };
+}
+
+const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<Reference>>> = {
+  APIService: (object) => [fromServiceReference(getObject(object, 'spec', 'service'), 'service')],
+  ClusterRoleBinding: fromBinding,
+  CustomResourceDefinition: (crd) => [
+    fromServiceReference(
+      getObject(crd, 'spec', 'conversion', 'webhook', 'clientConfig', 'service'),
+      'conversion webhook',
+    ),
+  ],
+  'GRPCRoute.gateway.networking.k8s.io': fromRoute,
+  'HTTPRoute.gateway.networking.k8s.io': fromRoute,
+  Ingress: fromIngress,
+  MutatingAdmissionPolicyBinding: (it) => [fromField(it, 'MutatingAdmissionPolicy', 'policyName')],
+  MutatingWebhookConfiguration: fromWebhooks,
+  PersistentVolumeClaim: fromClaim,
+  RoleBinding: fromBinding,
+  Secret: fromTokenSecret,
+  Service: fromExternalName,
+  ServiceAccount: fromPullSecrets,
+  StatefulSet: (set) => [fromField(set, 'Service', 'serviceName')],
+  ValidatingAdmissionPolicyBinding: (it) => [
+    fromField(it, 'ValidatingAdmissionPolicy', 'policyName'),
+  ],
+  ValidatingWebhookConfiguration: fromWebhooks,
+};
+
+export const keysOf = (object: AnyObject): string[] =>
+  Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'binaryData') });
+
+export function* checkReferences(subject: Subject): Iterable<Problem> {
+  const { entry, object, pod } = subject;
+  const references = [
+    ...(pod === undefined ? [] : fromPod(pod, subject)),
+    ...(referencesByType[entry.type]?.(object) ?? []),
+  ];
+  for (const { kind, name = '', from, keys = [], port, ...reference } of references) {
+    if (name === '') continue;
+    const { rule, isNamespaced } = targets[kind];
+    const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
+    const target = { kind, namespace, name };
+    const found = subject.find(kind, namespace, name);
+    const place =
+      namespace === undefined || namespace === subject.namespace
+        ? ''
+        : ` in namespace ${namespace}`;
+    const label = `${kind.toLowerCase()} "${name}"`;
+    if (found === undefined) {
+      if (isProvidedElsewhere(subject, target)) continue;
+      const message = `${label} not found${place} (${from})${explainAbsence(subject, target)}`;
+      yield { rule, target, message };
+      continue;
+    }
+    const present = keysOf(found);
+    for (const key of keys.filter((each) => !present.includes(each))) {
+      const advice = suggest(key, present, 'it has');
+      yield {
+        rule: 'missing-key',
+        target,
+        message: `${label} has no key "${key}" (${from})${advice}`,
+      };
+    }
+    const ports = getObjects(found, 'spec', 'ports')
+      .map((each) =>
+        typeof port === 'string' ? getString(each, 'name') : getOptionalInt(each, 'port'),
+      )
+      .filter((each) => each !== '');
+    if (port === undefined || ports.includes(port)) continue;
+    if (getString(found, 'spec', 'type') === 'ExternalName') continue;
+    const advice =
+      typeof port === 'string'
+        ? suggest(port, ports.map(String), 'it has') || '; its ports have no names'
+        : `; it has ${ports.join(', ') || 'none'}`;
+    const message = `${label}${place} has no port ${JSON.stringify(port)} (${from})${advice}`;
+    yield { rule: 'missing-port', target, message };
+  }
+}
+
+type Target = NonNullable<Problem['target']> & Pick<Reference, 'kind'>;
+
+const namesIn = (subject: Subject, { kind, namespace }: Target): string[] =>
+  subject
+    .list(kind, namespace)
+    // Only a Service that selects its Pods can be the one that a StatefulSet means.
+    .filter(
+      (it) =>
+        kind !== 'Service' ||
+        subject.pod === undefined ||
+        labelSelectorFrom(selectorOf(it)).matches(subject.pod.metadata.labels),
+    )
+    .map(({ metadata }) => metadata.name);
+
+/** A real cluster has these objects in kube-system, in addition to its controllers' accounts. */
+const systemObjects = new Set(['coredns', 'kube-dns', 'kube-proxy']);
+
+/** Whether a real cluster would have the object, or would not need it. */
+function isProvidedElsewhere(subject: Subject, target: Target): boolean {
+  const { kind, namespace, name } = target;
+  const { history } = subject;
+  if (namespace === 'kube-system' && systemObjects.has(name)) return true;
+  if (producedNames(subject, kind, namespace).includes(name)) return true;
+  switch (kind) {
+    case 'StorageClass':
+      // Static volumes bind by the name of a class that need not exist.
+      return subject
+        .list('PersistentVolume')
+        .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
+    case 'IngressClass':
+      // Unless the installation brings an ingress controller, the target cluster provides one.
+      return subject.list(kind).length === 0;
+    case 'ClusterRole':
+      return name.startsWith('system:openshift:');
+    case 'ServiceAccount':
+      // A binding takes effect again whenever Helm creates the hook's account.
+      if (subject.pod === undefined && history.named(kind, namespace, name).some((it) => it.isHook))
+        return true;
+      return history
+        .list('ClusterRoleBinding')
+        .flatMap(({ isOwn, object }) => (isOwn ? [] : getObjects(object, 'subjects')))
+        .some((each) => each['name'] === name && each['namespace'] === namespace);
+    case 'Secret':
+    case 'ConfigMap':
+      if (findCreators(subject, kind).some(({ pod }) => mentions(pod, name))) return true;
+      break;
+    case 'Service':
+      break;
+    default:
+      return false;
+  }
+  return (
+    isNamedAfterCustomResource(subject, namespace, name) &&
+    history.named(kind, namespace, name).length === 0 &&
+    closestName(name, namesIn(subject, target)) === undefined
+  );
+}
+
+function explainAbsence(subject: Subject, target: Target): string {
+  const { kind, namespace, name } = target;
+  const { history, entry } = subject;
+  const other = history.named(kind, namespace, name).at(-1);
+  if (other !== undefined) {
+    if (other.createdAtMs < entry.createdAtMs || (!entry.isGone && other.isGone))
+      return '; it was deleted';
+    return entry.isHook
+      ? '; it is created only after this hook, for which Helm waits'
+      : `; it was created only after this ${entry.object.kind} was deleted`;
+  }
+  const twin = {
+    Role: 'ClusterRole',
+    ClusterRole: 'Role',
+    Secret: 'ConfigMap',
+    ConfigMap: 'Secret',
+  }[kind as string];
+  if (twin && subject.find(twin, twin === 'ClusterRole' ? undefined : subject.namespace, name))
+    return `; there is a ${twin} of that name`;
+  const names = [...namesIn(subject, target), ...producedNames(subject, kind, namespace)];
+  const elsewhere = name === 'default' ? undefined : subject.find(kind, undefined, name);
+  if (elsewhere !== undefined) return `; it is in namespace ${elsewhere.metadata.namespace ?? ''}`;
+  if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
+    return '; that namespace does not exist';
+  if (targets[kind].rule === 'missing-class') {
+    const advice = closestName(name, names) === undefined ? '' : suggest(name, names);
+    return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
+  }
+  const [creator] = kind === 'Secret' || kind === 'ConfigMap' ? findCreators(subject, kind) : [];
+  const hint =
+    creator && `; ${creator.kind} ${creator.pod.metadata.name} may create it at run time`;
+  return suggest(name, names) || (hint ?? '');
+}
+
+const scalableKinds: Readonly<Record<string, string>> = {
+  Deployment: 'apps',
+  ReplicaSet: 'apps',
+  ReplicationController: '',
+  StatefulSet: 'apps',
+};
+
+export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
+  const autoscaler = subject.as('HorizontalPodAutoscaler');
+  if (autoscaler === undefined) return;
+  const { namespace } = subject;
+  const { apiVersion = '', kind, name } = autoscaler.spec.scaleTargetRef;
+  const { group } = parseApiVersion(apiVersion);
+  const isBuiltIn = scalableKinds[kind] === group;
+  const type = isBuiltIn ? kind : `${kind}.${group}`;
+  if (subject.find(type, namespace, name) !== undefined) return;
+  const names = subject.list(type, namespace).map(({ metadata }) => metadata.name);
+  const twin = Object.keys(scalableKinds).find((other) => subject.find(other, namespace, name));
+  let advice = suggest(name, names);
+  if (twin !== undefined)
+    advice = `; did you mean kind ${twin} with apiVersion ${scalableKinds[twin] ? 'apps/v1' : 'v1'}?`;
+  else if (kind === 'DaemonSet') advice = '; a DaemonSet cannot be scaled';
+  const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
+  const message = `no scalable ${label} (scaleTargetRef)${advice}`;
+  yield { rule: 'missing-scale-target', target: { kind, namespace, name }, message };
+}

@@ -1,0 +1,407 @@
+// Each test applies mistakes together with correct look-alikes, and expects exactly the mistakes.
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import {
+  autoscaler,
+  claim,
+  claimTemplate,
+  cronJob,
+  daemonSet,
+  deployment,
+  disruptionBudget,
+  job,
+  podTemplate,
+  service,
+  statefulSet,
+  volume,
+} from '../../support/workloads.js';
+import { runTry, write, writeFiles } from './run-try.js';
+
+const object =
+  (apiVersion, kind) =>
+  (name, fields = {}, metadata = {}) => ({
+    apiVersion,
+    kind,
+    metadata: { name, ...metadata },
+    ...fields,
+  });
+const secret = object('v1', 'Secret');
+const configMap = object('v1', 'ConfigMap');
+const account = object('v1', 'ServiceAccount');
+const rbac = 'rbac.authorization.k8s.io';
+const ingress = object('networking.k8s.io/v1', 'Ingress');
+const networkPolicy = object('networking.k8s.io/v1', 'NetworkPolicy');
+
+const template = (name, container = {}, spec = {}) =>
+  podTemplate(name, { containers: [{ name: 'app', image: 'nginx', ...container }], ...spec });
+const app = (name, container = {}, spec = {}) =>
+  deployment(name, { template: template(name, container, spec) });
+const nightly = (name, container = {}, spec = {}) =>
+  cronJob(name, {
+    schedule: '0 0 1 1 *',
+    jobTemplate: {
+      spec: { template: template(name, container, { restartPolicy: 'Never', ...spec }) },
+    },
+  });
+const binding = (name, kind, role, ...subjects) =>
+  object(`${rbac}/v1`, 'RoleBinding')(name, {
+    roleRef: { apiGroup: rbac, kind, name: role },
+    subjects,
+  });
+const accountWith = (name, verb, resource) => [
+  account(name),
+  object(`${rbac}/v1`, 'Role')(name, {
+    rules: [{ apiGroups: [''], verbs: [verb], resources: [resource] }],
+  }),
+  binding(name, 'Role', name, { kind: 'ServiceAccount', name }),
+];
+const crd = (group, kind, description = '') =>
+  object('apiextensions.k8s.io/v1', 'CustomResourceDefinition')(
+    `${kind.toLowerCase()}s.${group}`,
+    {
+      spec: {
+        group,
+        scope: 'Namespaced',
+        names: { kind, plural: `${kind.toLowerCase()}s` },
+        versions: [
+          {
+            name: 'v1',
+            served: true,
+            storage: true,
+            schema: {
+              openAPIV3Schema: {
+                type: 'object',
+                description,
+                'x-kubernetes-preserve-unknown-fields': true,
+              },
+            },
+          },
+        ],
+      },
+    },
+    { annotations: { 'api-approved.kubernetes.io': 'unapproved, for a test' } },
+  );
+const custom = (group, kind, name, spec = {}) => [
+  crd(group, kind),
+  object(`${group}/v1`, kind)(name, { spec }),
+];
+const usesSecret = (name) => ({ envFrom: [{ secretRef: { name } }] });
+const http = { ports: [{ name: 'http', containerPort: 8080 }] };
+
+async function findingsOf(...objects) {
+  const { errors, lines } = await runTry('-f', write(...objects.flat()));
+  expect(errors).toEqual([]);
+  return lines;
+}
+
+describe('the checks of frontdesk try', () => {
+  it('find the wrong references of Pod templates', async () => {
+    const key = (name, optional = false) => ({
+      name: `K_${name}`,
+      valueFrom: { secretKeyRef: { name: 'db', key: name, optional } },
+    });
+    const mounts = (...subPaths) => ({
+      volumeMounts: subPaths.map((subPath, at) => ({ name: 'v', mountPath: `/${at}`, subPath })),
+    });
+    const items = [{ key: 'a.conf', path: 'etc/b.conf' }];
+    expect(
+      await findingsOf(
+        app('early', usesSecret('db')),
+        secret('db', { stringData: { password: 'x' } }),
+        secret('remote', {}, { namespace: 'kube-public' }),
+        configMap('conf', { data: { 'a.conf': '' } }),
+        app('keys', { env: [key('password'), key('pasword'), key('extra', true)] }),
+        app('optional', { envFrom: [{ configMapRef: { name: 'absent', optional: true } }] }),
+        app('elsewhere', usesSecret('remote')),
+        app('kind', usesSecret('conf')),
+        app('paths', mounts('etc', 'etc/b.conf', './etc/', 'a.conf'), {
+          volumes: [{ name: 'v', configMap: { name: 'conf', items } }],
+        }),
+        app('scratch', mounts('cache'), { volumes: [{ name: 'v', emptyDir: {} }] }),
+        app('probe', {
+          ...http,
+          livenessProbe: { httpGet: { port: 'htpp' } },
+          readinessProbe: { tcpSocket: { port: 9 } },
+        }),
+        app(
+          'sysctl',
+          {},
+          { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_syncookies', value: '1' }] } },
+        ),
+        nightly('refs', mounts(''), {
+          priorityClassName: 'high',
+          volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }],
+        }),
+        nightly('image', { image: 'Shop:1', command: ['echo hello'] }),
+        account('puller', { imagePullSecrets: [{ name: 'registry' }] }),
+        volume('static', '1Gi', { storageClassName: 'manual' }),
+        claim('static', { storageClassName: 'manual' }),
+        statefulSet('set', {
+          replicas: 0,
+          serviceName: 'headless',
+          volumeClaimTemplates: [claimTemplate('v', { storageClassName: 'standart' })],
+        }),
+      ),
+    ).toEqual([
+      'missing-key Deployment/keys: secret "db" has no key "pasword" (environment of container app); did you mean "password"?',
+      'missing-secret Deployment/elsewhere: secret "remote" not found (environment of container app); it is in namespace kube-public',
+      'missing-secret Deployment/kind: secret "conf" not found (environment of container app); there is a ConfigMap of that name',
+      'missing-key Deployment/paths: volume v has no key "a.conf" (subPath in container app), so an empty directory is mounted at /3; it has etc/b.conf',
+      'missing-port Deployment/probe: container app has no port named "htpp" (livenessProbe); did you mean "http"?',
+      'missing-claim CronJob/refs: persistentvolumeclaim "data" not found (volume v)',
+      expect.stringContaining('missing-class CronJob/refs: priorityclass "high" not found'),
+      'container-cannot-start CronJob/image: container app: "Shop:1" is not a valid image reference',
+      'container-cannot-start CronJob/image: container app: "echo hello" is not a program; make each argument an item of the list',
+      'missing-secret ServiceAccount/puller: secret "registry" not found (imagePullSecrets)',
+      expect.stringMatching(/^missing-class StatefulSet\/set: .*did you mean "standard"\?$/),
+      'missing-service StatefulSet/set: service "headless" not found (serviceName)',
+    ]);
+  });
+
+  it('find the wrong references of Ingresses, routes, bindings and autoscalers', async () => {
+    const backend = (port) => ({ defaultBackend: { service: { name: 'web', port } } });
+    const tls = {
+      ...backend({ number: 80 }),
+      tls: [{ secretName: 'tls' }],
+      ingressClassName: 'nginx',
+    };
+    const target = (apiVersion, kind, name) => ({ scaleTargetRef: { apiVersion, kind, name } });
+    const requests = { resources: { requests: { cpu: '100m' } } };
+    const external = [
+      {
+        type: 'External',
+        external: { metric: { name: 'queue' }, target: { type: 'Value', value: '1' } },
+      },
+    ];
+    expect(
+      await findingsOf(
+        app('web', { ...http, ...requests }),
+        app('bare'),
+        service('web', { ports: [{ name: 'public', port: 80, targetPort: 'http' }] }),
+        ingress('number', { spec: backend({ number: 8080 }) }),
+        ingress('name', { spec: backend({ name: 'http' }) }),
+        ingress('alb', { spec: backend({ name: 'use-annotation' }) }),
+        ingress('tls', { spec: { ...tls, tls: [{ secretName: 'cert' }, {}] } }),
+        ingress(
+          'managed',
+          { spec: tls },
+          { annotations: { 'cert-manager.io/cluster-issuer': 'acme' } },
+        ),
+        binding(
+          'people',
+          'ClusterRole',
+          'view',
+          { kind: 'User', name: 'a' },
+          { kind: 'Group', name: 'b' },
+        ),
+        binding('system', 'ClusterRole', 'view', {
+          kind: 'ServiceAccount',
+          name: 'horizontal-pod-autoscaler',
+          namespace: 'kube-system',
+        }),
+        binding('kind', 'Role', 'view', {
+          kind: 'ServiceAccount',
+          name: 'default',
+          namespace: 'prod',
+        }),
+        autoscaler('web', { metrics: external }),
+        autoscaler('bare'),
+        autoscaler('kind', target('apps/v1', 'StatefulSet', 'web')),
+        custom('argoproj.io', 'Rollout', 'canary', { template: template('canary') }),
+        autoscaler('canary', target('argoproj.io/v1alpha1', 'Rollout', 'canary')),
+        service('canary'),
+        service('alias', { type: 'ExternalName', externalName: 'wbe.default.svc.cluster.local' }),
+        secret(
+          'token',
+          { type: 'kubernetes.io/service-account-token' },
+          { annotations: { 'kubernetes.io/service-account.name': 'robot' } },
+        ),
+        custom('gateway.networking.k8s.io', 'HTTPRoute', 'route', {
+          rules: [{ backendRefs: [{ name: 'web', port: 81 }] }],
+        }),
+      ),
+    ).toEqual([
+      'missing-port Ingress/number: service "web" has no port 8080 (defaultBackend); it has 80',
+      'missing-port Ingress/name: service "web" has no port "http" (defaultBackend); it has public',
+      'missing-secret Ingress/tls: secret "cert" not found (tls)',
+      'missing-role RoleBinding/kind: role "view" not found (roleRef); there is a ClusterRole of that name',
+      'missing-service-account RoleBinding/kind: serviceaccount "default" not found in namespace prod (subjects); that namespace does not exist',
+      'missing-scale-target HorizontalPodAutoscaler/kind: no scalable StatefulSet "web" (scaleTargetRef); did you mean kind Deployment with apiVersion apps/v1?',
+      'missing-service Service/alias: service "wbe" not found (externalName); did you mean "web"?',
+      'missing-service-account Secret/token: serviceaccount "robot" not found (kubernetes.io/service-account.name)',
+      'missing-port HTTPRoute/route: service "web" has no port 81 (backendRefs); it has 80',
+      expect.stringMatching(
+        /^warning-event HorizontalPodAutoscaler\/bare: .*missing request for cpu/,
+      ),
+    ]);
+  });
+
+  it('find selectors that match nothing', async () => {
+    const peer = (name) => ({ podSelector: { matchLabels: { app: name } } });
+    const onNode = (name, nodeSelector) =>
+      daemonSet(name, { template: template(name, {}, { nodeSelector }) });
+    expect(
+      await findingsOf(
+        app('web', http),
+        deployment('idle', { replicas: 0 }),
+        service('idle'),
+        service('numeric', { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 9999 }] }),
+        service('named', { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 'https' }] }),
+        service('udp', {
+          selector: { app: 'web' },
+          ports: [{ port: 80, targetPort: 'http', protocol: 'UDP' }],
+        }),
+        service('extra', { selector: { app: 'web', tier: 'front' } }),
+        service('key', { selector: { name: 'idle' } }),
+        service('manual', { selector: undefined }),
+        { ...service('web'), metadata: { name: 'web', namespace: 'kube-public' } },
+        {
+          ...service('dns', { selector: { 'k8s-app': 'kube-dns' } }),
+          metadata: { name: 'dns', namespace: 'kube-system' },
+        },
+        disruptionBudget('wbe', { minAvailable: 1 }),
+        networkPolicy('all', { spec: { podSelector: {} } }),
+        networkPolicy('peers', {
+          spec: { ...peer('web'), ingress: [{ from: [peer('client'), peer('wbe')] }] },
+        }),
+        onNode('windows', { 'kubernetes.io/os': 'windows' }),
+        onNode('pool', { pool: 'gpu' }),
+        app('control-plane', {}, { nodeSelector: { 'node-role.kubernetes.io/control-plane': '' } }),
+      ),
+    ).toEqual([
+      'missing-port Service/named: the selected Pods have no TCP port named "https" (targetPort); did you mean "http"?',
+      'missing-port Service/udp: the selected Pods have no UDP port named "http" (targetPort); that port is TCP',
+      'selector-matches-nothing Service/extra: selector app=web,tier=front matches no Pod; Deployment web has no label tier',
+      'selector-matches-nothing Service/key: selector name=idle matches no Pod; Deployment idle has app=idle',
+      'selector-matches-nothing Service/web: selector app=web matches no Pod; it matches Pods in namespace default',
+      'selector-matches-nothing PodDisruptionBudget/wbe: selector app=wbe matches no Pod; Deployment web has app=web',
+      'selector-matches-nothing NetworkPolicy/peers: peer selector app=wbe matches no Pod; Deployment web has app=web',
+      'no-matching-node DaemonSet/pool: nodeSelector pool=gpu matches no Node; node-1 has no label pool',
+    ]);
+  });
+
+  it('accept what an operator or a container would add at run time', async () => {
+    expect(
+      await findingsOf(
+        custom('cert-manager.io', 'Certificate', 'web', { secretName: 'serving-cert' }),
+        app('web', usesSecret('serving-cert')),
+        app('typo', usesSecret('serving-crt')),
+        custom('postgresql.cnpg.io', 'Cluster', 'pg'),
+        app('client', usesSecret('pg-app')),
+        service('pg-metrics', { selector: { 'cnpg.io/cluster': 'pg' } }),
+        accountWith('certgen', 'create', 'secrets'),
+        job('certgen', {
+          template: template(
+            'certgen',
+            { args: ['--secret-name=admission'] },
+            { restartPolicy: 'Never', serviceAccountName: 'certgen' },
+          ),
+        }),
+        app('generated', usesSecret('admission')),
+        app('unknown', usesSecret('token')),
+        accountWith('patroni', 'patch', 'pods'),
+        app('db', {}, { serviceAccountName: 'patroni' }),
+        service('leader', { selector: { app: 'db', role: 'primary' } }),
+      ),
+    ).toEqual([
+      'missing-secret Deployment/typo: secret "serving-crt" not found (environment of container app); did you mean "serving-cert"?',
+      'missing-secret Deployment/unknown: secret "token" not found (environment of container app); Job certgen may create it at run time',
+    ]);
+  });
+
+  it('find webhooks that a real cluster could not call', async () => {
+    const webhook = (name, resource, fields = {}, target = {}) => ({
+      name: `${name}.example.com`,
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      clientConfig: { service: { namespace: 'default', name: 'hook', port: 80, ...target } },
+      rules: [
+        { apiGroups: [''], apiVersions: ['v1'], resources: [resource], operations: ['CREATE'] },
+      ],
+      ...fields,
+    });
+    const selects = (labels) => ({ objectSelector: { matchLabels: labels } });
+    const webhooks = [
+      webhook('port', 'limitranges', {}, { port: 443 }),
+      webhook('service', 'limitranges', {}, { name: 'hoko' }),
+      webhook('own', 'pods'),
+      webhook('others', 'pods', selects({ inject: 'true' })),
+      webhook('optional', 'secrets', { failurePolicy: 'Ignore' }),
+      webhook('race', 'secrets', selects({ checked: 'true' })),
+    ];
+    const labels = { checked: 'true' };
+    expect(
+      await findingsOf(
+        secret('before', {}, { labels }),
+        service('hook'),
+        app('hook'),
+        object('admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration')('all', {
+          webhooks,
+        }),
+        secret('after', {}, { labels }),
+        secret('unselected'),
+      ),
+    ).toEqual([
+      'missing-port ValidatingWebhookConfiguration/all: service "hook" in namespace default has no port 443 (webhook port.example.com); it has 80',
+      expect.stringMatching(/^missing-service .*"hoko" not found.*did you mean "hook"\?$/),
+      expect.stringMatching(/^webhook-blocks-own-pods .*: webhook own.example.com /),
+      expect.stringMatching(/^webhook-not-ready Secret\/after: .* race.example.com /),
+    ]);
+  });
+
+  it('report admission of future Pods, and only the Warning Events that still apply', async () => {
+    const labels = { 'pod-security.kubernetes.io/enforce': 'baseline' };
+    const privileged = nightly('root', { securityContext: { privileged: true } });
+    expect(
+      await findingsOf(
+        object('v1', 'Namespace')('secure', {}, { labels }),
+        { ...privileged, metadata: { name: 'root', namespace: 'secure' } },
+        cronJob('never', { schedule: '0 0 30 2 *' }),
+        app('late', {}, { serviceAccountName: 'late' }),
+        claim('late', { storageClassName: 'late' }),
+        job('retried', {}, { behavior: '{"name": "fail", "failures": 1}' }),
+        account('late'),
+        object('storage.k8s.io/v1', 'StorageClass')('late', { provisioner: 'example.com/disk' }),
+      ),
+    ).toEqual([
+      expect.stringMatching(/^pod-rejected CronJob\/root: .* violates PodSecurity "baseline/),
+      expect.stringMatching(/^warning-event CronJob\/never: InvalidSchedule: /),
+    ]);
+  });
+
+  it('find problems with the files and the behavior rules', async () => {
+    const rules = [
+      { image: 'nginx*', behavior: 'ready' },
+      { image: 'ngnix', behavior: 'ready' },
+      { namespace: 'My_Shop', behavior: 'ready' },
+      { behavior: { name: 'ready', container: 'ap' } },
+    ];
+    const directory = writeFiles({
+      'app.yaml': [app('web'), app('web'), crd('example.com', 'Large', 'x'.repeat(270_000))],
+      'rules.txt': [rules],
+      'extra/more.yaml': [configMap('more')],
+    });
+    const report = await runTry(
+      '-f',
+      directory,
+      '--pod-behavior-file',
+      join(directory, 'rules.txt'),
+    );
+    expect(report.lines).toEqual([
+      expect.stringMatching(/^too-large-for-apply CustomResourceDefinition\/larges.*--server-side/),
+      expect.stringMatching(/^skipped-directory: the manifests in .*extra were not read; add -R/),
+      'unused-behavior-rule: behavior rule 2 (image "ngnix") matched no Pod; did you mean "nginx"?',
+      'unused-behavior-rule: behavior rule 3 (namespace "My_Shop") matched no Pod, because "My_Shop" is not a valid namespace name',
+      'unused-behavior-rule: behavior rule 4 matched no container named "ap"; there are app',
+    ]);
+    expect(report.code).toBe(0);
+  });
+
+  it('fail if all workloads are in a subdirectory that was not read', async () => {
+    const directory = writeFiles({ 'a.yaml': [configMap('a')], 'apps/web.yaml': [app('web')] });
+    expect(await runTry('-f', directory)).toMatchObject({
+      code: 1,
+      findings: [{ rule: 'skipped-directory', severity: 'error' }],
+    });
+  });
+});
