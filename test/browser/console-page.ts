@@ -18,6 +18,20 @@ export class ConsolePage {
     await this.page.getByLabel('Speed').selectOption('Real time');
   }
 
+  /** Saves the page in two sizes, if CONSOLE_SCREENSHOTS names a directory. */
+  async screenshot(name: string): Promise<void> {
+    const directory = process.env['CONSOLE_SCREENSHOTS'];
+    if (directory === undefined) return;
+    for (const [width, height] of [
+      [1440, 900],
+      [1280, 720],
+    ]) {
+      await this.page.setViewportSize({ width, height });
+      await this.page.evaluate('new Promise(requestAnimationFrame)');
+      await this.page.screenshot({ path: `${directory}/${name}-${width}.png` });
+    }
+  }
+
   /** Locates the row of a key or a member. */
   row(name: string | RegExp): Locator {
     return this.page.locator('#diagram .clickable').filter({ hasText: name }).first();

@@ -68,6 +68,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
       .getByText(/^configmaps\/default\/settings updated at revision/)
       .waitFor();
     expect(await details().innerText()).toContain(`data.color:\n- red\n+ ${markup}`);
+    await ui.screenshot('request-change');
     await click('Show the key and its history');
     await ui.page.getByText('changed by widget-operator').waitFor();
     await ui.page.keyboard.press('Escape');
@@ -85,8 +86,9 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     await filter('User', 'All', '1–4 of 4');
     await rows().nth(1).click();
     await details().getByText(`clusterroles/${markup} created`).waitFor();
+    await ui.screenshot('markup');
     await click('Controllers');
-    await ui.page.locator('.key-row').getByText('<img src=x').waitFor();
+    await ui.page.locator('.key-row').getByText(markup, { exact: true }).waitFor();
     expect(await ui.page.locator('img').count()).toBe(0);
     await click('Controllers');
   });
@@ -110,6 +112,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     await diagram.getByText('kubelet · nginx').first().waitFor();
     await ui.row('mine').waitFor();
     await diagram.getByText(/^widget-op.*widgets$/).waitFor();
+    await ui.screenshot('own-objects');
     watch.close();
   });
 
@@ -138,6 +141,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     await operator.get(`${configMaps}/missing`);
     await ui.page.getByText('1–100 of 10,000').waitFor();
     expect(await rows().count()).toBe(100);
+    await ui.screenshot('many-requests');
     await click('Older');
     await ui.page.getByText('101–200 of 10,000').waitFor();
     await filter('Status', 'Rejected', '1–1 of 1');
@@ -155,6 +159,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
         .getByText(/^\d+ keys, [\d.]+ kB$/)
         .first()
         .waitFor();
+      await ui.screenshot('backup');
       await ui.page.goto('about:blank');
     } finally {
       await backup.stop();

@@ -37,6 +37,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('lesson 1 shows the namespaces as keys, and its text waits for playback', async () => {
     expect(await textOf('#caption')).toMatch(/export KUBECONFIG=\S+ ETCDCTL_ENDPOINTS=http/);
+    await ui.screenshot('intro');
     await open(1);
     await runThrough(1);
     await ui.row('kube-system').waitFor();
@@ -67,6 +68,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.expectHeadline(`409 Conflict: resourceVersion ${sent} is not ${sent + 1}.`);
     await ui.page.locator('#diagram').getByText(`not at revision ${sent}`).waitFor();
     expect(await textOf('#diagram')).not.toContain('rejected');
+    await ui.screenshot('lesson-3');
   });
 
   it('lesson 4 shows no high-traffic mode for a few watches', async () => {
@@ -113,6 +115,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   it('lesson 5 explains a write without a quorum, with the message of the server', async () => {
     const [message] = /the store has no leader.*/.exec(await runThrough(7));
     await ui.expectHeadline('No quorum: 1 of 3 members is up.');
+    await ui.screenshot('lesson-5');
+
     expect(await textOf('#caption')).toMatch(/503 Service Unavailable: /);
     expect(await textOf('#caption')).toContain(message);
     await runThrough(10);
@@ -125,6 +129,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       .getByText(/^term \d+ starts$/)
       .last()
       .waitFor();
+    await ui.screenshot('lesson-6');
     await runThrough(3);
   });
 
@@ -151,6 +156,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     // The leader's disk is the fastest. Timers may fire a millisecond early.
     expect(Math.min(...times.slice(1))).toBeGreaterThanOrEqual(398);
     await ui.page.getByRole('table').getByText('two-slow').waitFor();
+    await ui.screenshot('lesson-8');
+
     await ui.learn.run('frontdesk learn heal');
   });
 
@@ -160,6 +167,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     const [saved] = /\d+/.exec(await ui.expectHeadline(/^Snapshot taken at revision \d+\.$/));
     const [, next] = /continues at revision (\d+)/.exec(await runThrough(4));
     await ui.expectHeadline(`Restored from backup.db at revision ${saved}.`);
+    await ui.screenshot('lesson-7');
+
     expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
   });
 
@@ -180,6 +189,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.expectHeadline('kube-scheduler assigns the Pod to a node.');
     expect(await textOf('#caption')).toMatch(/Its watch reported that Pod shop-\S+ was created/);
     expect(await ui.page.locator('.current .watch-event').count()).toBe(1);
+    await ui.screenshot('lesson-9');
     await ui.page.mouse.move(0, 0);
     await ui.learn.run(lessons[8].cleanup);
   });
@@ -193,9 +203,11 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(actions.join(' ')).toMatch(
       /(kubectl creates a Pod\. ){2,}The watch event arrives [\d.]+ s late/,
     );
+    await ui.screenshot('lesson-10-naive');
     expect(await runThrough(3)).toContain('AlreadyExists');
     expect((await ui.learn.run('kubectl get pods -o name')).match(/fixed/g)).toHaveLength(1);
     await ui.page.getByLabel('kubectl gets 409 Conflict.').first().waitFor();
+    await ui.screenshot('lesson-10-fixed');
   });
 
   it('keeps the completed lessons after a restart on another port', async () => {

@@ -228,6 +228,7 @@ function Changes({ app, id }: { readonly app: AppState; readonly id: number }) {
             <button
               type="button"
               onClick={() => {
+                app.goLive();
                 app.openKey(key);
               }}
             >

@@ -145,6 +145,9 @@ export class AppState {
 
   /** Resets the state for a new event stream. It does not depend on a server connection. */
   begin(hello: Hello): void {
+    // The sizes of a backup must include its newest Events.
+    if (this.hello.value === undefined && hello.opensOn === 'keys')
+      this.showsBackground.value = true;
     const hidesBackground = !this.showsBackground.value;
     this.scheduler = new PlaybackScheduler(new EventStore(hidesBackground));
     this.#backgroundFilter = hidesBackground ? new BackgroundFilter() : undefined;

@@ -121,7 +121,8 @@ function CompactedArea({ layout, frame, x }: TimelineContext) {
 function Columns({ layout, frame, x, fade }: TimelineContext) {
   const { ruler, log, places } = layout;
   // The lines leave a gap between the regions, where labels go.
-  const path = `M0 ${ruler + 14}V${places['before:disk'] - 11}M0 ${log - titleOffset}V${bottomOf(layout)}`;
+  const inLog = layout.members.length > 0 ? `M0 ${log - titleOffset}V${bottomOf(layout)}` : '';
+  const path = `M0 ${ruler + 14}V${places['before:disk'] - 11}${inLog}`;
   return (
     <g>
       {frame.columns.map((shown) => {
