@@ -184,6 +184,7 @@ export const mayImport = {
     'apiserver/admission',
     'apiserver/controllers',
     'apiserver/http/endpoints/version',
+    'apiserver/flags/parser/suggest',
   ],
   // Browser code may import only the console's event types, its lessons and shell quoting.
   'console/ui': [

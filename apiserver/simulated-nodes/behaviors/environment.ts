@@ -65,8 +65,10 @@ function resolve(pod: Pod, { envFrom = [], env = [] }: Container, cluster?: Clus
 
 function readField({ metadata, spec }: Pod, path: string): string | undefined {
   const [, map, key = ''] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path) ?? [];
+  // Until a Pod is bound, controllers and webhooks can still add the key.
+  const absent = spec.nodeName === undefined ? undefined : '';
   if (map === 'labels' || map === 'annotations')
-    return new Map(Object.entries(metadata[map] ?? {})).get(key) ?? '';
+    return new Map(Object.entries(metadata[map] ?? {})).get(key) ?? absent;
   return {
     'metadata.name': metadata.name,
     'metadata.namespace': metadata.namespace,

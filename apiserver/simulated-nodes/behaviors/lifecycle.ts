@@ -2,6 +2,7 @@
 // that they cannot. Their delays count only with realistic timing.
 import { formatOutput, predictCommand } from './command.js';
 import type { Container, ContainerPlan, Run, RunEvent } from './plan.js';
+import { checkCommand } from './spec-rules.js';
 
 type Probe = NonNullable<Container['readinessProbe']>;
 type Hook = NonNullable<NonNullable<Container['lifecycle']>['postStart']>;
@@ -36,16 +37,20 @@ const predict = ({ exec }: Probe | Hook) => exec && predictCommand(exec.command 
 const hookTimeMs = (hook: Hook = {}): number =>
   hook.sleep ? hook.sleep.seconds * 1000 : (predict(hook)?.durationMs ?? 0);
 
-/** Returns the name of the handler's port if the container has no such port. */
-function findUnknownPort({ ports = [] }: Container, handler: Probe | Hook): string | undefined {
+/** Returns why a probe or a hook cannot run at all. */
+function findError({ ports = [] }: Container, handler: Probe | Hook): string | undefined {
   const { port } = handler.httpGet ?? handler.tcpSocket ?? {};
-  return typeof port === 'string' && !ports.some(({ name }) => name === port) ? port : undefined;
+  if (typeof port === 'string' && !ports.some(({ name }) => name === port))
+    return `strconv.Atoi: parsing "${port}": invalid syntax`;
+  const cause = checkCommand(handler.exec?.command);
+  if (cause === undefined) return undefined;
+  return `rpc error: code = Unknown desc = failed to exec in container: failed to start exec "simulated": OCI runtime exec failed: exec failed: ${cause}: unknown`;
 }
 
 /** The API accepts `tcpSocket` in a hook, but a kubelet cannot run it. */
 const hookFails = (container: Container, hook: Hook = {}): boolean =>
   hook.tcpSocket !== undefined ||
-  findUnknownPort(container, hook) !== undefined ||
+  findError(container, hook) !== undefined ||
   (predict(hook)?.exitCode ?? 0) !== 0;
 
 export interface LifecycleOptions {
@@ -84,22 +89,22 @@ function withProbeFailures(plan: ContainerPlan, options: LifecycleOptions): Run 
     ['Readiness', container.readinessProbe],
     ['Liveness', container.livenessProbe],
   ] as const) {
-    const port = findUnknownPort(container, probe);
+    const error = findError(container, probe);
     const { exitCode = 0, logs = [] } = predict(probe) ?? {};
-    if (port === undefined && exitCode === 0) continue;
+    if (error === undefined && exitCode === 0) continue;
     const fromMs = kind === 'Startup' ? 0 : (run.startedAfterMs ?? 0);
     const firstMs = options.isRealistic ? probeTimeMs(probe, fromMs) : 0;
     if (firstMs >= run.exitAfterMs) continue;
     const outcome =
-      port === undefined
+      error === undefined
         ? `failed: ${formatOutput(logs)}`
-        : `errored and resulted in unknown state: strconv.Atoi: parsing "${port}": invalid syntax`;
+        : `errored and resulted in unknown state: ${error}`;
     const event = warning(firstMs, 'Unhealthy', `${kind} probe ${outcome}`);
     run = { ...run, events: [...(run.events ?? []), event] };
     if (kind !== 'Liveness') run = { ...run, readyAfterMs: Infinity };
     if (kind === 'Startup') run = { ...run, startedAfterMs: Infinity };
     // A kubelet discards the result of a probe that cannot run, so such a probe kills nothing.
-    if (kind !== 'Readiness' && port === undefined) {
+    if (kind !== 'Readiness' && error === undefined) {
       const why = options.restartsAfterKill
         ? `Container ${container.name} failed ${kind.toLowerCase()} probe, will be restarted`
         : `Stopping container ${container.name}`;

@@ -238,7 +238,7 @@ function withSpecRules(pod: Pod, base: ContainerPlan, options: PlanOptions): Con
     ...base,
     imageError: checkImage(container),
     configError: checkConfig(pod, container, environmentOf(pod, container, cluster)),
-    startError: checkStart(container),
+    startError: checkStart(container, pod, cluster),
   };
   if (plan.startError !== undefined) return { ...plan, postStartMs: 0, run: completes, logs: [] };
   // Process 1 ignores the signals that it does not handle, and no predictable command handles any.

@@ -1,7 +1,10 @@
 // The failures that follow from the Pod spec alone, whatever the image contains, with the messages
 // of a kubelet that uses containerd. lifecycle.ts has those of probes and hooks.
+import { posix } from 'node:path';
 import { parseQuantity, quantityValue } from '../../apimachinery/quantity.js';
+import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Node, Pod } from '../../controllers/framework/reconcile/objects.js';
+import { getString } from '../../kinds/validation/field-accessors.js';
 import { expand, type Environment } from './environment.js';
 import { findImageError } from './image-reference.js';
 import type { Container } from './plan.js';
@@ -96,6 +99,8 @@ export function checkConfig(
     });
     if (unset.size > 0) return `missing value for ${[...unset].sort().join(', ')}`;
     if (path.startsWith('/')) return `error SubPath \`${path}\` must not be an absolute path`;
+    if (path.split('/').includes('..'))
+      return `unable to provision SubPath \`${path}\`: must not contain '..'`;
   }
   const { runAsNonRoot, runAsUser } = { ...pod.spec.securityContext, ...securityContext };
   if (runAsNonRoot !== true || runAsUser !== 0) return undefined;
@@ -105,21 +110,83 @@ export function checkConfig(
 /** The runtime needs a few MiB to start a process. The exact amount depends on its version. */
 const minMemoryBytes = 2 ** 20;
 /** A path may contain spaces, but not directly after a bare name, nor before an option. */
-const unsplitCommand = /^[^/\\\s$]+\s|\s-\S|\n/;
+const impossibleProgram = /^$|^[^/\\\s$]+\s|\s-\S|\n/;
+const processFailure = 'unable to start container process';
 
-/** Returns the message of `StartError`. */
-export function checkStart({ resources, command = [] }: Container): string | undefined {
-  const failure = (cause: string): string =>
-    'failed to create containerd task: failed to create shim task: OCI runtime create failed: ' +
-    `runc create failed: unable to start container process: ${cause}: unknown`;
-  const limit = parseQuantity(resources?.limits?.['memory'] ?? '0');
-  const bytes = limit === undefined ? 0 : Number(quantityValue(limit));
-  if (bytes > 0 && bytes < minMemoryBytes)
-    return failure('container init was OOM-killed (memory limit too low?)');
-  const [program = ''] = command;
-  if (!unsplitCommand.test(program)) return undefined;
+/** Returns runc's error if the command is empty or was not split into words. */
+export function checkCommand([program]: readonly string[] = []): string | undefined {
+  if (program === undefined || !impossibleProgram.test(program)) return undefined;
   const cause = program.includes('/')
     ? `stat ${program}: no such file or directory`
     : 'executable file not found in $PATH';
-  return failure(`exec: ${JSON.stringify(program)}: ${cause}`);
+  return `${processFailure}: exec: ${JSON.stringify(program)}: ${cause}`;
+}
+
+/** Returns the message of `StartError`. Without `pod`, only the container's own fields count. */
+export function checkStart(
+  container: Container,
+  pod?: Pod,
+  cluster?: ClusterView,
+): string | undefined {
+  const cause =
+    checkWorkingDir(container) ??
+    checkMemory(container, pod) ??
+    (pod && checkMounts(pod, container, cluster)) ??
+    checkCommand(container.command);
+  if (cause === undefined) return undefined;
+  return `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ${cause}: unknown`;
+}
+
+/** Windows paths pass, because a simulated Node may stand for a Windows one. */
+const checkWorkingDir = ({ workingDir = '' }: Container): string | undefined =>
+  /^$|^[/\\]|^\w:/.test(workingDir) ? undefined : 'Cwd must be an absolute path';
+
+function checkMemory(container: Container, pod?: Pod): string | undefined {
+  const isTooLow = [container, pod?.spec].some((owner) => {
+    const limit = parseQuantity(getString(owner, 'resources', 'limits', 'memory') || '0');
+    return limit !== undefined && limit.nano > 0n && quantityValue(limit) < minMemoryBytes;
+  });
+  if (!isTooLow) return undefined;
+  return `${processFailure}: container init was OOM-killed (memory limit too low?)`;
+}
+
+/**
+ * Volumes whose files come from the API are read-only. The kubelet prepares a directory in them for
+ * each nested mount, so they can be neither the root nor the parent of a mounted file.
+ */
+function checkMounts(pod: Pod, container: Container, cluster?: ClusterView): string | undefined {
+  const mounts = (container.volumeMounts ?? []).map(({ name, mountPath, subPath = '' }) => {
+    const { configMap, secret, projected, downwardAPI } =
+      pod.spec.volumes?.find((volume) => volume.name === name) ?? {};
+    const isFromApi = (configMap ?? secret ?? projected ?? downwardAPI) !== undefined;
+    const source = configMap
+      ? cluster?.get('ConfigMap', pod.metadata.namespace, configMap.name ?? '')
+      : secret && cluster?.get('Secret', pod.metadata.namespace, secret.secretName ?? '');
+    const files = (configMap ?? secret)?.items?.map(({ path }) => path);
+    const isFile = (files ?? Object.keys(source?.data ?? {})).includes(subPath);
+    const path = posix.join('/', mountPath, '/');
+    return { name, path, isFile, isReadOnly: isFromApi && subPath === '' };
+  });
+  const podDir = `/var/lib/kubelet/pods/${pod.metadata.uid}`;
+  const failure = (source: string, target: string, cause: string): string =>
+    `${processFailure}: error during container init: error mounting "${source}" to rootfs at "${target}": ${cause}`;
+  for (const [at, { name, path, isFile, isReadOnly }] of mounts.entries()) {
+    if (isReadOnly && path === '/') {
+      const rootfs = `/run/containerd/io.containerd.runtime.v2.task/k8s.io/${container.name}/rootfs`;
+      return failure(
+        `${podDir}/etc-hosts`,
+        '/etc/hosts',
+        `mkdir ${rootfs}/etc: read-only file system`,
+      );
+    }
+    const [parent] = mounts
+      .filter((other) => isFile && other.path !== path && path.startsWith(other.path))
+      .sort((a, b) => b.path.length - a.path.length);
+    if (parent?.isReadOnly !== true) continue;
+    const source = `${podDir}/volume-subpaths/${name}/${container.name}/${at}`;
+    const target = path.slice(0, -1);
+    const cause = `mount ${source}:${target} (via /proc/self/fd/6), flags: 0x5001: not a directory`;
+    return failure(source, target, cause);
+  }
+  return undefined;
 }

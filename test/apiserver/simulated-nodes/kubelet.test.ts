@@ -439,7 +439,7 @@ describe('the rules that the Pod spec decides', () => {
     { readinessProbe: { exec: { command: ['sh', '-c', 'test -f /ready || exit 1'] } } },
     {
       envFrom: [{ secretRef: { name: 'a', optional: true } }],
-      volumeMounts: [{ subPathExpr: '$(A)' }],
+      volumeMounts: [{ name: 'v', mountPath: '/v', subPathExpr: '$(A)' }],
     },
   ])('do not fail %j', (fields) => {
     expect(run(podWith(undefined, { containers: [app(fields)] })).steps).toEqual([

@@ -36,13 +36,14 @@ async function simulate() {
       ),
     );
     while (unfinished > 0) {
-      if (sleepers.size < unfinished) await setImmediate();
-      else {
-        await cluster.advanceTime(0);
-        now += 0.5;
-        await cluster.advanceTime(500);
-        for (const sleeper of sleepers)
-          if (sleeper.at <= now && sleepers.delete(sleeper)) sleeper.wake();
+      await setImmediate();
+      if (sleepers.size < unfinished) continue;
+      await cluster.advanceTime(0);
+      now += 0.5;
+      await cluster.advanceTime(500);
+      for (const sleeper of [...sleepers].filter(({ at }) => at <= now)) {
+        sleepers.delete(sleeper);
+        sleeper.wake();
       }
     }
     return await results;

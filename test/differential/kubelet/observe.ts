@@ -22,7 +22,11 @@ function normalize(value, uid) {
     const varies = /^(ip|.*(IP|ID|Time|At))$/.test(key) && item !== '' && !/^1970-/.test(item);
     return varies ? '*' : item;
   });
-  return JSON.parse(json.replaceAll(uid, 'UID').replaceAll(/(kube-api-access)-\w{5}/g, '$1'));
+  const masked = json
+    .replaceAll(uid, 'UID')
+    .replaceAll(/(kube-api-access)-\w{5}/g, '$1')
+    .replaceAll(/(start exec \\"|task\/k8s\.io\/)\w+/g, '$1*');
+  return JSON.parse(masked);
 }
 
 /** `time` has `now()` in seconds and `sleep(seconds)`. */
@@ -62,5 +66,6 @@ export async function observe(client, { pod, change, seconds, until }, time) {
     ({ type, reason, message, involvedObject: { fieldPath = 'Pod' } }) =>
       `${fieldPath} ${type} ${reason}: ${message}`,
   );
-  return normalize({ steps, status: last, events: [...new Set(events)] }, metadata.uid);
+  const { uid } = metadata;
+  return { steps, status: normalize(last, uid), events: [...new Set(normalize(events, uid))] };
 }

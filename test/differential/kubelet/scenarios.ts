@@ -19,6 +19,27 @@ const mounting = (source, mount = {}) =>
 const withImages = (...images) => ({
   containers: images.map((image, at) => app({ name: `app-${at}`, image })),
 });
+const nested = (...mounts) => ({
+  ...never,
+  containers: [
+    sh('true', {
+      volumeMounts: mounts.map(([name, mountPath, subPath]) => ({ name, mountPath, subPath })),
+    }),
+  ],
+  volumes: [
+    { name: 'outer', configMap: { name: 'present' } },
+    { name: 'inner', secret: { secretName: 'present' } },
+    { name: 'scratch', emptyDir: {} },
+  ],
+});
+const withSubPath = (value) =>
+  one(
+    {
+      env: [{ name: 'DIR', value }],
+      volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr: '$(DIR)' }],
+    },
+    { volumes: [{ name: 'data', emptyDir: {} }] },
+  );
 const withEnv = (valueFrom) => one({ env: [{ name: 'A', valueFrom }] });
 
 /** As process 1, `sleep` ignores SIGTERM, so it is killed at the end of the grace period. */
@@ -191,6 +212,7 @@ export const scenarios = Object.entries({
     spec: one({ securityContext: { runAsUser: 0 } }, { securityContext: { runAsNonRoot: true } }),
   },
   'sub-path-variable': { spec: mounting({ emptyDir: {} }, { subPathExpr: '$(UNSET)/logs' }) },
+  'sub-path-parent': { spec: withSubPath('../logs') },
   'env-unknown-container': {
     spec: withEnv({ resourceFieldRef: { containerName: 'other', resource: 'limits.cpu' } }),
   },
@@ -203,15 +225,7 @@ export const scenarios = Object.entries({
       },
     }),
   },
-  'sub-path-absolute': {
-    spec: one(
-      {
-        env: [{ name: 'DIR', value: '/logs' }],
-        volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr: '$(DIR)' }],
-      },
-      { volumes: [{ name: 'data', emptyDir: {} }] },
-    ),
-  },
+  'sub-path-absolute': { spec: withSubPath('/logs') },
   'env-from-objects': {
     spec: {
       ...never,
@@ -227,6 +241,21 @@ export const scenarios = Object.entries({
   'unbound-claim': { spec: mounting({ persistentVolumeClaim: { claimName: 'unbound' } }) },
   'unsplit-command': { spec: one({ command: ['sleep 10'] }, never) },
   'unsplit-command-loop': { spec: one({ command: ['/bin/sh -c', 'true'] }), ...looping },
+  'unsplit-probe': {
+    spec: one({ readinessProbe: { ...exec('cat /tmp/ready'), periodSeconds: 5 } }),
+  },
+  'empty-command': { spec: one({ command: [''] }, never) },
+  'relative-working-dir': { spec: one({ workingDir: 'app' }, never) },
+  'mount-at-root': { spec: nested(['outer', '/']) },
+  'mount-file-in-volume': { spec: nested(['outer', '/conf'], ['inner', '/conf/b', 'a']) },
+  'mount-directory-in-volume': {
+    spec: nested(
+      ['outer', '/conf'],
+      ['scratch', '/conf/d'],
+      ['inner', '/conf/d/b', 'a'],
+      ['inner', '/conf/e', 'absent'],
+    ),
+  },
   'other-os': { spec: one({}, { os: { name: 'windows' } }) },
   delete: { spec: one({}), change: remove },
   'delete-task': { spec: task(), change: remove },
