@@ -9,7 +9,7 @@ import kopf
 from kubernetes import client
 
 
-@kopf.on.create("example.com", "passwords")
+@kopf.on.create("example.com", "passwords", backoff=1)
 def create(name, namespace, spec, **_):
     secret = {"metadata": {"name": name}, "stringData": {"password": token_urlsafe(spec.get("bytes", 24))}}
     kopf.adopt(secret)

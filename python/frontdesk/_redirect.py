@@ -1,0 +1,70 @@
+"""Makes Kubernetes clients and child processes reach the test's cluster instead of the user's."""
+
+import gc
+import importlib
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from importlib.util import find_spec
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+import pytest
+
+# Clients and Helm prefer these variables to KUBECONFIG, and kopf tries the first kind before it.
+OVERRIDING_PREFIXES = ("KUBERNETES_SERVICE_", "HELM_KUBE", "KUBERNETES_MASTER", "HELM_NAMESPACE")
+
+# Each of these reads KUBECONFIG once, when it is imported, and has a default configuration.
+OFFICIAL_CLIENTS = ("kubernetes", "kubernetes.aio", "kubernetes_asyncio")
+
+
+@contextmanager
+def redirect_clients(url: str, kubeconfig: Path) -> Iterator[None]:
+    """Changes the environment and the clients' defaults, and restores them afterwards."""
+    # The import comes first, so that what is restored is the user's setting.
+    official = importlib.import_module("kubernetes") if find_spec("kubernetes") else None
+    with pytest.MonkeyPatch.context() as patch:
+        for name in [name for name in os.environ if name.startswith(OVERRIDING_PREFIXES)]:
+            patch.delenv(name)
+        patch.setenv("KUBECONFIG", str(kubeconfig))
+        exempt = os.environ.get("no_proxy") or os.environ.get("NO_PROXY")
+        for name in ("NO_PROXY", "no_proxy"):
+            patch.setenv(name, ",".join(filter(None, [exempt, urlsplit(url).hostname])))
+        for package in OFFICIAL_CLIENTS:
+            _forget_defaults(patch, package, kubeconfig)
+        # kr8s reuses the first client that it created.
+        if kr8s := sys.modules.get("kr8s._api"):
+            patch.setattr(kr8s.Api, "_instances", {})
+        if official is not None:
+            official.config.load_kube_config(str(kubeconfig), persist_config=False)
+        yield
+
+
+def _forget_defaults(patch: pytest.MonkeyPatch, package: str, kubeconfig: Path) -> None:
+    for name in (f"{package}.config", f"{package}.config.kube_config"):
+        if module := sys.modules.get(name):
+            patch.setattr(module, "KUBE_CONFIG_DEFAULT_LOCATION", str(kubeconfig), raising=False)
+    if client := sys.modules.get(f"{package}.client"):
+        patch.setattr(client.Configuration, "_default", None, raising=False)
+        patch.setattr(client.ApiClient, "_default", None, raising=False)
+
+
+def find_existing_clients() -> list[str]:
+    """Returns the servers of the clients that exist already, which no redirection can change."""
+    modules = [sys.modules.get(f"{package}.client.api_client") for package in OFFICIAL_CLIENTS]
+    official = tuple(module.ApiClient for module in modules if module)
+    kr8s = (sys.modules["kr8s._api"].Api,) if "kr8s._api" in sys.modules else ()
+    if not official and not kr8s:
+        return []
+    # The type is compared directly, because isinstance() would evaluate lazy proxy objects.
+    clients: list[Any] = [
+        each for each in gc.get_objects() if issubclass(type(each), official + kr8s)
+    ]
+    return sorted(
+        {
+            each.auth.server if isinstance(each, kr8s) else each.configuration.host
+            for each in clients
+        }
+    )

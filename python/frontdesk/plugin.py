@@ -1,0 +1,182 @@
+"""The pytest plugin: fixtures, settings and failure reports. It starts nothing until it is used."""
+
+import json
+import os
+import re
+import shlex
+import sys
+import time
+import warnings
+from collections.abc import Generator, Iterator, Mapping, Sequence
+from contextlib import nullcontext
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ._cluster import Cluster
+from ._redirect import find_existing_clients, redirect_clients
+from ._server import ClusterError, Server
+
+SETTINGS = {
+    "crds": "files, directories or globs of the CRDs to install, one per line",
+    "objects": "files, directories or globs of the objects to create, one per line",
+    "simulated_nodes": "the number of simulated Nodes",
+    "flags": "further flags of `frontdesk serve`",
+}
+MANIFEST_SETTINGS = ("crds", "objects")
+KEEP_VARIABLE = "FRONTDESK_KEEP_ON_FAILURE"
+SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
+
+_cluster_key = pytest.StashKey[Cluster]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    for name, description in SETTINGS.items():
+        if name in MANIFEST_SETTINGS:
+            parser.addini(f"frontdesk_{name}", description, "linelist")
+        else:
+            parser.addini(f"frontdesk_{name}", description)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers", f"frontdesk({', '.join(SETTINGS)}): replaces settings of the cluster fixture"
+    )
+    _read_keep_seconds()
+
+
+class _Servers:
+    """The server for the configured settings, and the one for the most recent marker."""
+
+    def __init__(self, config: pytest.Config, directories: pytest.TempPathFactory) -> None:
+        self._root = config.rootpath
+        self._directories = directories
+        self._defaults = {name: config.getini(f"frontdesk_{name}") for name in SETTINGS}
+        self._running: dict[bool, tuple[Mapping[str, Any], Server]] = {}
+
+    def get(self, overrides: Mapping[str, Any]) -> Server:
+        settings = {**self._defaults, **overrides}
+        is_default = settings == self._defaults
+        if is_default in self._running:
+            previous, server = self._running[is_default]
+            if previous == settings and server.is_running():
+                return server
+            self._running.pop(is_default)[1].stop()
+        directory = self._directories.mktemp("frontdesk")
+        try:
+            server = Server(directory, _to_flags(settings, directory), self._root)
+        except ClusterError as error:
+            raise pytest.fail.Exception(str(error), pytrace=False) from None
+        self._running[is_default] = (settings, server)
+        return server
+
+    def stop(self) -> None:
+        for _, server in self._running.values():
+            server.stop()
+
+
+def _to_flags(settings: Mapping[str, Any], directory: Path) -> list[str]:
+    flags = []
+    for name in MANIFEST_SETTINGS:
+        value = settings[name]
+        sources = value if isinstance(value, Sequence) and not isinstance(value, str) else [value]
+        for index, source in enumerate(sources):
+            path = source
+            if isinstance(source, Mapping):
+                path = directory / f"{name}-{index}.json"
+                path.write_text(json.dumps(source))
+            flags.append(f"--{name}={path}")
+    if settings["simulated_nodes"]:
+        flags.append(f"--simulated-nodes={settings['simulated_nodes']}")
+    further = settings["flags"]
+    return [*flags, *(shlex.split(further) if isinstance(further, str) else further)]
+
+
+def _read_markers(item: pytest.Item) -> dict[str, Any]:
+    """Merges the markers of the module, the class and the test. The closest one wins."""
+    overrides: dict[str, Any] = {}
+    for marker in reversed(list(item.iter_markers("frontdesk"))):
+        if unknown := [*marker.args, *(marker.kwargs.keys() - SETTINGS.keys())]:
+            message = f"the frontdesk marker takes {'=, '.join(SETTINGS)}=, not {unknown[0]!r}"
+            pytest.fail(message, pytrace=False)
+        overrides.update(marker.kwargs)
+    return overrides
+
+
+@pytest.fixture(scope="session")
+def _frontdesk_servers(
+    pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[_Servers]:
+    for url in find_existing_clients():
+        message = (
+            f"a Kubernetes client for {url} was created before the cluster fixture started, and "
+            "will not reach the test's cluster. Create it in a test, a fixture or a handler."
+        )
+        warnings.warn(pytest.PytestWarning(message), stacklevel=1)
+    servers = _Servers(pytestconfig, tmp_path_factory)
+    yield servers
+    servers.stop()
+
+
+@pytest.fixture(scope="session")
+def session_cluster(_frontdesk_servers: _Servers) -> Iterator[Cluster]:
+    """The configured cluster, for fixtures that outlive a test. It does not cause a reset."""
+    server = _frontdesk_servers.get({})
+    with redirect_clients(server.url, server.kubeconfig):
+        yield Cluster(server)
+
+
+@pytest.fixture
+def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Iterator[Cluster]:
+    """A Kubernetes cluster in its initial state, which clients and child processes reach."""
+    server = _frontdesk_servers.get(_read_markers(request.node))
+    cluster = Cluster(server)
+    cluster.reset()
+    request.node.stash[_cluster_key] = cluster
+    with redirect_clients(server.url, server.kubeconfig):
+        yield cluster
+    for rule in cluster.unmatched_faults() if server.is_running() else []:
+        message = f"a fault rule never matched a request: {json.dumps(rule)}"
+        warnings.warn(pytest.PytestWarning(message), stacklevel=1)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    # Only the items of test functions have `funcargs`.
+    cluster = item.stash.get(_cluster_key, getattr(item, "funcargs", {}).get("session_cluster"))
+    if not report.failed or report.when == "teardown" or not isinstance(cluster, Cluster):
+        return
+    try:
+        if lines := cluster.diagnosis():
+            report.sections.append(("frontdesk", "\n".join(lines)))
+        if seconds := _read_keep_seconds():
+            _keep_open(item, cluster, seconds)
+    except ClusterError as error:
+        report.sections.append(("frontdesk", str(error)))
+
+
+def _read_keep_seconds() -> float:
+    text = os.environ.get(KEEP_VARIABLE, "")
+    part = r"(\d+(?:\.\d+)?)(ms|s|m|h)"
+    if not re.fullmatch(rf"0|(?:{part})*", text):
+        raise pytest.UsageError(f"{KEEP_VARIABLE} must be a duration such as 5m, not {text!r}")
+    return sum(float(count) * SECONDS_PER_UNIT[unit] for count, unit in re.findall(part, text))
+
+
+def _keep_open(item: pytest.Item, cluster: Cluster, seconds: float) -> None:
+    """Waits before the fixtures are torn down, so that the operator under test is still running."""
+    message = (
+        f"\nfrontdesk: {item.nodeid} failed. Its cluster stays open for {seconds:g} s, or until "
+        f"Ctrl-C.\n  {cluster.console_link()}\n"
+        f"  export KUBECONFIG={shlex.quote(str(cluster.kubeconfig))}"
+    )
+    capture: Any = item.config.pluginmanager.getplugin("capturemanager")
+    with capture.global_and_fixture_disabled() if capture else nullcontext():
+        # pytest-xdist passes on only the standard error of a worker.
+        print(message, file=sys.stderr, flush=True)
+    try:
+        time.sleep(seconds)
+    except KeyboardInterrupt:
+        item.session.shouldfail = "interrupted while the cluster was kept open"

@@ -1,0 +1,143 @@
+"""Runs pytest as a user would, in a project of its own."""
+
+import os
+
+import pytest
+from kubernetes import client
+
+FORBIDDEN_WRITE = """
+    from kubernetes import client, config
+
+    def test_write(cluster):
+        account = {"metadata": {"name": "robot"}}
+        client.CoreV1Api().create_namespaced_service_account("default", account)
+        robot = config.new_client_from_config(str(cluster.kubeconfig_for("robot")))
+        client.CoreV1Api(robot).create_namespaced_config_map("default", {"metadata": {"name": "a"}})
+"""
+
+
+@pytest.fixture
+def run(pytester):
+    def run_tests(source, *args):
+        pytester.makepyfile(source)
+        return pytester.runpytest_subprocess(*args, timeout=300)
+
+    return run_tests
+
+
+@pytest.fixture(autouse=True)
+def keep_unpacked_files(monkeypatch):
+    # pytester replaces the home directory, and the executable would be unpacked for each test.
+    monkeypatch.setenv("XDG_CACHE_HOME", CACHE)
+
+
+CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+
+
+def test_no_client_reaches_the_users_own_cluster(cluster, pytester, run, monkeypatch):
+    """The outer cluster is the user's own: KUBECONFIG names it when the inner pytest starts."""
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+    pytester.makepyfile(
+        mirror="""
+        import kopf
+        from kubernetes import client
+
+        @kopf.on.create("configmaps", labels={"mirror": "yes"})
+        def create(name, namespace, **_):
+            client.CoreV1Api().create_namespaced_secret(namespace, {"metadata": {"name": name}})
+        """
+    )
+    result = run(
+        """
+        import os, subprocess, sys
+        import kr8s
+        from kopf.testing import KopfRunner
+        from kubernetes import client, config
+
+        config.load_kube_config()
+        OWN = os.environ["KUBECONFIG"]
+
+        def test_clients(cluster):
+            assert client.ApiClient().configuration.host == cluster.url
+            config.load_kube_config()
+            assert client.ApiClient().configuration.host == cluster.url
+            assert kr8s.api().auth.server == cluster.url
+            child = "import kubernetes as k; k.config.load_config();"
+            child += "k.client.CoreV1Api().create_namespace({'metadata': {'name': 'child'}})"
+            subprocess.run([sys.executable, "-c", child], check=True)
+            assert cluster.get({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "child"}})
+            assert "KUBERNETES_SERVICE_HOST" not in os.environ
+
+        def test_kopf(cluster):
+            metadata = {"name": "a", "labels": {"mirror": "yes"}}
+            with KopfRunner(["run", "-A", "mirror.py"]):
+                client.CoreV1Api().create_namespaced_config_map("default", {"metadata": metadata})
+                cluster.until({"apiVersion": "v1", "kind": "Secret", "metadata": metadata}, timeout=60)
+
+        def test_restored():
+            assert os.environ["KUBECONFIG"] == config.kube_config.KUBE_CONFIG_DEFAULT_LOCATION == OWN
+        """  # noqa: E501
+    )
+    result.assert_outcomes(passed=3)
+    assert cluster.requests() == []
+    client.CoreV1Api().list_namespace()
+    assert len(cluster.requests()) == 1
+
+
+def test_warnings_name_an_earlier_client_and_an_unmatched_rule(cluster, run):
+    result = run(
+        """
+        from kubernetes import config
+        EARLY = config.new_client_from_config()
+
+        def test_rule(cluster):
+            cluster.inject({"match": {"resource": "pods"}, "action": {"type": "watch-close"}})
+        """
+    )
+    result.stdout.fnmatch_lines([f"*client for {cluster.url} was created*", "*never matched*pods*"])
+
+
+def test_a_failure_shows_the_rejected_requests_and_keeps_the_cluster_open(run, monkeypatch):
+    monkeypatch.setenv("FRONTDESK_KEEP_ON_FAILURE", "100ms")
+    result = run(FORBIDDEN_WRITE)
+    assert result.ret == 1
+    result.stdout.fnmatch_lines(["*- frontdesk -*", "*create ConfigMap by *robot: 403*"])
+    result.stderr.fnmatch_lines(["*test_write failed. Its cluster stays open*", "  http*"])
+
+
+def test_a_server_that_does_not_start_shows_its_own_error(run):
+    result = run(
+        """
+        import pytest
+
+        @pytest.mark.frontdesk(flags="--no-such-flag")
+        def test_flag(cluster): pass
+
+        @pytest.mark.frontdesk(crds="missing.yaml")
+        def test_file(cluster): pass
+
+        @pytest.mark.frontdesk(nodes=1)
+        def test_marker(cluster): pass
+        """
+    )
+    result.assert_outcomes(errors=3)
+    result.stdout.fnmatch_lines(["*unknown flag*no-such-flag*", "*missing.yaml*", "*not 'nodes'*"])
+
+
+def test_each_worker_has_its_own_server_with_the_configured_objects(pytester, run):
+    pytester.makefile(".yaml", objects="{apiVersion: v1, kind: Secret, metadata: {name: a}}")
+    pytester.makeini("[pytest]\nfrontdesk_objects = objects.yaml")
+    result = run(
+        """
+        import pathlib, pytest
+
+        @pytest.mark.parametrize("attempt", [1, 2])
+        def test_objects(cluster, attempt):
+            assert cluster.get({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}})
+            pathlib.Path(f"port-{cluster.url.split(':')[-1]}").touch()
+        """,
+        "--numprocesses=2",
+        "--dist=each",
+    )
+    result.assert_outcomes(passed=4)
+    assert len(list(pytester.path.glob("port-*"))) == 2
