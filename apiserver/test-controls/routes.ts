@@ -122,6 +122,19 @@ const routes: Readonly<Record<string, Route>> = {
     fields: [],
     run: async ({ hooks }) => ({ url: await hooks.consoleLink?.() }),
   },
+  'POST get': {
+    fields: ['apiVersion', 'kind', 'namespace', 'name'],
+    run: async ({ controls, body }) => {
+      const field = readerOf(body);
+      const object = await controls.get({
+        apiVersion: required(field, 'apiVersion', string),
+        kind: required(field, 'kind', string),
+        namespace: field('namespace', string),
+        name: nameIn(body),
+      });
+      return { object };
+    },
+  },
   'GET requests': { run: ({ controls, query }) => ({ items: controls.requests(queryOf(query)) }) },
   'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
   'GET unmatched-rules': { run: ({ controls }) => ({ items: controls.unmatchedRules() }) },

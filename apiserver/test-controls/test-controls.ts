@@ -3,6 +3,8 @@
 import { setMaxListeners } from 'node:events';
 import { InputError, fieldsOf } from '../../runtime/fields.js';
 import { formatOptionValue } from '../../store/index.js';
+import { ApiError } from '../apimachinery/api-error.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import { localClient } from '../rest/local-client.js';
@@ -244,6 +246,17 @@ export class TestControls {
       );
     const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
     await simulation.advanceTime(ms, () => this.#idle(simulation, timeoutMs));
+  }
+
+  /** Reads an object without passing the faults and the request log. Undefined if it is missing. */
+  async get(ref: ObjectRef): Promise<KubeObject | undefined> {
+    try {
+      return await this.#deps.client.get(ref);
+    } catch (error) {
+      // The error for an unknown kind is also a 404, but names no object.
+      if (error instanceof ApiError && error.code === 404 && error.details?.name) return undefined;
+      throw error;
+    }
   }
 
   async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
