@@ -229,10 +229,9 @@ class Cluster:
         """Describes recent rejections, Pods that are not ready, and rules that never matched."""
         return list(_call(self._server, "GET", "diagnosis")["lines"])
 
-    def unmatched_faults(self) -> list[Object]:
-        """Returns the fault rules that have not affected any request."""
-        faults = _call(self._server, "GET", "faults")["items"]
-        return [fault["rule"] for fault in faults if fault["count"] == 0]
+    def unmatched_rules(self) -> list[Object]:
+        """Returns the fault and exec rules that have not affected any request."""
+        return list(_call(self._server, "GET", "unmatched-rules")["items"])
 
     def console_link(self) -> str:
         """Starts the web console if necessary, and returns a link that works once."""

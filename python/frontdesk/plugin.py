@@ -136,8 +136,8 @@ def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Ite
     request.node.stash[_cluster_key] = cluster
     with redirect_clients(server.url, server.kubeconfig):
         yield cluster
-    for rule in cluster.unmatched_faults() if server.is_running() else []:
-        message = f"a fault rule never matched a request: {json.dumps(rule)}"
+    for rule in cluster.unmatched_rules() if server.is_running() else []:
+        message = f"a rule never matched a request: {json.dumps(rule)}"
         warnings.warn(pytest.PytestWarning(message), stacklevel=1)
 
 
