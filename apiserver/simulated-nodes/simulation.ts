@@ -16,7 +16,7 @@ import type { SimulationHooks } from '../rest/rest-deps.js';
 import type { Clock } from '../../runtime/clock.js';
 import { podBehaviorAdmission } from './behaviors/admission.js';
 import { Controls } from './controls.js';
-import { connectToPod, type FindExecScript } from './kubelet/connect.js';
+import { connectToPod, type ExecScriptSource } from './kubelet/connect.js';
 import { podUsage } from './kubelet/usage.js';
 import { readMetrics, registerMetricsApi } from './metrics-api.js';
 import { buildNode } from './nodes.js';
@@ -44,7 +44,7 @@ export class Simulation implements SimulationHooks {
   readonly admissionPlugins = [podBehaviorAdmission];
   readonly registerMetricsApi = registerMetricsApi;
   /** It is set while the test controls are on. */
-  findExecScript: FindExecScript | undefined;
+  execScripts: ExecScriptSource | undefined;
   readonly #controllers: readonly SimulatedController[];
   #deps: SimulationDeps | undefined;
   #runner: Runner | undefined;
@@ -90,7 +90,7 @@ export class Simulation implements SimulationHooks {
         behaviors: this.settings.behaviors,
         podMemories: this.settings.podMemories,
         cluster: this.cluster,
-        findExecScript: this.findExecScript,
+        execScripts: this.execScripts,
       },
       call,
       pod,

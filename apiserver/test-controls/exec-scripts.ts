@@ -2,7 +2,7 @@
 import { fieldsOf, integer, isRecord, string, type FieldReader } from '../../runtime/fields.js';
 import { internalError } from '../apimachinery/api-error.js';
 import type { CommandOutput, ScriptedCommand } from '../rest/rest-request.js';
-import type { ExecTarget } from '../simulated-nodes/kubelet/connect.js';
+import type { ExecScriptSource, ExecTarget } from '../simulated-nodes/kubelet/connect.js';
 import { matchesAny } from './match.js';
 import { pattern, withoutUndefined } from './parse.js';
 import type { ExecFunction, ExecRule, ExecScriptHandle } from './types.js';
@@ -45,7 +45,7 @@ interface Script {
   count: number;
 }
 
-export class ExecScripts {
+export class ExecScripts implements ExecScriptSource {
   readonly #scripts = new Set<Script>();
   /** The rules of the file, which apply if no other does. */
   readonly #fallbacks: readonly Script[];
@@ -80,8 +80,11 @@ export class ExecScripts {
     this.#scripts.clear();
   }
 
-  /** Resolves to undefined if no script takes the command. */
-  readonly find = async (target: ExecTarget): Promise<ScriptedCommand | undefined> => {
+  get isEmpty(): boolean {
+    return this.#scripts.size + this.#fallbacks.length === 0;
+  }
+
+  async find(target: ExecTarget): Promise<ScriptedCommand | undefined> {
     for (const script of [...this.#scripts, ...this.#fallbacks]) {
       const command = await start(script.run, target);
       if (command === undefined) continue;
@@ -89,7 +92,7 @@ export class ExecScripts {
       return command;
     }
     return undefined;
-  };
+  }
 }
 
 const messageOf = (error: unknown): string =>

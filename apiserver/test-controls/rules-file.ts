@@ -1,6 +1,6 @@
-// Reads the file of --test-rules-file.
+// Reads the file of --test-rules-file. It can have several YAML documents.
 import { eachItem, fieldsOf } from '../../runtime/fields.js';
-import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
+import { readDocuments } from '../apimachinery/manifest-reader.js';
 import { parseExecRule } from './exec-scripts.js';
 import { parseFaultRule } from './parse.js';
 import type { ExecRule, FaultRule } from './types.js';
@@ -11,10 +11,14 @@ export interface Rules {
 }
 
 /** @throws Error that names the rule and the field. */
-export function parseRulesFile(text: string): Rules {
-  const field = fieldsOf(parseYamlDocument(text) ?? {}, 'rules file', ['faults', 'exec']);
-  return {
-    faults: field('faults', eachItem('faults', parseFaultRule)) ?? [],
-    exec: field('exec', eachItem('exec', parseExecRule)) ?? [],
-  };
+export function parseRulesFile(text: string, path: string): Rules {
+  const documents = readDocuments(Buffer.from(text), path).map(({ value }) =>
+    fieldsOf(value, 'rules file', ['faults', 'exec']),
+  );
+  const faults = documents.flatMap(
+    (field) => field('faults', eachItem('faults', parseFaultRule)) ?? [],
+  );
+  const exec = documents.flatMap((field) => field('exec', eachItem('exec', parseExecRule)) ?? []);
+  if (faults.length + exec.length === 0) throw new Error('the file has no rules');
+  return { faults, exec };
 }

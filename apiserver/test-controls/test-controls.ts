@@ -76,7 +76,7 @@ export class TestControls {
     this.#deps = deps;
     deps.requestLog.interceptor = this.#faults.intercept;
     this.#execScripts = new ExecScripts(deps.initialRules.exec);
-    if (deps.simulation) deps.simulation.findExecScript = this.#execScripts.find;
+    if (deps.simulation) deps.simulation.execScripts = this.#execScripts;
     // Each running command adds a listener.
     setMaxListeners(0, this.#stopped.signal);
     this.#addInitialRules();

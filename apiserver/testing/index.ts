@@ -143,8 +143,9 @@ function failOnUnmatchedRules(unmatched: readonly UnmatchedRule[] = []): void {
   throw new Error([heading, ...unmatched.map(({ rule }) => JSON.stringify(rule))].join('\n  '));
 }
 
-/** Prints API warnings, which most clients discard. */
-function printWarning({ warning }: LogLine): void {
+/** Prints API warnings, which most clients discard, and rules that never matched. */
+function printWarning({ message, warning, rule }: LogLine): void {
+  if (rule !== undefined) console.warn(`frontdesk: ${message}: ${rule}`);
   if (warning !== undefined) console.warn(warning);
 }
 

@@ -58,21 +58,7 @@ export async function serveApi(
     address,
     testHooks: {},
   };
-  const historicalApis = new HistoricalApiCache({
-    ...context,
-    open: async (store, signal) => {
-      const detected = { ...config, storageLayout: deps.layout.layout };
-      const historicalDeps = await openHistoricalApi(detected, context, access, store, signal);
-      const overrides = {
-        store,
-        deps: historicalDeps,
-        rest: new RestHandler(historicalDeps),
-        node: undefined,
-      };
-      return createRoutes({ ...handlerDeps, ...overrides, lifetime: { signal } });
-    },
-  });
-  const handler = createHandler(handlerDeps, historicalApis);
+  const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
   const listening = {
     ...config,
     serving: credentials.serving ?? pki.serving,
@@ -95,4 +81,26 @@ export async function serveApi(
     metrics,
     state,
   };
+}
+
+function createHistoricalApis(
+  context: ServerContext,
+  access: AccessControl,
+  handlerDeps: HandlerDeps,
+): HistoricalApiCache {
+  const { config, deps } = handlerDeps;
+  return new HistoricalApiCache({
+    ...context,
+    open: async (store, signal) => {
+      const detected = { ...config, storageLayout: deps.layout.layout };
+      const historicalDeps = await openHistoricalApi(detected, context, access, store, signal);
+      const overrides = {
+        store,
+        deps: historicalDeps,
+        rest: new RestHandler(historicalDeps),
+        node: undefined,
+      };
+      return createRoutes({ ...handlerDeps, ...overrides, lifetime: { signal } });
+    },
+  });
 }

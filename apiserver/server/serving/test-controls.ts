@@ -26,6 +26,8 @@ function lazyRequestLog(rest: RestDeps, hooks: TestHooks): () => Promise<Request
     }));
 }
 
+const noRules: Rules = { faults: [], exec: [] };
+
 /** Returns undefined if the flags ask for no test controls. */
 export async function readTestRules({
   testControls,
@@ -36,8 +38,8 @@ export async function readTestRules({
   const { parseRulesFile } = await import('../../test-controls/rules-file.js');
   const rules =
     rulesFile === undefined
-      ? parseRulesFile('')
-      : await readFlagFile('test-rules-file', rulesFile, parseRulesFile);
+      ? noRules
+      : await readFlagFile('test-rules-file', rulesFile, (text) => parseRulesFile(text, rulesFile));
   if (rules.exec.length > 0 && simulation.nodeCount === 0)
     throw new UsageError('--test-rules-file: exec rules require --simulated-nodes');
   const lag = ms === 0 ? [] : [{ action: { type: 'watch-lag', ms } } as const];
@@ -99,7 +101,7 @@ async function startTestControls(
     client,
     simulation,
     resetPoint: inMemory && (await ResetPoint.take(inMemory, rest.caches)),
-    initialRules: testRules ?? { faults: [], exec: [] },
+    initialRules: testRules ?? noRules,
     onWarning,
     onUnmatched: ({ rule }) => {
       log('rule never matched', { rule: JSON.stringify(rule) });

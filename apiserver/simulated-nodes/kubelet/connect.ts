@@ -15,16 +15,19 @@ export interface ExecTarget {
   readonly command: readonly string[];
 }
 
-/** Resolves to undefined if the command has no script. */
-export type FindExecScript = (target: ExecTarget) => Promise<ScriptedCommand | undefined>;
+export interface ExecScriptSource {
+  readonly isEmpty: boolean;
+  /** Resolves to undefined if the command has no script. */
+  find(target: ExecTarget): Promise<ScriptedCommand | undefined>;
+}
 
 interface ConnectDeps extends Omit<LogDeps, 'pods'> {
   readonly rest: RestDeps;
-  readonly findExecScript: FindExecScript | undefined;
+  readonly execScripts: ExecScriptSource | undefined;
 }
 
 export async function connectToPod(
-  { rest, findExecScript, ...deps }: ConnectDeps,
+  { rest, execScripts, ...deps }: ConnectDeps,
   { resource, subresource = '', query }: RestRequest,
   object: KubeObject,
 ): Promise<RestReply | undefined> {
@@ -38,18 +41,20 @@ export async function connectToPod(
   if (!isSimulatedNode(node)) return undefined;
   const action = subresource === 'portforward' ? 'port-forward' : subresource;
   const unsupported = `${action} is not supported: pod ${pod.metadata.name} is simulated, and no container is running`;
-  const find = subresource === 'exec' ? findExecScript : undefined;
-  if (subresource !== 'log' && find === undefined) throw badRequest(unsupported);
+  const scripts = subresource === 'exec' ? execScripts : undefined;
+  const words = query.getAll('command');
+  const noScript = `${unsupported}; no exec rule matches ${JSON.stringify(words.join(' '))}`;
+  if (scripts?.isEmpty === true) throw badRequest(noScript);
+  if (subresource !== 'log' && scripts === undefined) throw badRequest(unsupported);
   if (!isKubeletRunning(node)) throw serviceUnavailable(`simulated node ${nodeName} is stopped`);
-  if (find !== undefined) {
+  if (scripts !== undefined) {
     const { namespace = '', name } = pod.metadata;
     const container = query.get('container') || (pod.spec.containers[0]?.name ?? '');
     if (containerStatusOf(pod, container)?.state?.running === undefined)
       throw internalError(`unable to upgrade connection: container not found ("${container}")`);
-    const words = query.getAll('command');
-    const command = await find({ namespace, pod: name, container, command: words });
+    const command = await scripts.find({ namespace, pod: name, container, command: words });
     if (command !== undefined) return { type: 'exec', command };
-    throw badRequest(`${unsupported}; no exec rule matches ${JSON.stringify(words.join(' '))}`);
+    throw badRequest(noScript);
   }
   return { type: 'text', start: openLog(pod, query, { ...deps, pods: cacheOf(rest, resource) }) };
 }

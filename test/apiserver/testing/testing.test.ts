@@ -110,6 +110,8 @@ describe('testCluster warnings', () => {
     await call('beforeEach');
     cluster.inject({ action: { type: 'watch-close' } });
     await expect(call('afterEach')).rejects.toThrow(/never matched[^]*"watch-close"/);
+    await cluster.reset();
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('rule never matched')]]);
   });
 
   it("are printed when concurrent tests would reset each other's objects", async () => {

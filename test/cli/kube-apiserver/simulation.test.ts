@@ -14,3 +14,12 @@ it.each([
     controllers,
   });
 });
+
+it('kube-apiserver takes a watch lag and rules from the environment, without serving routes', () => {
+  const env = { FRONTDESK_WATCH_LAG: '200ms', FRONTDESK_TEST_RULES_FILE: '/rules.yaml' };
+  expect(readConfig([etcd], env).testControls).toEqual({
+    servesRoutes: false,
+    watchLagMs: 200,
+    rulesFile: '/rules.yaml',
+  });
+});
