@@ -196,7 +196,12 @@ function findReclaimFailure({
 function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result {
   const { metadata, spec, status } = volume;
   const enter = (phase: string): Result => ({
-    writes: [updateStatus(volume, { ...status, phase })],
+    writes: [
+      updateStatus(
+        volume,
+        phase === status.phase ? status : { ...status, phase, message: undefined },
+      ),
+    ],
   });
   if (spec.claimRef?.uid === undefined) return enter('Available');
   const claim = cluster.get('PersistentVolumeClaim', undefined, claimKeyOf(volume));

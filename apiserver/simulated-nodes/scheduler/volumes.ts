@@ -79,21 +79,25 @@ export const volumeZone: Filter = (attempt) => {
       : 'node(s) had no available volume zone';
 };
 
-function findClaimProblem(name: string, { pod, cluster }: Attempt): string | undefined {
-  const claim = cluster.get('PersistentVolumeClaim', pod.metadata.namespace, name);
-  const isEphemeral = !pod.spec.volumes?.some(
-    ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === name,
-  );
-  if (claim === undefined) {
-    return !isEphemeral
-      ? `persistentvolumeclaim "${name}" not found`
-      : `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`;
-  }
+function findMissingClaim(name: string, { pod, cluster }: Attempt): string | undefined {
+  if (cluster.get('PersistentVolumeClaim', pod.metadata.namespace, name)) return undefined;
+  return isEphemeral(name, pod)
+    ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
+    : `persistentvolumeclaim "${name}" not found`;
+}
+
+const isEphemeral = (name: string, { spec }: Pod): boolean =>
+  !spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === name);
+
+function findUnusable(claim: Claim, pod: Pod): string | undefined {
+  const { name } = claim.metadata;
   if (isTerminating(claim)) return `persistentvolumeclaim "${name}" is being deleted`;
   if (claim.status.phase === 'Lost')
     return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ''}"`;
-  const mismatch = isEphemeral ? findOwnerMismatch(claim, pod) : undefined;
-  if (mismatch !== undefined) return mismatch;
+  return isEphemeral(name, pod) ? findOwnerMismatch(claim, pod) : undefined;
+}
+
+function findUnbound(claim: Claim, { cluster }: Attempt): string | undefined {
   const awaitsConsumer =
     claim.spec.volumeName === undefined &&
     classOf(claim, cluster)?.volumeBindingMode === 'WaitForFirstConsumer';
@@ -109,7 +113,12 @@ const isReachable = ({ spec }: Volume, node: Node): boolean =>
 export const volumeBinding: Filter = (attempt) => {
   const names = claimNamesOf(attempt.pod);
   if (names.length === 0) return undefined;
-  const problem = names.map((name) => findClaimProblem(name, attempt)).find(Boolean);
+  const claims = claimsOf(attempt);
+  const problem = [
+    ...names.map((name) => findMissingClaim(name, attempt)),
+    ...claims.map((claim) => findUnusable(claim, attempt.pod)),
+    ...claims.map((claim) => findUnbound(claim, attempt)),
+  ].find(Boolean);
   if (problem !== undefined) return problem;
   const volumes = volumesOf(attempt);
   return (node) => {

@@ -1,6 +1,6 @@
 import { claim, volume } from '../../../support/workloads.js';
 import { oneOf, randomCases, rarely, several } from '../random-cases.js';
-import { create, remove } from '../steps.js';
+import { create, patch, remove } from '../steps.js';
 
 const namespace = 'binding';
 const [once, many] = ['ReadWriteOnce', 'ReadWriteMany'];
@@ -116,6 +116,7 @@ export const scenarios = [
       ],
       ...claims.map((each, at) => create(buildClaim(each, at, id))),
       claims.map((_, at) => remove(`PersistentVolumeClaim/${id}-c${at}`)),
+      volumes.map((_, at) => patch(`PersistentVolume/${id}-v${at}`, { spec: { claimRef: null } })),
     ],
   }),
 ];

@@ -10,15 +10,22 @@ const delayed = { volumeBindingMode: 'WaitForFirstConsumer' };
 const local = { provisioner: 'kubernetes.io/no-provisioner' };
 const dynamic = { provisioner: 'disk.example.com' };
 
-function buildVolume({ size, labels, allowedZone }, at, { accessModes }, id) {
+function buildVolume({ size, labels, allowedZone, isReserved }, at, { accessModes }, id) {
   const matchExpressions = [{ key: zone, operator: 'In', values: [allowedZone] }];
   const object = volume(`${id}-v${at}`, `${size * 1024 + at}Mi`, {
     accessModes,
     storageClassName: id,
+    claimRef: isReserved && at === 0 ? { namespace: 'mounting', name: `${id}-c0` } : undefined,
     nodeAffinity: allowedZone && { required: { nodeSelectorTerms: [{ matchExpressions }] } },
   });
   return { ...object, metadata: { ...object.metadata, labels } };
 }
+
+const removePods = (app, fieldSelector) => async (context) => {
+  const pods = { apiVersion: 'v1', kind: 'Pod', namespace: context.namespace };
+  const { items } = await context.client.list(pods, { labelSelector: `app=${app}`, fieldSelector });
+  for (const { metadata } of items) await remove(`Pod/${metadata.name}`)(context);
+};
 
 /** Each Pod names its Node in a selector, because the schedulers may choose differently. */
 const volumeCases = randomCases({
@@ -43,6 +50,7 @@ const volumeCases = randomCases({
     accessModes: oneOf(['ReadWriteOnce'], ['ReadWriteOncePod']),
     volumes: several(0, 3, {
       size: oneOf(1, 2, 2),
+      isReserved: rarely,
       allowedZone: oneOf(undefined, undefined, 'zone-a', 'zone-b'),
       labels: oneOf(
         {},
@@ -75,7 +83,11 @@ const volumeCases = randomCases({
       foreign: { name: 'extra', ephemeral: { volumeClaimTemplate: { spec: claim('').spec } } },
     };
     const consumer = (name, node, more = []) =>
-      pod(`${id}-${name}`, { nodeSelector: { [hostname]: node }, volumes: mounts.concat(more) });
+      pod(
+        `${id}-${name}`,
+        { nodeSelector: { [hostname]: node }, volumes: mounts.concat(more) },
+        { labels: { app: id } },
+      );
     return [
       create(
         {
@@ -90,8 +102,9 @@ const volumeCases = randomCases({
       create(claimOf(`${id}-c0`, sizes[0])),
       sizes.length > 1 && create(claimOf(`${id}-c1`, sizes[1])),
       create(consumer('a', first)),
-      create(consumer('b', second, extras[extra])),
-      remove(`Pod/${id}-a`),
+      // Whether the message of a waiting Pod reflects a later Pod depends on timing.
+      [removePods(id, 'status.phase=Pending'), create(consumer('b', second, extras[extra]))],
+      removePods(id, `metadata.name=${id}-a`),
     ];
   },
 });
