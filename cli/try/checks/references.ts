@@ -2,7 +2,7 @@
 import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../apiserver/controllers/framework/reconcile/object-cache.js';
-import type { Pod } from '../../../apiserver/controllers/framework/reconcile/objects.js';
+import type { Objects, Pod } from '../../../apiserver/controllers/framework/reconcile/objects.js';
 import {
   getObject,
   getObjects,
@@ -352,6 +352,22 @@ const scalableKinds: Readonly<Record<string, string>> = {
   StatefulSet: 'apps',
 };
 
+function* checkMetricContainers(
+  autoscaler: Objects['HorizontalPodAutoscaler'],
+  target: AnyObject,
+): Iterable<Problem> {
+  const names = ['containers', 'initContainers']
+    .flatMap((list) => getObjects(target, 'spec', 'template', 'spec', list))
+    .map((container) => getString(container, 'name'));
+  for (const { containerResource } of autoscaler.spec.metrics ?? []) {
+    const name = containerResource?.container;
+    if (name === undefined || names.length === 0 || names.includes(name)) continue;
+    const label = `${target.kind} "${target.metadata.name}"`;
+    const message = `${label} has no container "${name}" (metrics)${suggest(name, names, 'it has')}`;
+    yield { rule: 'missing-scale-target', message };
+  }
+}
+
 export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
   const autoscaler = subject.as('HorizontalPodAutoscaler');
   if (autoscaler === undefined) return;
@@ -360,7 +376,11 @@ export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
   const { group } = parseApiVersion(apiVersion);
   const isBuiltIn = scalableKinds[kind] === group;
   const type = isBuiltIn ? kind : `${kind}.${group}`;
-  if (subject.find(type, namespace, name) !== undefined) return;
+  const found = subject.find(type, namespace, name);
+  if (found !== undefined) {
+    yield* checkMetricContainers(autoscaler, found);
+    return;
+  }
   const names = subject.list(type, namespace).map(({ metadata }) => metadata.name);
   const twin = Object.keys(scalableKinds).find((other) => subject.find(other, namespace, name));
   let advice = suggest(name, names);

@@ -98,7 +98,9 @@ function explainNoMatch(
 ): string | undefined {
   const { namespace = '', history } = subject;
   const wanted = getStringMap(selector, 'matchLabels');
-  const closest = closestByLabels(wanted, pods);
+  // Of equally close workloads, the one with the subject's name is the most likely.
+  const namesakes = pods.filter(({ metadata }) => metadata.name === subject.object.metadata.name);
+  const closest = closestByLabels(wanted, [...namesakes, ...pods]);
   const miss = closest !== undefined && closest.distance > 0 ? closest : undefined;
   const owner = miss && history.rootOf(history.get(miss.object.metadata.uid))?.object;
   const hint = owner && `; ${owner.kind} ${owner.metadata.name} has ${describeMiss(miss)}`;

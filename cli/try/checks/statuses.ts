@@ -56,10 +56,11 @@ const never = (): boolean => false;
 const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObject) => boolean>> = {
   DaemonSet: never,
   Deployment: never,
-  // The simulation has no custom metrics, and cannot scale custom resources.
+  // The simulation has no custom metrics, and cannot scale custom resources. Other checks explain
+  // why Pods have no metrics.
   HorizontalPodAutoscaler: (autoscaler, event) =>
     hasFalseCondition(autoscaler, event) &&
-    !/simulated|no metrics/.test(getString(event, 'message')),
+    !/simulated|no metrics|did not receive metrics/.test(getString(event, 'message')),
   Job: never,
   PersistentVolume: (volume) => getString(volume, 'status', 'phase') === 'Failed',
   PersistentVolumeClaim: (claim) => getString(claim, 'status', 'phase') !== 'Bound',
