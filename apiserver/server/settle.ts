@@ -14,7 +14,7 @@ export interface WaitOptions {
 
 export interface SettleOptions extends WaitOptions {
   readonly quietMs: number;
-  /** What the test controls know about clients, which the store does not show. */
+  /** Reports the activity of clients that leaves no change in the store. */
   readonly clients?: {
     /** How often a write that had been rejected before was rejected again. */
     readonly retryCount: () => number;

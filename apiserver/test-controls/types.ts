@@ -142,7 +142,7 @@ export interface UnmatchedRule {
   readonly count: 0;
 }
 
-/** What a scripted command prints and returns. Default: no output, and the exit code 0. */
+/** The result of a scripted command. Default: no output, and the exit code 0. */
 export interface ExecResult {
   readonly stdout?: string | undefined;
   readonly stderr?: string | undefined;
