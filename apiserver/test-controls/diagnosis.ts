@@ -7,7 +7,7 @@ import type { RequestRecord } from './types.js';
 const maxLines = 5;
 
 /** Keeps text from clients on one line, and keeps it from controlling a terminal. */
-export const asOneLine = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
+const asOneLine = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
 
 function limited(lines: readonly string[]): string[] {
   const more = lines.length > maxLines ? [`and ${lines.length - maxLines} more`] : [];
