@@ -49,9 +49,7 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
 
   /** Value comparisons are not translated, because encryption is not deterministic. */
   override async txn(txn: Txn): Promise<TxnResult> {
-    const success = txn.success.map((op) => this.#encryptOp(op));
-    const failure = txn.failure.map((op) => this.#encryptOp(op));
-    return this.#decryptTxn(await this.store.txn({ ...txn, success, failure }));
+    return this.#decryptTxn(await this.store.txn(this.#encryptTxn(txn)));
   }
 
   override async *watch(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
@@ -70,7 +68,14 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
       : decryptValue(this.#encryption.keys()(resource), value, key);
   }
 
+  #encryptTxn(txn: Txn): Txn {
+    const success = txn.success.map((op) => this.#encryptOp(op));
+    const failure = txn.failure.map((op) => this.#encryptOp(op));
+    return { ...txn, success, failure };
+  }
+
   #encryptOp(op: Op): Op {
+    if (op.type === 'txn') return { ...op, txn: this.#encryptTxn(op.txn) };
     if (op.type !== 'put') return op;
     const resource = this.#resourceOf(op.key);
     if (resource === undefined) return op;
@@ -79,13 +84,14 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
 
   async #decryptTxn(result: TxnResult): Promise<TxnResult> {
     const responses: OpResult[] = [];
-    for (const response of result.responses)
-      responses.push(
-        response.type === 'range'
-          ? { ...response, kvs: await this.#decryptAll(response.kvs) }
-          : response,
-      );
+    for (const response of result.responses) responses.push(await this.#decryptResult(response));
     return { ...result, responses };
+  }
+
+  async #decryptResult(result: OpResult): Promise<OpResult> {
+    if (result.type === 'txn') return { type: 'txn', ...(await this.#decryptTxn(result)) };
+    if (result.type === 'range') return { type: 'range', ...(await this.#decryptRange(result)) };
+    return result;
   }
 
   async #decryptRange(result: RangeResult): Promise<RangeResult> {

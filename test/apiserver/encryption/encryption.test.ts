@@ -3,7 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startServer } from '../../../apiserver/server/server.js';
+import { EncryptingStore, readEncryptionConfig } from '../../../apiserver/encryption/index.js';
 import { parseFlags } from '../../../apiserver/flags/config.js';
+import { txnOf } from '../../contracts/operations.js';
+import { runEtcd } from '../../store/etcd-server/running-etcd.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { configMap } from '../../support/objects.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
@@ -113,6 +117,47 @@ describe('key rotation', () => {
       /^\{"failure":".*unable to transform key .*secrets\/default\/old/,
     );
   });
+});
+
+it("encrypts the controllers' writes to an external etcd", async () => {
+  await writeFile(file, configuration('a'));
+  const etcd = await runEtcd();
+  onTestFinished(() => etcd.close());
+  const external = await startServer(
+    parseFlags([
+      '--secure-port=0',
+      `--data-dir=${join(scratch.folder, 'external')}`,
+      `--encryption-provider-config=${file}`,
+      `--etcd-servers=${etcd.url}`,
+    ]),
+  );
+  onTestFinished(() => external.stop());
+  const query = {
+    key: Buffer.from('/registry/configmaps/default/kube-root-ca.crt'),
+    startRevision: 1,
+  };
+  let value;
+  for await (const { events } of etcd.member.store.watch(query, AbortSignal.timeout(60_000))) {
+    value = events[0]?.kv.value;
+    if (value !== undefined) break;
+  }
+  expect(Buffer.from(value).toString('latin1')).toMatch(/^k8s:enc:secretbox:v1:c:/);
+});
+
+it('decrypts what a nested transaction reads', async () => {
+  const keys = await readEncryptionConfig(configuration('a'));
+  const etcd = await runEtcd();
+  onTestFinished(() => etcd.close());
+  const store = new EncryptingStore(etcd.member.store, {
+    keys: () => keys,
+    resourceOf: () => ({ group: '', plural: 'secrets' }),
+  });
+  const key = Buffer.from('/registry/secrets/default/nested');
+  await store.txn(txnOf([{ type: 'put', key, value: Buffer.from('hush') }]));
+  const { responses } = await store.txn(
+    txnOf([{ type: 'txn', txn: txnOf([{ type: 'range', key }]) }]),
+  );
+  expect(Buffer.from(responses[0].responses[0].kvs[0].value).toString()).toBe('hush');
 });
 
 it('stops watching the configuration file after a failed start', async () => {
