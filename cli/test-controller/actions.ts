@@ -23,7 +23,7 @@ export interface ActionContext {
 
 const writeOptions = { fieldManager: 'frontdesk', fieldValidation: 'Strict' } as const;
 /** A webhook may not be listening yet, and a new CRD is not served at once. */
-const maxRetries = 100;
+const maxRetries = 300;
 const maxOutputLines = 20;
 
 const hasCode = (error: unknown, code: number): boolean =>

@@ -67,6 +67,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     server = await startCluster(settings, services, webhookPort);
     const controls = server.testControls;
     assert(controls);
+    for (const rule of scenario.exec) controls.scriptExec(rule);
     const user = account
       ? `system:serviceaccount:${account.namespace}:${account.name}`
       : 'controller';

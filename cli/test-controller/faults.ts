@@ -66,7 +66,7 @@ async function performUnseen({ run, planned }: FaultContext, resume: () => Promi
   // A controller that polls, or that acts on a timer, can keep the cluster from becoming quiet.
   for (let ticks = 0; run.quietMs < 100 && ticks < 40; ticks++) await run.tick();
   await resumeOnce();
-  run.quietMs = 0;
+  run.resetQuiet();
 }
 
 const endWatches =

@@ -36,6 +36,8 @@ export class Run {
   #lastActivity = '';
   /** Whether a request has finished since the last tick. */
   #hasRequested = false;
+  /** The number of consecutive ticks without any work. */
+  #idleTicks = 0;
   /** The ID of the last request before the current process started. */
   #startId = 0;
   readonly #ended = new AbortController();
@@ -120,24 +122,32 @@ export class Run {
       open.some(({ verb, subresource }) => verb !== 'watch' && subresource !== 'log') ||
       this.controller.isRunnable;
     // While this process is blocked or descheduled, the controller gets no responses or events.
-    const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, 1.2 * tickMs);
+    // A late tick therefore counts for more only after several ticks without any work.
+    this.#idleTicks = isBusy ? 0 : this.#idleTicks + 1;
+    const maxMs = (this.#idleTicks > 8 ? 8 : 1.2) * tickMs;
+    const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxMs);
     this.#hasRequested = false;
     const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#seen.size}`;
     this.idleMs += idleMs;
     this.quietMs = activity === this.#lastActivity ? this.quietMs + idleMs : 0;
+    if (activity !== this.#lastActivity) this.#idleTicks = 0;
     this.#lastActivity = activity;
   }
 
   /**
-   * Performs a step's action. `onBlocked` is called if that takes a while, as when it needs a
-   * controller that is down.
+   * Performs a step's action. `onBlocked` is called if that seems to need the controller: a webhook
+   * fails, or a command takes long.
    * @throws InconclusiveError if the action fails or does not end.
    */
   async perform({ action }: Step, onBlocked?: () => Promise<void>): Promise<void> {
     if (action.type === 'start') return this.controller.start();
     const { environment, settings } = this;
     const { signal } = this.#ended;
-    const pause = (): Promise<void> => delay(100, undefined, { signal });
+    let isBlocked = false;
+    const pause = (): Promise<void> => {
+      isBlocked = true;
+      return delay(100, undefined, { signal });
+    };
     const acting = performAction(action, {
       environment,
       namespace: settings.namespace,
@@ -153,14 +163,21 @@ export class Run {
     while (!(await Promise.race([ended, delay(tickMs, false)]))) {
       await this.tick();
       const elapsedMs = performance.now() - startMs;
-      if (elapsedMs > settings.timeoutMs)
-        throw new InconclusiveError(`the step did not end within ${seconds(settings.timeoutMs)}`);
-      if (elapsedMs < settings.quietMs) continue;
+      if (elapsedMs > maxWallMs(settings.timeoutMs))
+        throw new InconclusiveError(`the step did not end within ${seconds(elapsedMs)}`);
+      isBlocked ||= action.type === 'run' && elapsedMs >= settings.quietMs;
+      if (!isBlocked) continue;
       await unblock?.();
       unblock = undefined;
     }
-    this.quietMs = 0;
+    this.resetQuiet();
     return acting;
+  }
+
+  /** Gives the controller time to react to something that the journal does not record. */
+  resetQuiet(): void {
+    this.quietMs = 0;
+    this.#idleTicks = 0;
   }
 
   async restart(): Promise<void> {
@@ -182,9 +199,11 @@ export class Run {
     }
     this.#startId = this.lastRequestId;
     this.#seen.clear();
-    this.quietMs = 0;
+    this.resetQuiet();
   }
 }
+
+const maxWallMs = (timeoutMs: number): number => 2 * timeoutMs + 120_000;
 
 export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
 
@@ -222,7 +241,7 @@ export class Stopwatch {
 
   /** @throws InconclusiveError if far more real time than `timeoutMs` has passed. */
   checkProgress(timeoutMs: number): void {
-    if (this.wallMs < 3 * timeoutMs + 60_000) return;
+    if (this.wallMs < maxWallMs(timeoutMs)) return;
     throw new InconclusiveError(
       `the controller was still busy after ${seconds(this.wallMs)}; it sends requests or computes without a pause, or the machine is overloaded`,
     );

@@ -17,6 +17,8 @@ import {
 import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { inApplyOrder, isCrd } from '../../apiserver/server/initial-objects/apply-order.js';
 import { loadSources } from '../../apiserver/server/initial-objects/manifests.js';
+import { parseExecRule } from '../../apiserver/test-controls/exec-scripts.js';
+import type { ExecRule } from '../../apiserver/test-controls/types.js';
 import {
   eachItem,
   fieldsOf,
@@ -67,8 +69,7 @@ export interface Scenario {
   /** Requests that the controller may be denied, such as `list namespaces`. */
   readonly optionalPermissions: readonly string[];
   readonly webhooks: { readonly port: number | undefined } | undefined;
-  /** The server validates these rules. */
-  readonly exec: readonly Json[];
+  readonly exec: readonly ExecRule[];
 }
 
 export const describeStep = ({ number, title }: Step): string => `step ${number} (${title})`;
@@ -165,11 +166,7 @@ async function parseScenario(document: Json | undefined, directory: string): Pro
     disableControllers: field('disableControllers', strings('disableControllers')) ?? [],
     optionalPermissions: field('optionalPermissions', strings('optionalPermissions')) ?? [],
     webhooks: field('webhooks', ['an object', readWebhooks]),
-    exec:
-      field(
-        'exec',
-        eachItem('exec', (item) => toJson(item)),
-      ) ?? [],
+    exec: field('exec', eachItem('exec', parseExecRule)) ?? [],
   };
 }
 

@@ -145,7 +145,8 @@ function formatReplayCommand(own: readonly string[], id: string, command: readon
   for (let at = 0; at < own.length;) {
     const word = own[at] ?? '';
     const length = /^(?:--[^=]+|-.)$/.test(word) ? 2 : 1;
-    if (!droppedFlag.test(word)) kept.push(...own.slice(at, at + length));
+    const pair = /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1) ?? own.slice(at, at + length);
+    if (!droppedFlag.test(word)) kept.push(...pair);
     at += length;
   }
   const words = ['frontdesk', 'test-controller', ...kept, '--replay', id, '--', ...command];

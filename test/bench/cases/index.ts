@@ -6,6 +6,7 @@ import { cold, crdMemory, memory, start } from './new-server.js';
 import { list, watch } from './reads.js';
 import { requestCases } from './requests.js';
 import { simulation, simulationScaling } from './simulation.js';
+import { testController } from './test-controller.js';
 
 export const cases: readonly Case[] = [
   ...requestCases,
@@ -14,6 +15,7 @@ export const cases: readonly Case[] = [
   controllers,
   simulation,
   simulationScaling,
+  testController,
   cold,
   start,
   memory,

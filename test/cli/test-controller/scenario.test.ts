@@ -74,6 +74,7 @@ describe('frontdesk test-controller with bad input', () => {
     ],
     ['steps: [wait: { kind: Pod }]', 'steps[0]: wait: apiVersion not set'],
     ['{ steps: [run: a], ignore: [{}] }', 'ignore[0]: expected kind, name or field'],
+    ['{ steps: [run: a], exec: [{ exitCode: x }] }', 'exec[0]: invalid exitCode'],
     ['{ steps: [run: a], webhooks: { port: 0 } }', 'invalid webhooks.port 0'],
     ['{ steps: [run: a], webhooks: {} }', 'webhooks: no manifest of -f has a webhook'],
     [

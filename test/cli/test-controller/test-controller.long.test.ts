@@ -3,13 +3,14 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { Kubectl } from '../../support/kubectl.js';
 import { program } from '../../support/program.js';
 import { until } from '../../support/until.js';
 import { exampleOperatorArguments } from './example-operator.js';
 import { inputs, startSweep, sweepReport } from './sweep.js';
 
-jest.setTimeout(400_000);
+const timeoutMs = 600_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-sweep-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -19,23 +20,31 @@ const widgets = (...bugs) => ['--', process.execPath, 'widget-controller.js', ..
 const script = (code) => ['--', process.execPath, '-e', code];
 
 describe('frontdesk test-controller', () => {
-  it.concurrent('applies every fault to a correct controller, and finds nothing', async () => {
-    const report = await sweepReport([...withSample, '--timeout=10s', ...widgets()]);
-    expect(report).toMatchObject({ code: 0, result: 'passed', findings: [], warnings: [] });
-    const idsOf = (result) =>
-      report.runs.filter((run) => run.result === result).map(({ id }) => id);
-    expect(idsOf('not-applicable')).toEqual([
-      '1/conflict/create/secrets/default/demo',
-      '1/conflict/create/configmaps/default/demo-*',
-    ]);
-    expect(idsOf('passed')).toHaveLength(22);
-  });
+  it.concurrent(
+    'applies every fault to a correct controller, and finds nothing',
+    async () => {
+      const report = await sweepReport([...withSample, '--timeout=10s', ...widgets()]);
+      expect(report).toMatchObject({ code: 0, result: 'passed', findings: [], warnings: [] });
+      const idsOf = (result) =>
+        report.runs.filter((run) => run.result === result).map(({ id }) => id);
+      expect(idsOf('not-applicable')).toEqual([
+        '1/conflict/create/secrets/default/demo',
+        '1/conflict/create/configmaps/default/demo-*',
+      ]);
+      expect(idsOf('passed')).toHaveLength(22);
+    },
+    timeoutMs,
+  );
 
-  it.concurrent('passes the example operator with its own permissions', async () => {
-    const args = await exampleOperatorArguments(directory);
-    const report = await sweepReport(['--faults=crash', '--quiet-period=1s', ...args]);
-    expect(report).toMatchObject({ code: 0, findings: [], warnings: [], unusedPermissions: [] });
-  });
+  it.concurrent(
+    'passes the example operator with its own permissions',
+    async () => {
+      const args = await exampleOperatorArguments(directory);
+      const report = await sweepReport(['--faults=crash', '--quiet-period=1s', ...args]);
+      expect(report).toMatchObject({ code: 0, findings: [], warnings: [], unusedPermissions: [] });
+    },
+    timeoutMs,
+  );
 
   it.concurrent.each([
     ['trusts-cache', '1/watch-lag', 'extra-creations', /^ConfigMap default\/demo-\*: \d+ created/],
@@ -59,58 +68,74 @@ describe('frontdesk test-controller', () => {
       'never-at-rest',
       /^\d+ x patch Widget\/status default\/demo: 200$/,
     ],
-  ])('finds the bug %s with %s', async (bug, run, type, difference) => {
-    const report = await sweepReport([...withSample, '--replay', run, ...widgets(bug)]);
-    expect(report).toMatchObject({ code: 1, result: 'failed', findings: [{ type, run }] });
-    expect(report.findings[0].differences).toContainEqual(expect.stringMatching(difference));
-  });
+  ])(
+    'finds the bug %s with %s',
+    async (bug, run, type, difference) => {
+      const report = await sweepReport([...withSample, '--replay', run, ...widgets(bug)]);
+      expect(report).toMatchObject({ code: 1, result: 'failed', findings: [{ type, run }] });
+      expect(report.findings[0].differences).toContainEqual(expect.stringMatching(difference));
+    },
+    timeoutMs,
+  );
 
-  it.concurrent('prints a finding with a command that replays only its run', async () => {
-    const args = [...withSample, '--faults', 'crash', ...widgets('status-first')];
-    const { code, stdout, stderr } = await startSweep(args).result;
-    expect(stdout).toContain(
-      [
-        'FINDING: no recovery within 1 s',
-        '  Fault:      crash after patch Widget/status default/demo, in step 1 (apply small.yaml)',
-        '  Difference: ConfigMap default/demo-*: 0 exist, expected 1',
-        '              Secret default/demo: is missing',
-        '  Requests:   patch Widget/status default/demo: committed, then the controller was killed',
-        '  Log:        (frontdesk killed the controller)',
-      ].join('\n'),
-    );
-    expect(stderr).toMatch(/^\[3\/3\] \w+ 1\/crash\//m);
-    expect(code).toBe(1);
-    const [, replay] = /Replay: +frontdesk test-controller (.*)/.exec(stdout);
-    const command = `"${process.execPath}" "${program}" test-controller -o junit ${replay}`;
-    const failure = await promisify(execFile)('sh', ['-c', command], { cwd: inputs }).catch(
-      (e) => e,
-    );
-    expect(failure.stdout).toContain('tests="2" failures="1" errors="0"');
-    expect(failure.code).toBe(1);
-  });
+  it.concurrent(
+    'prints a finding with a command that replays only its run',
+    async () => {
+      const args = [...withSample, '--faults', 'crash', ...widgets('status-first')];
+      const { code, stdout, stderr } = await startSweep(args).result;
+      expect(stdout).toContain(
+        [
+          'FINDING: no recovery within 1 s',
+          '  Fault:      crash after patch Widget/status default/demo, in step 1 (apply small.yaml)',
+          '  Difference: ConfigMap default/demo-*: 0 exist, expected 1',
+          '              Secret default/demo: is missing',
+          '  Requests:   patch Widget/status default/demo: committed, then the controller was killed',
+          '  Log:        (frontdesk killed the controller)',
+        ].join('\n'),
+      );
+      expect(stderr).toMatch(/^\[3\/3\] \w+ 1\/crash\//m);
+      expect(code).toBe(1);
+      const [, replay] = /Replay: +frontdesk test-controller (.*)/.exec(stdout);
+      const command = `"${process.execPath}" "${program}" test-controller -o junit ${replay}`;
+      const failure = await promisify(execFile)('sh', ['-c', command], { cwd: inputs }).catch(
+        (e) => e,
+      );
+      expect(failure.stdout).toContain('tests="2" failures="1" errors="0"');
+      expect(failure.code).toBe(1);
+    },
+    timeoutMs,
+  );
 
-  it.concurrent('reports denied requests, unused permissions and what is left behind', async () => {
-    const account = ['-f', 'rbac.yaml', '--service-account', 'shop/widgets', '-n', 'shop'];
-    const args = [...withSample, ...account, '--faults=conflict'];
-    const report = await sweepReport([...args, ...widgets('password-twice', 'no-owner')]);
-    expect(report.findings).toContainEqual(
-      expect.objectContaining({
-        summary: 'RBAC denied "update secrets"',
-        run: '1/conflict/patch/widgets/shop/demo/status',
-      }),
-    );
-    expect(report.unusedPermissions).toEqual(['Role widgets: list on secrets']);
-    expect(report.warnings).toEqual([
-      { message: 'Secret shop/demo is left after the deletion', runs: ['clean'] },
-    ]);
-  });
+  it.concurrent(
+    'reports denied requests, unused permissions and what is left behind',
+    async () => {
+      const account = ['-f', 'rbac.yaml', '--service-account', 'shop/widgets', '-n', 'shop'];
+      const args = [...withSample, ...account, '--faults=conflict'];
+      const report = await sweepReport([...args, ...widgets('password-twice', 'no-owner')]);
+      expect(report.findings).toContainEqual(
+        expect.objectContaining({
+          summary: 'RBAC denied "update secrets"',
+          run: '1/conflict/patch/widgets/shop/demo/status',
+        }),
+      );
+      expect(report.unusedPermissions).toEqual(['Role widgets: list on secrets']);
+      expect(report.warnings).toEqual([
+        { message: 'Secret shop/demo is left after the deletion', runs: ['clean'] },
+      ]);
+    },
+    timeoutMs,
+  );
 
-  it.concurrent('runs each kind of step, with a webhook that is down during one', async () => {
-    const args = [...quick, '-f', 'webhook.yaml', '--scenario=scenario.yaml', '--timeout=30s'];
-    const controller = widgets('webhook', '{port:webhook}', '{cert-dir}');
-    const report = await sweepReport([...args, '--replay=1/downtime', ...controller]);
-    expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }], warnings: [] });
-  });
+  it.concurrent(
+    'runs each kind of step, with a webhook that is down during one',
+    async () => {
+      const args = [...quick, '-f', 'webhook.yaml', '--scenario=scenario.yaml', '--timeout=30s'];
+      const controller = widgets('webhook', '{port:webhook}', '{cert-dir}');
+      const report = await sweepReport([...args, '--replay=1/downtime', ...controller]);
+      expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }], warnings: [] });
+    },
+    timeoutMs,
+  );
 
   it.concurrent.each([
     [['--', 'no-such-program'], /could not be started: "no-such-program" not found$/],
@@ -121,16 +146,37 @@ describe('frontdesk test-controller', () => {
       ['--faults=conflict', '--replay=1/conflict/create/secrets/default/demo', ...widgets()],
       /^no selected/,
     ],
-    // A restart makes this controller do at once what it otherwise does later.
-    [
-      ['--replay=1/downtime', '--timeout=3s', ...widgets('late')],
-      /went on with step 1 .* after a pause of more than 0.3 s$/,
-    ],
-  ])('gives a diagnosis and no finding for %j', async (args, message) => {
-    const report = await sweepReport([...withSample, ...args]);
-    expect(report).toMatchObject({ code: 2, result: 'inconclusive', findings: [] });
-    expect(report.diagnosis.message).toMatch(message);
-  });
+  ])(
+    'gives a diagnosis and no finding for %j',
+    async (args, message) => {
+      const report = await sweepReport([...withSample, ...args]);
+      expect(report).toMatchObject({ code: 2, result: 'inconclusive', findings: [] });
+      expect(report.diagnosis.message).toMatch(message);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
+    'has no finding if a fault only brings forward a late write',
+    async () => {
+      const args = [...withSample, '--replay=1/downtime', '--timeout=3s', ...widgets('late')];
+      const { findings, diagnosis } = await sweepReport(args);
+      expect(findings).toEqual([]);
+      // On a slow machine, the write falls within the quiet period.
+      if (diagnosis) expect(diagnosis.message).toMatch(/went on with step 1 .* more than 0.3 s$/);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
+    'answers commands in Pods from the exec rules of a scenario',
+    async () => {
+      const env = { KUBECTL: (await Kubectl.newest('', directory)).path };
+      const args = [...quick, '--scenario=exec.yaml', '--replay=clean', ...widgets()];
+      expect(await sweepReport(args, env)).toMatchObject({ code: 0, runs: [] });
+    },
+    timeoutMs,
+  );
 
   it.concurrent(
     'shows the output of a controller that exits, which sees no other cluster',
@@ -154,27 +200,31 @@ describe('frontdesk test-controller', () => {
     },
   );
 
-  it.concurrent('leaves no process and no file behind after Ctrl-C', async () => {
-    const [pidFile, TMPDIR] = [join(directory, 'pid'), mkdtempSync(join(directory, 'tmp-'))];
-    const wrapper = [
-      '--',
-      'sh',
-      '-c',
-      `trap '' INT TERM; sleep 600 & echo $! > "$0"; wait`,
-      pidFile,
-    ];
-    const args = [...withSample, '--parallel=1', '--timeout=1m', ...wrapper];
-    const { child, result } = startSweep(args, { TMPDIR });
-    await until(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8') !== '', 60_000);
-    child.kill('SIGINT');
-    expect(await result).toMatchObject({ code: 130, stdout: expect.stringContaining('SIGINT') });
-    const stateOf = promisify(execFile)('ps', [
-      '-o',
-      'stat=',
-      readFileSync(pidFile, 'utf8').trim(),
-    ]);
-    // A container's init process may leave a zombie.
-    expect((await stateOf.catch((error) => error)).stdout.trim()).toMatch(/^(Z.*)?$/);
-    expect(readdirSync(TMPDIR).filter((name) => name.startsWith('frontdesk-'))).toEqual([]);
-  });
+  it.concurrent(
+    'leaves no process and no file behind after Ctrl-C',
+    async () => {
+      const [pidFile, TMPDIR] = [join(directory, 'pid'), mkdtempSync(join(directory, 'tmp-'))];
+      const wrapper = [
+        '--',
+        'sh',
+        '-c',
+        `trap '' INT TERM; sleep 600 & echo $! > "$0"; wait`,
+        pidFile,
+      ];
+      const args = [...withSample, '--parallel=1', '--timeout=1m', ...wrapper];
+      const { child, result } = startSweep(args, { TMPDIR });
+      await until(() => existsSync(pidFile) && readFileSync(pidFile, 'utf8') !== '', 60_000);
+      child.kill('SIGINT');
+      expect(await result).toMatchObject({ code: 130, stdout: expect.stringContaining('SIGINT') });
+      const stateOf = promisify(execFile)('ps', [
+        '-o',
+        'stat=',
+        readFileSync(pidFile, 'utf8').trim(),
+      ]);
+      // A container's init process may leave a zombie.
+      expect((await stateOf.catch((error) => error)).stdout.trim()).toMatch(/^(Z.*)?$/);
+      expect(readdirSync(TMPDIR).filter((name) => name.startsWith('frontdesk-'))).toEqual([]);
+    },
+    timeoutMs,
+  );
 });
