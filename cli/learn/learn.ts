@@ -5,6 +5,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../console/console-server.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { requireFlag, parseArguments } from '../../apiserver/flags/parser/parse.js';
 import {
@@ -160,7 +161,7 @@ const formatInstructions = (link: string, access: ClientAccess, count: number): 
     `${members} on this machine. Open the console, which has the lessons:`,
     `  ${link}`,
     'Then, in another terminal:',
-    `  export KUBECONFIG=${kubeconfig} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,
+    `  export KUBECONFIG=${shellQuote(kubeconfig)} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
     'The link works once. `frontdesk learn link` prints another. Press Ctrl-C to stop the cluster.',

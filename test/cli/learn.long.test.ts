@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Viewer } from '../console/viewer.js';
+import { onTestFinished } from '../support/cleanup.js';
 import { Kubectl } from '../support/kubectl.js';
+import { LearnProcess } from '../support/learn-process.js';
 import { program } from '../support/program.js';
 import { runCommand } from '../support/server-process.js';
 
@@ -123,4 +125,10 @@ describe('learn', () => {
   it.each([['--members=2'], ['here']])('rejects %s', async (argument) => {
     expect(await runCommand(['learn', argument])).toMatchObject({ code: 2 });
   });
+});
+
+it('prints an export line that works for a data directory with a space', async () => {
+  const learn = await LearnProcess.start(['--members=1', `--data-dir=${join(dir, 'my lessons')}`]);
+  onTestFinished(() => learn.stop());
+  expect(await learn.run('kubectl get namespace default -o name')).toBe('namespace/default\n');
 });
