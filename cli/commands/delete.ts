@@ -1,7 +1,12 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
 import { setTimeout as delay } from 'node:timers/promises';
 import { ApiClient, ServerError } from '../client/api-client.js';
-import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
+import {
+  parseClientArguments,
+  selectorQuery,
+  splitShorthands,
+  type ClientArguments,
+} from '../client/flags.js';
 import { useKubectlError } from '../client/kubectl-advice.js';
 import {
   dryRunSuffixes,
@@ -17,6 +22,7 @@ import {
   formatObjectName,
   splitResourceAndName,
 } from '../client/rest-mapper.js';
+import { flagNameOf } from '../kubectl-names.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 
@@ -175,6 +181,11 @@ function parseSelectedResources(
   // The server reads a blank selector as one that matches every object.
   if ([...selectorQuery(flags).values()].some((selector) => !/\w/.test(selector)))
     throw new UsageError('a selector may not be blank');
+  // Only the last value of a flag counts, so more would be deleted than all of them select.
+  const names = splitShorthands(argv).map((word) => flagNameOf(word).replace(/^-l$/, '--selector'));
+  for (const flag of ['--selector', '--field-selector'])
+    if (names.indexOf(flag) !== names.lastIndexOf(flag))
+      throw new UsageError(`${flag} may be given only once; separate its requirements with commas`);
   return first.split(',');
 }
 

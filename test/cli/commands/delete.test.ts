@@ -19,6 +19,11 @@ it.each([
   [['cm', 'a', '-n', '.'], 'invalid namespace "."'],
   [['cm', 'a', '-l', 'app'], 'either resource names or a selector'],
   [['cm', '-l', ' '], 'a selector may not be blank'],
+  [['cm', '-l', 'app=web', '--selector=!canary'], '--selector may be given only once'],
+  [
+    ['cm', '--field-selector=metadata.name=c', '--field-selector', 'metadata.namespace=default'],
+    'only once',
+  ],
   [['-l', 'app'], 'specify the resource to delete'],
   [['cm', 'a', '-f', 'file'], 'either resource names or -f'],
 ])('delete %j is a usage error and deletes nothing', async (args, message) => {
