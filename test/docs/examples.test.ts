@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { cp, rm } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
@@ -33,4 +34,14 @@ it.each(handwrittenPages)('%s sets KUBECONFIG before its first client command', 
     .flatMap((block) => block.split('\n'))
     .find((line) => /KUBECONFIG/.test(line) || (client.test(line) && !/--kubeconfig/.test(line)));
   expect(first ?? 'KUBECONFIG').toContain('KUBECONFIG');
+});
+
+it("no example falls back to the reader's default kubeconfig", async () => {
+  const folder = join(root, 'docs/examples');
+  const sources = (await readdir(folder, { recursive: true })).filter(
+    (path) => /\.m?[jt]s$/.test(path) && !path.includes('node_modules'),
+  );
+  expect(sources).toContain(join('buggy-operator', 'operator.js'));
+  const fallsBack = (path) => /\.loadFromDefault\(/.test(readFileSync(join(folder, path), 'utf8'));
+  expect(sources.filter(fallsBack)).toEqual([]);
 });

@@ -3,7 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { KubeConfig, KubernetesObjectApi, makeInformer } from '@kubernetes/client-node';
 
 const config = new KubeConfig();
-config.loadFromDefault();
+// loadFromDefault() would fall back to ~/.kube/config, which can name a real cluster.
+if (!process.env.KUBECONFIG) throw new Error('set KUBECONFIG to one kubeconfig file');
+config.loadFromFile(process.env.KUBECONFIG);
 const api = KubernetesObjectApi.makeApiClient(config);
 
 async function reconcile(database) {
