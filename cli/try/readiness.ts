@@ -137,7 +137,7 @@ function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
   return latestEvent.length > 0 ? latestEvent : falseCondition('Ready');
 }
 
-/** Returns nothing for a container that is well, or that waits for the rest of its Pod. */
+/** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */
 function explainContainer({ name, ready, state, lastState }: Api<ContainerStatus>): string[] {
   const { waiting, terminated } = state ?? {};
   const exit = terminated ?? lastState?.terminated;

@@ -18,7 +18,7 @@ export interface Finding extends Problem {
 export interface CommandResult {
   readonly args: readonly string[];
   readonly exitCode: number;
-  /** What was not ready when the command failed. */
+  /** The objects that were not ready when the command failed. */
   readonly waitingFor?: readonly Awaited[];
 }
 

@@ -188,7 +188,7 @@ async function execute(context: TryContext, problems: Problem[]): Promise<Comman
     redirectsOutput: (flags.output ?? 'text') !== 'text',
   });
   if (exitCode !== 0) {
-    // What the controllers finish at once cannot have kept the command waiting.
+    // Work that the controllers finish at once cannot have kept the command waiting.
     await reportTimeout(server.idle(waitOptionsOf(context)));
     await history.refresh(server.client(inspector));
     return { args, exitCode, waitingFor: findAwaited(history) };

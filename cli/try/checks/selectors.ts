@@ -98,7 +98,7 @@ function explainNoMatch(
 ): string | undefined {
   const { namespace = '', history } = subject;
   const wanted = getStringMap(selector, 'matchLabels');
-  // Of equally close workloads, the one with the subject's name is the most likely.
+  // If several workloads are equally close, prefer the one that has the subject's name.
   const namesakes = pods.filter(({ metadata }) => metadata.name === subject.object.metadata.name);
   const closest = closestByLabels(wanted, [...namesakes, ...pods]);
   const miss = closest !== undefined && closest.distance > 0 ? closest : undefined;

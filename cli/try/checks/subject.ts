@@ -1,4 +1,4 @@
-// What a check receives: one of the user's objects, and the cluster as that object encountered it.
+// The input of a check: one of the user's objects, and the objects that existed during its lifetime.
 import type * as core from 'kubernetes-types/core/v1.js';
 import type {
   Api,
