@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { expect } from '@jest/globals';
 import { freePorts } from '../support/free-ports.js';
-import { Kubectl } from '../support/kubectl.js';
+import { findProgram, Kubectl } from '../support/kubectl.js';
 import { program } from '../support/program.js';
 import { blocksOf, isCommandBlock, root } from './pages.js';
 
@@ -48,7 +48,7 @@ async function runScript(script: string, directory: string): Promise<void> {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
-      PATH: process.env['PATH'],
+      PATH: [process.env['PATH'], dirname(await findProgram('helm'))].join(delimiter),
       HOME: directory,
       TMPDIR: directory,
       STATE: directory,
