@@ -50,5 +50,5 @@ export const staleCaches: Lesson = {
   realCluster:
     'Informers are such caches. The StatefulSet controller uses fixed names. The ReplicaSet controller generates names, so it counts the Pods that it expects, and creates no more until its watch has reported them.',
   cleanup:
-    "frontdesk learn heal && kubectl delete pods -l 'run in (fixed,naive-1,naive-2,naive-3,naive-4,naive-5)'; rm -f cache.txt",
+    'frontdesk learn heal && kubectl delete pod fixed naive-{1..5} --ignore-not-found; rm -f cache.txt',
 };

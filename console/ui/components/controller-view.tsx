@@ -140,14 +140,14 @@ function ActionLines({ app, chart, geometry, action, index }: ActionProps) {
   );
   const [fromX, fromY] = [geometry.x(causeIndex), geometry.keyY(cause?.key ?? '')];
   const bend = fromX + geometry.column / 2;
+  // Late events of one watch would share a horizontal line, so each gets a diagonal one.
+  const route =
+    type === 'late event'
+      ? `L${x} ${y}`
+      : `Q${bend} ${fromY} ${bend} ${fromY - 14}V${y + 14}Q${bend} ${y} ${Math.min(x, bend + 12)} ${y}H${x}`;
   return (
     <g class={tone}>
-      {causeIndex >= 0 && (
-        <path
-          class="watch-event"
-          d={`M${fromX} ${fromY}Q${bend} ${fromY} ${bend} ${fromY - 14}V${y + 14}Q${bend} ${y} ${Math.min(x, bend + 12)} ${y}H${x}`}
-        />
-      )}
+      {causeIndex >= 0 && <path class="watch-event" d={`M${fromX} ${fromY}${route}`} />}
       {type !== 'late event' && <path class="write-line" d={`M${x} ${y}V${geometry.keyY(key)}`} />}
     </g>
   );
