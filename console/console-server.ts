@@ -41,6 +41,8 @@ export interface ConsoleOptions {
   /** Allows pausing writes and injecting faults. */
   readonly mayControl: boolean;
   readonly processes?: MemberProcesses | undefined;
+  /** False if the store is an external etcd or a backup, whose Raft log cannot be observed. */
+  readonly hasLog?: boolean | undefined;
   /** True if the members have simulated controllers, which a command can start and stop. */
   readonly hasSimulation?: boolean | undefined;
   /** Records from startup, even while no viewer is connected. */
@@ -155,7 +157,7 @@ export class ConsoleServer {
   async #hello(user: UserInfo | undefined): Promise<object> {
     this.#startRecording();
     const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
-    const { requests, opensOn } = this.#options;
+    const { requests, opensOn, hasLog } = this.#options;
     const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
     return {
       members: links.map(({ name }) => name),
@@ -169,6 +171,7 @@ export class ConsoleServer {
       startedAt: this.#startedAt,
       hasRequests: requests !== undefined && (user?.groups.includes(mastersGroup) ?? true),
       opensOn,
+      hasLog,
       ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint }),
     };
   }

@@ -94,6 +94,7 @@ async function startLearnCluster(
     clock: systemClock,
     mayControl: true,
     processes: createProcessControl(members, store),
+    hasLog: true,
     hasSimulation: flags['simulated-nodes'] !== 0,
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,

@@ -148,6 +148,25 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     expect(await rows().innerText()).toMatch(/default\/missing\s+404\s+NotFound/);
   });
 
+  it('shows earlier writes with their users if the console starts after them', async () => {
+    const late = await startCluster({ crds: [crd] });
+    try {
+      const client = late.client('ada', ['system:masters']);
+      await client.create({
+        apiVersion: 'example.com/v1',
+        kind: 'Widget',
+        metadata: { name: 'early' },
+      });
+      await ui.page.goto(await late.consoleLink());
+      await click('Requests');
+      await ui.row('early').waitFor();
+      await ui.page.locator('#diagram').getByText('ada', { exact: true }).waitFor();
+      await ui.page.goto('about:blank');
+    } finally {
+      await late.stop();
+    }
+  });
+
   it('opens a backup on its keys, with the size of each prefix', async () => {
     const snapshot = new URL('../../../test/fixtures/real-cluster/snapshot.db.gz', import.meta.url);
     const backup = await openBackupProcess([fileURLToPath(snapshot), '--console']);

@@ -1,6 +1,9 @@
 // Tests the console's request table and its links, on a running cluster.
 import { describe, expect, it } from '@jest/globals';
 import { startCluster } from '../../apiserver/index.js';
+import { configFromOptions } from '../../apiserver/flags/library-options.js';
+import { startServer } from '../../apiserver/server/server.js';
+import { ApiClient } from '../support/api-client.js';
 import { configMaps, controlledCluster } from '../support/controlled-cluster.js';
 import { requestConsole, Viewer } from './viewer.js';
 
@@ -37,6 +40,23 @@ describe('a console link', () => {
       403,
       expect.stringContaining('only administrators can open the console'),
     ]);
+  });
+
+  it('is available without test controls only while the console runs', async () => {
+    const server = await startServer(configFromOptions({}));
+    const api = new ApiClient(server.url, server.kubeconfigs.forAdmin());
+    try {
+      const { code, json } = await api.get('/debug/console-link');
+      expect([code, json.message]).toEqual([404, 'the server was started without --console']);
+      await server.openConsole({ port: 0, mayControl: false });
+      const viewer = await Viewer.login((await api.get('/debug/console-link')).json.url);
+      expect((await viewer.json('/requests')).rows).toMatchObject([
+        { path: '/debug/console-link' },
+      ]);
+    } finally {
+      api.close();
+      await server.stop();
+    }
   });
 
   it('is refused after the cluster has stopped, and the option must be a boolean', async () => {

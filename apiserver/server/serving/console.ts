@@ -127,6 +127,7 @@ export async function openConsole({
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
     authorOf: (revision) => context.timeline.authorOf(revision)?.user,
+    hasLog: context.node !== undefined,
     hasSimulation: context.simulation !== undefined,
     alwaysRecord,
   });

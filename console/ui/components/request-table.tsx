@@ -160,7 +160,7 @@ function Row({ row }: { readonly row: RequestRow }) {
     code = 0,
     fault,
   } = row;
-  const target = resource === '' ? path : [namespace, name].filter(Boolean).join('/');
+  const target = resource === '' ? path : `${namespace && `${namespace}/`}${name}`;
   const result =
     row.changed === true
       ? `revision ${row.revision ?? ''}`
@@ -179,7 +179,9 @@ function Row({ row }: { readonly row: RequestRow }) {
       <td class={code >= 400 ? 'error' : ''}>{formatStatus(row)}</td>
       <td>
         {fault && <mark>{`injected ${fault.type}`}</mark>}
-        <span class={row.changed === true ? 'change' : ''}>{result || row.reason}</span>
+        <span class={row.changed === true ? 'change' : ''}>
+          {result || (fault ? '' : row.reason)}
+        </span>
       </td>
     </tr>
   );

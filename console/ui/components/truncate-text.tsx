@@ -42,7 +42,8 @@ export function truncateKey(key: string, width: number, size: number): readonly 
   if (measureText(prefix, font) <= remainingWidth) return [prefix, name];
   // Shorten `deployments/default/` to `deployments/…/`, because the resource matters more than the
   // namespace.
-  const [kind = ''] = prefix.split('/');
+  // The key of a custom resource has its API group first.
+  const kind = prefix.split('/').find((segment) => segment !== '' && !segment.includes('.')) ?? '';
   for (const shorter of [`${kind}/…/`, `${kind.slice(0, 6)}…/`, '…/']) {
     if (measureText(shorter, font) <= remainingWidth) return [shorter, name];
   }

@@ -20,6 +20,8 @@ export interface Hello {
   readonly etcdEndpoint?: string;
   /** True if the viewer can read the request log. */
   readonly hasRequests?: boolean;
+  /** True if events about the Raft log will follow. */
+  readonly hasLog?: boolean;
   readonly opensOn?: 'requests' | 'keys';
   /** When the console was started. It tells a restart from a reconnect. */
   readonly startedAt?: number;

@@ -151,6 +151,8 @@ export class AppState {
     const hidesBackground = !this.showsBackground.value;
     this.scheduler = new PlaybackScheduler(new EventStore(hidesBackground));
     this.#backgroundFilter = hidesBackground ? new BackgroundFilter() : undefined;
+    // Earlier changes can arrive before the first log event, and must not become log entries.
+    this.scheduler.eventStore.hasLog = hello.hasLog === true;
     // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.scheduler.eventStore.member(name);
     // Only `frontdesk learn` introduces the controls step by step.

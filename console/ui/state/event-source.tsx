@@ -9,13 +9,14 @@ import type { Hello, ListedKeys } from './api-types.js';
 /** Returns a function that disconnects. */
 export function connectEventSource(app: AppState, lessons: LessonsState): () => void {
   const source = new EventSource('events');
+  let link = '';
   source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
+    link = location.hash.slice(1);
     app.begin(hello);
     lessons.begin(hello);
     app.isConnected.value = true;
-    void loadKeys(app);
   });
   source.addEventListener('events', (event: MessageEvent<string>) => {
     const events = JSON.parse(event.data) as ConsoleEvent[];
@@ -25,7 +26,10 @@ export function connectEventSource(app: AppState, lessons: LessonsState): () => 
   // This event marks the end of the replay of buffered events.
   source.addEventListener('now', () => {
     app.finishReplay();
-    restoreFromUrl(app);
+    // The replayed revisions from before the first log entry get their columns with the key list.
+    void loadKeys(app).then(() => {
+      restoreFromUrl(app, link);
+    });
   });
   source.addEventListener('error', () => {
     app.isConnected.value = false;

@@ -18,12 +18,12 @@ function buildFragment(app: AppState): string {
 }
 
 /**
- * Restores the view from the URL. It must be called after the buffered events have been replayed.
+ * Restores the view from a URL fragment. The buffered events and the keys must have arrived.
  */
-export function restoreFromUrl(app: AppState): void {
-  const link = location.hash.slice(1);
+export function restoreFromUrl(app: AppState, link: string): void {
+  if (link === '') return;
   const query = new URLSearchParams(link);
-  const linked = link === '' ? undefined : resolvePermalink(app.scheduler, link);
+  const linked = resolvePermalink(app.scheduler, link);
   if (linked !== undefined) app.goTo(linked);
   const [open, key] = [query.get('open'), query.get('key')];
   if (open !== null) app.open(open);
