@@ -224,8 +224,8 @@ export const mayImport = {
   // include everything that a file imports, transitively.
   'apiserver/server': ['apiserver', 'console', 'store/index', 'runtime'],
   'apiserver/index': ['apiserver', 'store/index', 'runtime'],
-  // The test helpers use only the public API.
-  'apiserver/testing': ['apiserver/index'],
+  // The test helpers reach the cluster only through the public API.
+  'apiserver/testing': ['apiserver/index', 'apiserver/server/keep-on-failure'],
   // The checks apply the server's own rules to the objects of a run.
   'cli/try': ['apiserver', 'cli'],
   cli: [

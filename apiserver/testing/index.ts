@@ -9,6 +9,8 @@ import {
   type Stored,
   type UnmatchedRule,
 } from '../index.js';
+import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
+import { afterFailedTest } from './failed-test.js';
 import { afterLastTest, warnOnConcurrentTests, type Framework } from './framework.js';
 import {
   fromAssertion,
@@ -100,10 +102,12 @@ export function testCluster(
       "testCluster finds no test framework; name it: import * as vitest from 'vitest'; testCluster({}, vitest)",
     );
   }
+  const keepMs = readKeepOnFailureMs();
   let started: Cluster | undefined;
   beforeAll(async () => {
     started = await startCluster({
       log,
+      console: keepMs > 0,
       watchLag: process.env['FRONTDESK_WATCH_LAG'] || undefined,
       ...options,
     });
@@ -122,6 +126,10 @@ export function testCluster(
       console.warn(`frontdesk: the test ended during a wait: ${await report().catch(String)}`);
     if (resetBetweenTests) failOnUnmatchedRules(started?.unmatchedRules());
   });
+  if (keepMs > 0)
+    afterFailedTest(framework, keepMs + 60_000, async (name) => {
+      if (started) await keepOnFailure(started, { subject: JSON.stringify(name), keepMs });
+    });
   afterAll(async () => {
     // Without resets, a rule can be meant for a later test.
     const unmatched = resetBetweenTests ? [] : started?.unmatchedRules();

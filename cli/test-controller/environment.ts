@@ -41,6 +41,8 @@ export interface Environment {
   readonly controllerEnv: NodeJS.ProcessEnv;
   /** For the commands of `run` steps. */
   readonly stepEnv: NodeJS.ProcessEnv;
+  /** The path of an administrator's kubeconfig. */
+  readonly kubeconfigPath: string;
   close(): Promise<void>;
 }
 
@@ -99,6 +101,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
         PYTHONUNBUFFERED: '1',
       },
       stepEnv: isolatedEnvironment(stepKubeconfig),
+      kubeconfigPath: stepKubeconfig,
       close,
     };
   } catch (error) {

@@ -28,6 +28,8 @@ export class Run {
   idleMs = 0;
   /** The idle time since the last activity. */
   quietMs = 0;
+  /** If true, the cluster outlives the run, and the caller must close its environment. */
+  isKept = false;
   onTick: (() => Promise<void>) | undefined;
   /** The number of the controller's requests that were rejected, and that it should retry. */
   #rejectionCount = 0;
@@ -51,7 +53,7 @@ export class Run {
     } finally {
       run.#ended.abort();
       await run.controller.kill();
-      await run.environment.close();
+      if (!run.isKept) await run.environment.close();
     }
   }
 

@@ -3,6 +3,7 @@
 import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { Baseline } from './baseline.js';
 import { performCleanStep, waitForLateWrites, type Checkpoint } from './clean-run.js';
+import type { Environment } from './environment.js';
 import { collectEvidence, summarizeWrites } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './flags.js';
@@ -21,6 +22,8 @@ export interface SweepOptions {
   /** Returns the shell command that repeats one run. */
   readonly replayCommand: (id: string) => string;
   readonly onProgress: (line: string) => void;
+  /** Leaves the cluster of the first failed run open, as `Sweep.kept`. */
+  readonly keepsFailedRun?: boolean;
 }
 
 const cleanRunCount = 3;
@@ -42,6 +45,8 @@ class DiagnosisError extends Error {
 type Outcome = Pick<RunResult, 'result' | 'reason' | 'details'>;
 
 export class Sweep {
+  /** The first failed run, whose environment the caller must close. */
+  kept: { readonly id: string; readonly environment: Environment } | undefined;
   readonly #settings: Settings;
   readonly #options: SweepOptions;
   /** Its reason is the first error that ended the sweep. */
@@ -133,6 +138,7 @@ export class Sweep {
         return checkpoints;
       } catch (error) {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
+        this.#keep(run, undefined);
         const message = `without any fault${place}: ${error.message}`;
         throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });
       }
@@ -180,10 +186,17 @@ export class Sweep {
           if (scenario.optionalPermissions.includes(permission)) continue;
           const problem = { summary: `RBAC denied "${permission}"`, differences: [message] };
           const evidence = collectEvidence(run, record.id - 1);
+          this.#keep(run, planned);
           this.#addFinding(planned, { type: 'denied-request', ...problem, ...evidence });
         }
       }
     });
+  }
+
+  #keep(run: Run, planned: PlannedRun | undefined): void {
+    if (this.#options.keepsFailedRun !== true || this.kept !== undefined) return;
+    run.isKept = true;
+    this.kept = { id: planned?.id ?? cleanRunId, environment: run.environment };
   }
 
   #addFinding(
@@ -244,6 +257,7 @@ export class Sweep {
         baseline,
         target ? { ...planned, target } : planned,
         first?.hasTimedOut === true ? Math.min(fullMs, repeatTimeoutMs) : fullMs,
+        first,
       );
       if (result === undefined && first === undefined) return { result: 'passed' };
       if (result instanceof InconclusiveError) last = result;
@@ -262,12 +276,14 @@ export class Sweep {
     return { result: 'inconclusive', reason, details: first.differences };
   }
 
-  #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number) {
+  /** @param first The deviation of an earlier attempt, which this one may confirm. */
+  #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number, first?: Deviation) {
     return this.#withRun(planned, async (run) => {
       const faultRun = new FaultRun(run, { baseline, planned, timeoutMs });
       try {
         const deviation = await faultRun.perform();
         for (const warning of faultRun.warnings) this.#warn(warning, planned.id);
+        if (first !== undefined && deviation?.index === first.index) this.#keep(run, planned);
         return deviation;
       } catch (error) {
         if (error instanceof InconclusiveError && !this.#settings.signal.aborted) return error;

@@ -10,6 +10,7 @@ import {
   UsageError,
   type FlagValues,
 } from '../../apiserver/flags/parser/parse.js';
+import { keepOnFailure, readKeepOnFailureMs } from '../../apiserver/server/keep-on-failure.js';
 import { describeFailure } from '../output/error-message.js';
 import { printable } from '../output/sanitize.js';
 import { exitCodeFor } from '../try/run-command.js';
@@ -49,19 +50,23 @@ async function run(argv: readonly string[]): Promise<number> {
     throw new UsageError(
       `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
     );
+  const keepMs = readKeepOnFailureMs();
   const inputs = await readInputs(flags, command);
   const options: SweepOptions = {
     faults: requireFlag(flags, 'faults'),
     replay: flags.replay,
     parallel: chooseParallelism(flags, command, inputs.scenario),
     replayCommand: (id) => formatReplayCommand(own, id, command),
+    keepsFailedRun: keepMs > 0,
     onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
   };
   const stopping = new AbortController();
+  const interrupted = new AbortController();
   let interruption: NodeJS.Signals | undefined;
   const onSignal = (signal: NodeJS.Signals): void => {
     if (interruption !== undefined) process.exit(exitCodeFor(signal));
     interruption = signal;
+    interrupted.abort();
     stopping.abort(new InconclusiveError(`the sweep was interrupted by ${signal}`));
   };
   const budget = startTimeBudget(flags['time-budget'], stopping);
@@ -72,17 +77,30 @@ async function run(argv: readonly string[]): Promise<number> {
   };
   process.on('exit', cleanUp);
   for (const signal of signals) process.on(signal, onSignal);
+  const sweep = new Sweep({ ...inputs, directory, signal: stopping.signal }, options);
   try {
-    const settings = { ...inputs, directory, signal: stopping.signal };
-    const report = await new Sweep(settings, options).perform();
+    const report = await sweep.perform();
     process.stdout.write(formatters[requireFlag(flags, 'output')](report));
-    return interruption === undefined ? exitCodes[report.result] : exitCodeFor(interruption);
+    if (interruption !== undefined) return exitCodeFor(interruption);
+    await keepFailedRun(sweep, keepMs, interrupted.signal);
+    return exitCodes[report.result];
   } finally {
+    await sweep.kept?.environment.close();
     clearTimeout(budget);
     cleanUp();
     process.off('exit', cleanUp);
     for (const signal of signals) process.off(signal, onSignal);
   }
+}
+
+async function keepFailedRun({ kept }: Sweep, keepMs: number, signal: AbortSignal): Promise<void> {
+  if (kept === undefined) return;
+  const { server, kubeconfigPath } = kept.environment;
+  const subject = `the run ${printable(kept.id)}`;
+  await keepOnFailure(
+    { consoleLink: server.consoleLink, kubeconfigPath },
+    { subject, keepMs, signal },
+  );
 }
 
 function startTimeBudget(ms: number | undefined, stopping: AbortController) {

@@ -13,6 +13,8 @@ import {
 } from '../../apiserver/flags/parser/parse.js';
 import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js';
 import { ClusterError } from '../../apiserver/server/cluster-error.js';
+import { keepOnFailure, readKeepOnFailureMs } from '../../apiserver/server/keep-on-failure.js';
+import { debuggingConsole } from '../../apiserver/server/serving/console.js';
 import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 import type { WaitOptions } from '../../apiserver/server/settle.js';
@@ -67,6 +69,7 @@ const maxSimulatedMs = 15 * 60_000;
 
 export async function tryWorkloads(argv: readonly string[]): Promise<number> {
   const { flags, command } = parseCommandLine(argv);
+  const keepMs = readKeepOnFailureMs();
   const manifests =
     flags.filename === undefined ? { manifests: [], errors: [] } : await loadManifests(flags);
   const server = await keepProcessAlive(
@@ -89,6 +92,7 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
   for (const signal of signals) process.on(signal, onSignal);
   try {
     const kubeconfigPath = file.path;
+    if (keepMs > 0) await server.openConsole(debuggingConsole);
     const history = new History(server);
     const report = await run({
       flags,
@@ -100,7 +104,13 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
       interrupted,
     });
     process.stdout.write(formatters[flags.output ?? 'text'](report, reportOptionsOf(flags)));
-    return report.ok ? 0 : 1;
+    if (report.ok) return 0;
+    const { consoleLink } = server;
+    await keepOnFailure(
+      { consoleLink, kubeconfigPath },
+      { subject: 'the run', keepMs, signal: interrupted },
+    );
+    return 1;
   } catch (error) {
     // Safe because `onSignal` aborts with a signal name.
     if (interrupted.aborted) return exitCodeFor(interrupted.reason as NodeJS.Signals);

@@ -1,0 +1,122 @@
+// Tests FRONTDESK_KEEP_ON_FAILURE with each runner that honors it, as a process.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { Viewer } from '../console/viewer.js';
+import { onTestFinished } from '../support/cleanup.js';
+import { program } from '../support/program.js';
+import { inputs, root } from './test-controller/sweep.js';
+
+const timeoutMs = 200_000;
+const directory = mkdtempSync(join(tmpdir(), 'frontdesk-keep-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function start(args, keep, cwd = directory) {
+  const env = { PATH: process.env.PATH, FRONTDESK_KEEP_ON_FAILURE: keep };
+  const child = spawn(process.execPath, args, { cwd, env });
+  onTestFinished(() => void child.kill());
+  let output = '';
+  const ended = once(child, 'close').then(([code]) => ({ code, output }));
+  const link = new Promise((resolve) => {
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (bytes) => {
+        output += bytes;
+        const found = /(http:\S+token=\S+)[\s#]+export KUBECONFIG=/.exec(output);
+        if (found) resolve(found[1]);
+      });
+  });
+  async function login() {
+    const early = ended.then(() => Promise.reject(new Error(`no link in: ${output}`)));
+    return Viewer.login(await Promise.race([link, early]));
+  }
+  return { child, ended, login };
+}
+
+const tests = `
+  test('passes', () => {});
+  test('breaks', async () => {
+    await cluster.client().create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'evidence' } });
+    throw new Error('expected failure');
+  });`;
+const testing = JSON.stringify(join(root, 'dist/bundle/commonjs/testing.js'));
+
+it.each([
+  ['node:test', ['--test'], `const test = require('node:test');`, 'test'],
+  ['jest', [join(root, 'node_modules/jest/bin/jest.js'), '--config={"transform":{}}'], '', ''],
+])(
+  'testCluster keeps the objects of a failed test in %s',
+  async (_, args, head, framework) => {
+    const setUp = `${head} const cluster = require(${testing}).testCluster({}, ${framework});`;
+    writeFileSync(join(directory, 'a.test.js'), setUp + tests);
+    // The time exceeds jest's default timeout for hooks.
+    const { ended, login } = start([...args, 'a.test.js'], '6s');
+    const { text } = await (await login()).get('/key?key=/registry/configmaps/default/evidence');
+    expect(text).toContain('name: evidence');
+    const { code, output } = await ended;
+    expect(code).toBe(1);
+    expect(output.match(/frontdesk: .*/g)).toEqual([
+      'frontdesk: "breaks" failed. Its cluster stays open for 6 s, or until Ctrl-C.',
+    ]);
+    expect(output).not.toContain('Exceeded timeout');
+  },
+  timeoutMs,
+);
+
+it(
+  'frontdesk try keeps its requests until Ctrl-C, and still exits with 1',
+  async () => {
+    writeFileSync(
+      join(directory, 'bad.yaml'),
+      '{apiVersion: v1, kind: Pod, metadata: {name: bad}}',
+    );
+    const { child, ended, login } = start([program, 'try', '-f', 'bad.yaml'], '5m');
+    const { rows } = await (await login()).json('/requests?status=422');
+    expect(rows).toMatchObject([{ resource: 'pods', name: 'bad' }]);
+    child.kill('SIGINT');
+    expect((await ended).code).toBe(1);
+  },
+  timeoutMs,
+);
+
+it(
+  'frontdesk try does not wait after a success, and rejects a value without a unit',
+  async () => {
+    const manifest = '{apiVersion: v1, kind: ConfigMap, metadata: {name: good}}';
+    writeFileSync(join(directory, 'good.yaml'), manifest);
+    const args = [program, 'try', '-f', 'good.yaml'];
+    expect((await start(args, '1h').ended).code).toBe(0);
+    expect(await start(args, '5').ended).toEqual({
+      code: 2,
+      output: expect.stringContaining('invalid FRONTDESK_KEEP_ON_FAILURE "5": expected a duration'),
+    });
+  },
+  timeoutMs,
+);
+
+it(
+  'frontdesk test-controller keeps the failed run, with its injected fault',
+  async () => {
+    const flags = ['-f', 'crd.yaml', '--sample=small.yaml', '--quiet-period=300ms', '--timeout=1s'];
+    const controller = [process.execPath, 'widget-controller.js', 'trusts-cache'];
+    const args = [
+      program,
+      'test-controller',
+      ...flags,
+      '--replay=1/watch-lag',
+      '--',
+      ...controller,
+    ];
+    const { child, ended, login } = start(args, '5m', inputs);
+    const { rows } = await (await login()).json('/requests?status=fault');
+    expect(rows[0]).toMatchObject({ user: 'controller', fault: { type: 'watch-lag' } });
+    child.kill('SIGINT');
+    expect(await ended).toEqual({
+      code: 1,
+      output: expect.stringMatching(/FINDING[^]*the run 1\/watch-lag failed/),
+    });
+  },
+  timeoutMs,
+);
