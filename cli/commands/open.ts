@@ -45,13 +45,8 @@ export async function open(argv: readonly string[]): Promise<number> {
         `${path} has no Kubernetes objects under ${keyRoot}/; name another prefix with --etcd-prefix`,
       );
     const port = requireFlag(flags, 'secure-port');
-    const options = {
-      port,
-      keyRoot,
-      encryptionConfigFile,
-      log,
-      consolePort: flags.console ? 0 : undefined,
-    };
+    const consolePort = flags.console ? 0 : undefined;
+    const options = { port, keyRoot, encryptionConfigFile, log, consolePort };
     const server = await startBackupServer(store, options);
     try {
       const stopped = Promise.race([
