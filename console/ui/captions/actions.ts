@@ -1,5 +1,5 @@
 // Captions for the columns of the controller view: who did what, and because of which watch event.
-import type { KeyRevision } from '../state/authors.js';
+import type { KeyRevision } from '../view-model/writers.js';
 import type { EventStore } from '../state/event-store.js';
 import type { ActionView } from '../view-model/controller-chart.js';
 import { formatDuration, kindOf } from './format.js';

@@ -16,7 +16,7 @@ import {
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { shortKey, formatBytes } from './format.js';
-import { causeOf, writerOf } from '../state/authors.js';
+import { causeOf, writerOf } from '../view-model/writers.js';
 import { describeChange } from './actions.js';
 import { nameInKey } from './key-kinds.js';
 import type { Column } from '../state/records.js';

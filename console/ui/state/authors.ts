@@ -1,9 +1,6 @@
 // Records which user wrote each revision, and which watch event made a built-in controller do so.
 import type { ConsoleEvent, WatchCause } from '../../events.js';
-import { shortUserName } from '../captions/client-kinds.js';
-import { requesterName } from '../captions/format.js';
 import { nameInKey } from '../captions/key-kinds.js';
-import type { EventStore } from './event-store.js';
 
 export interface Author {
   readonly user: string;
@@ -11,12 +8,6 @@ export interface Author {
   readonly key?: string;
   readonly request?: string;
   cause?: WatchCause;
-}
-
-/** A change to one key. */
-export interface KeyRevision {
-  readonly key: string;
-  readonly revision: number;
 }
 
 const maxAuthors = 50_000;
@@ -47,23 +38,4 @@ export class AuthorIndex {
       return;
     }
   }
-}
-
-/** Returns the display name of the user who wrote a revision, if it is known. */
-export function writerOf({ authors, requests }: EventStore, revision: number): string | undefined {
-  const author = authors.get(revision);
-  const request = requests.get(author?.request ?? '');
-  return request ? requesterName(request) : author && shortUserName(author.user);
-}
-
-/** Returns the change that a built-in controller responded to by writing this revision. */
-export function causeOf(eventStore: EventStore, revision: number): KeyRevision | undefined {
-  const cause = eventStore.authors.get(revision)?.cause;
-  if (cause === undefined) return undefined;
-  const changes = eventStore.revisions.get(cause.revision)?.changes ?? [];
-  const key = changes.find((change) => nameInKey(change.key) === cause.name)?.key;
-  if (key === undefined) return undefined;
-  if (!cause.isDeletion) return { key, revision: cause.revision };
-  const deletion = eventStore.key(key)?.states.find((state) => state.revision > cause.revision);
-  return deletion && { key, revision: deletion.revision };
 }

@@ -4,7 +4,7 @@ import type { Time } from '../../events.js';
 import { requesterName } from '../captions/format.js';
 import { resourceInKey } from '../captions/key-kinds.js';
 import type { Action } from '../playback/schedule.js';
-import { causeOf, writerOf, type KeyRevision } from '../state/authors.js';
+import { causeOf, writerOf, type KeyRevision } from './writers.js';
 import type { EventStore } from '../state/event-store.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { KeyState } from '../state/records.js';

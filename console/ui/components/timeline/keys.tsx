@@ -1,7 +1,7 @@
 // The timeline's key rows, with one dot per change. All other keys share one row, which opens the
 // key browser.
 import type { AppState } from '../../state/app-state.js';
-import { writerOf } from '../../state/authors.js';
+import { writerOf } from '../../view-model/writers.js';
 import type { KeyState } from '../../state/records.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
 import { truncateToWidth, truncateKey } from '../truncate-text.js';
