@@ -226,7 +226,7 @@ export class Sweep {
     const applicable = plan.filter(({ notApplicable }) => notApplicable === undefined);
     if (applicable.length === 0 && replay !== cleanRunId)
       this.#failed.abort(new InconclusiveError('no selected fault applies to this controller'));
-    else onProgress(`Running it with ${applicable.length} faults, ${parallel} at a time`);
+    else onProgress(`Runs with a fault: ${applicable.length}, ${parallel} at a time`);
     const outcomes = new Map<PlannedRun, Outcome & { durationMs: number }>();
     await this.#forEach(applicable, async (planned) => {
       const startMs = performance.now();
@@ -260,8 +260,10 @@ export class Sweep {
         first,
       );
       if (result === undefined && first === undefined) return { result: 'passed' };
-      if (result instanceof InconclusiveError) last = result;
-      else if (first !== undefined && result?.index === first.index) {
+      if (result instanceof InconclusiveError) {
+        last = result;
+        this.#options.onProgress(`Inconclusive attempt at ${planned.id}: ${result.message}`);
+      } else if (first !== undefined && result?.index === first.index) {
         this.#addFinding(planned, first);
         return { result: 'failed', reason: first.summary };
       } else if (result !== undefined && first === undefined) {

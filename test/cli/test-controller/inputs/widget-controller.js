@@ -47,7 +47,7 @@ async function follow(path, cache, onEvent) {
       const { type, object } = JSON.parse(line);
       if (type === 'DELETED') cache.delete(object.metadata.name);
       else if (type !== 'ERROR') cache.set(object.metadata.name, object);
-      onEvent(type, object);
+      if (type !== 'ERROR') onEvent();
     }
   } while (!has('no-reconnect'));
 }
