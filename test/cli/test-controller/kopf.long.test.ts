@@ -43,7 +43,7 @@ async function sweepWithKopf(version, ...flags) {
     expect(fixed).toMatchObject({ result: 'passed', code: 0 });
   }, 400_000);
 
-  // The fixed release reconnects after 70 seconds.
+  // The fixed release reconnects after 70 seconds, so this runs only with TEST_STALLED_WATCH=1.
   (process.env['TEST_STALLED_WATCH'] ? it : it.skip)(
     'finds that 1.43.0 never recovers from a stalled watch, and 1.44.0 does',
     async () => {
