@@ -221,7 +221,7 @@ export interface Cluster {
   scriptExec(script: ExecRule | ExecFunction): ExecScriptHandle;
   /**
    * Runs a program on this machine, without a shell, in an environment that leads to this cluster
-   * only. It acts as the administrator. `stop()` kills it.
+   * only. It acts as the administrator. `stop()` kills it, but not its children.
    * @throws ClusterError if it fails. The error has `exitCode`, `stdout` and `stderr`.
    * @example
    *   const { stdout } = await cluster.exec('kubectl', ['get', 'namespaces']);

@@ -52,7 +52,12 @@ export function runCommand(
       const message = `${[program, ...args].join(' ')} ${outcome}\n${stderr}`.trimEnd();
       reject(Object.assign(new ClusterError(message), { exitCode, stdout, stderr }));
     });
-    const kill = (): void => void child.kill('SIGKILL');
+    const kill = (): void => {
+      child.kill('SIGKILL');
+      // The children of a wrapper such as `sh` would keep the pipes open, and this process alive.
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+    };
     stopped.addEventListener('abort', kill);
     // A program may exit without reading its input.
     child.stdin?.on('error', () => undefined).end(input);

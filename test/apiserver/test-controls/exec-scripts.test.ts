@@ -1,9 +1,12 @@
+import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Exec, KubeConfig } from '@kubernetes/client-node';
+import { start } from '../../support/cluster-in-process.js';
 import { controlledCluster } from '../../support/controlled-cluster.js';
 import { Kubectl } from '../../support/kubectl.js';
 import { pod } from '../../support/objects.js';
+import { until } from '../../support/until.js';
 
 const t = controlledCluster({ simulatedNodes: 1, enableTestControls: true });
 const execPath = '/api/v1/namespaces/default/pods/db/exec?stdout=true&command=ls';
@@ -105,5 +108,16 @@ describe('cluster.exec()', () => {
       timeoutMs: 20,
     });
     await expect(endless).rejects.toThrow('was killed after 0.02 s');
+  });
+
+  it('rejects at stop() even if a child of the program holds its output open', async () => {
+    const cluster = await start();
+    const marker = `${cluster.kubeconfigPath}.started`;
+    // The subshell runs until it can no longer write.
+    const script = '(touch "$0"; while echo; do sleep 0.1; done) & wait';
+    const outcome = cluster.exec('sh', ['-c', script, marker]).catch(String);
+    await until(() => existsSync(marker));
+    await cluster.stop();
+    expect(await outcome).toContain('was killed, because the cluster was stopped');
   });
 });
