@@ -60,7 +60,7 @@ export class FaultSet {
       context.signal.throwIfAborted();
     }
     const reply = (await this.#readStale(request)) ?? (await request.run(call));
-    if (call.verb === 'list' || readBoolean(call.query, 'sendInitialEvents'))
+    if (call.verb === 'list' || (call.verb === 'watch' && resumedRevision(request) === 0))
       this.#noteList(record);
     if (reply.type === 'watch') return { ...reply, start: this.#wrapWatch(request, reply.start) };
     const isCommitted = isStored(call) && !isDryRun(record);
@@ -111,13 +111,14 @@ export class FaultSet {
     };
   }
 
-  #offerNew(fault: Fault, watch: FaultyWatch, { call, record }: LoggedRequest): void {
+  #offerNew(fault: Fault, watch: FaultyWatch, request: LoggedRequest): void {
+    const { record } = request;
     const client = this.#ended.get(fault)?.get(clientOf(record));
     if (client === undefined) {
       this.#offer(fault, watch);
       return;
     }
-    const from = readBoolean(call.query, 'sendInitialEvents') ? 0 : Number(record.resourceVersion);
+    const from = resumedRevision(request);
     const isTooOld = from > 0 && (from < fault.revision || !client.hasListed);
     if (fault.action.type === 'watch-expiry' && !fault.isRemoved && isTooOld) {
       fault.mark(record);
@@ -147,6 +148,10 @@ type StartWatch = Extract<RestReply, { type: 'watch' }>['start'];
 const isWatchFault = ({ action }: Fault): boolean => action.type.startsWith('watch-');
 const endsWatches = ({ action: { type } }: Fault): boolean =>
   type === 'watch-close' || type === 'watch-expiry';
+
+/** Returns 0 for a watch that starts with the current objects, and so replaces a list. */
+const resumedRevision = ({ call, record }: LoggedRequest): number =>
+  readBoolean(call.query, 'sendInitialEvents') ? 0 : Number(record.resourceVersion ?? 0);
 
 /** Identifies an informer across its reconnections. */
 const clientOf = ({ user, userAgent, group, resource, namespace }: RequestRecord): string =>

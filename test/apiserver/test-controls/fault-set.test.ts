@@ -235,6 +235,18 @@ describe('watch faults', () => {
     expect(nameOf(await relisted.next())).toBe('a');
   });
 
+  it('accepts a watch without a resourceVersion in place of the list after an expiry', async () => {
+    const expired = await watchFrom();
+    inject({ type: 'watch-expiry' });
+    await expired.ended;
+    const restarted = await watchFrom('');
+    await create('a');
+    const seen = await restarted.until((event) => nameOf(event) === 'a');
+    const resumed = await watchFrom(seen.at(-1)!.object.metadata.resourceVersion);
+    await create('b');
+    expect(await resumed.next()).toMatchObject({ object: { metadata: { name: 'b' } } });
+  });
+
   it('expires a streaming list only after its initial events', async () => {
     await create('a');
     inject({ type: 'watch-expiry' });
