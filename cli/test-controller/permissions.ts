@@ -72,8 +72,9 @@ export class PermissionUse {
 
   note(record: RequestRecord): void {
     if (denialOf(record) !== undefined) return;
-    // An update or an apply that creates its object needs the permission to create it.
-    for (const verb of record.code === 201 ? [record.verb, 'create'] : [record.verb])
+    // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
+    const needsCreate = record.code === 201 || record.subresource === 'exec';
+    for (const verb of needsCreate ? [record.verb, 'create'] : [record.verb])
       this.#used.set(`${verb} ${record.path}`, { ...record, verb });
   }
 
