@@ -66,8 +66,7 @@ class Fault:
 
     def remove(self) -> None:
         if self._final_count is None:
-            self._final_count = self.count
-            _call(self._server, "DELETE", self._route)
+            self._final_count = int(_call(self._server, "DELETE", self._route)["count"])
 
     def __enter__(self) -> "Fault":
         return self
@@ -230,7 +229,7 @@ class Cluster:
         return list(_call(self._server, "GET", "diagnosis")["lines"])
 
     def unmatched_rules(self) -> list[Object]:
-        """Returns the fault and exec rules that have not affected any request."""
+        """Returns the fault rules that have not affected any request."""
         return list(_call(self._server, "GET", "unmatched-rules")["items"])
 
     def console_link(self) -> str:

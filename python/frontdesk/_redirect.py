@@ -24,7 +24,9 @@ OFFICIAL_CLIENTS = ("kubernetes", "kubernetes.aio", "kubernetes_asyncio")
 def redirect_clients(url: str, kubeconfig: Path) -> Iterator[None]:
     """Changes the environment and the clients' defaults, and restores them afterwards."""
     # The import comes first, so that what is restored is the user's setting.
-    official = importlib.import_module("kubernetes") if find_spec("kubernetes") else None
+    # A project's own `kubernetes` directory of manifests can be imported too, but has no origin.
+    is_installed = getattr(find_spec("kubernetes"), "origin", None) is not None
+    official = importlib.import_module("kubernetes") if is_installed else None
     with pytest.MonkeyPatch.context() as patch:
         for name in [name for name in os.environ if name.startswith(OVERRIDING_PREFIXES)]:
             patch.delenv(name)

@@ -18,6 +18,8 @@ from urllib.parse import urlsplit
 START_TIMEOUT_SECONDS = 120
 STOP_TIMEOUT_SECONDS = 10
 MAX_LOG_LINES = 20
+# Other FRONTDESK_ variables are meant for the user's own server, and can name its store or files.
+IGNORED_VARIABLE = re.compile("FRONTDESK_(?!SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_)")
 
 
 class ClusterError(Exception):
@@ -62,12 +64,14 @@ class Server:
             f"--data-dir={directory / 'data'}",
             *flags,
         ]
+        env = {name: text for name, text in os.environ.items() if not IGNORED_VARIABLE.match(name)}
         try:
             with self._log.open("wb") as log:
                 # In its own session, the server outlives Ctrl-C until the fixtures are torn down.
                 self._process = subprocess.Popen(
                     command,
                     cwd=cwd,
+                    env=env,
                     stdin=subprocess.PIPE,
                     stdout=subprocess.PIPE,
                     stderr=log,

@@ -84,6 +84,33 @@ def test_no_client_reaches_the_users_own_cluster(cluster, pytester, run, monkeyp
     assert len(cluster.requests()) == 1
 
 
+def test_variables_for_the_users_own_server_are_ignored(pytester, run, monkeypatch):
+    own = pytester.makefile(".yaml", own="unchanged")
+    monkeypatch.setenv("FRONTDESK_KUBECONFIG", str(own))
+    monkeypatch.setenv("FRONTDESK_SIMULATED_NODES", "1")
+    result = run(
+        """
+        def test_node(cluster):
+            cluster.until({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node-1"}})
+        """
+    )
+    result.assert_outcomes(passed=1)
+    assert own.read_text() == "unchanged"
+
+
+def test_a_directory_named_kubernetes_is_not_taken_for_the_client(pytester, run):
+    pytester.mkdir("kubernetes")
+    # This hides the installed client, which would otherwise take precedence.
+    pytester.makeconftest(
+        """
+        import importlib.machinery, importlib.util, os, sys
+        spec = importlib.machinery.PathFinder.find_spec("kubernetes", [os.getcwd()])
+        sys.modules["kubernetes"] = importlib.util.module_from_spec(spec)
+        """
+    )
+    run("def test_fixture(cluster): pass").assert_outcomes(passed=1)
+
+
 def test_warnings_name_an_earlier_client_and_an_unmatched_rule(cluster, run):
     result = run(
         """
