@@ -159,6 +159,7 @@ export const mayImport = {
     'apiserver/auth',
     'apiserver/pki',
     'apiserver/rest',
+    'apiserver/webhook-client',
     'store/index',
   ],
   'apiserver/controllers': [

@@ -16,6 +16,12 @@ import { servesStorageMigration } from './runtime-config.js';
 import { etcdConfig, type EtcdConfig } from './etcd-config.js';
 import { authorizationConfig, type AuthorizationConfig } from './authorization-flags.js';
 import type { AuthorizationMode } from './parser/value-parsers.js';
+import {
+  aggregationConfig,
+  kubeletConfig,
+  type AggregationConfig,
+  type KubeletConfig,
+} from './proxy-flags.js';
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
 import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
@@ -73,6 +79,9 @@ export interface Config {
   readonly admissionPlugins: AdmissionConfig;
   /** Maps a Service's `namespace/name` to the URL at which its webhooks are called. */
   readonly webhookServiceUrls: Readonly<Record<string, string>>;
+  readonly kubelet: KubeletConfig;
+  /** Undefined if aggregation is off. */
+  readonly aggregation: AggregationConfig | undefined;
   /** Whether constrained impersonation (KEP-5284) is enabled. */
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served and executed. */
@@ -236,6 +245,8 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,
     admissionPlugins: admissionConfig(values),
     webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
+    kubelet: kubeletConfig(values),
+    aggregation: aggregationConfig(values),
     constrainedImpersonation: isGateEnabled('ConstrainedImpersonation', values['feature-gates']),
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
     allowPrivileged: requireFlag(values, 'allow-privileged'),

@@ -20,6 +20,7 @@ import {
 import { runtimeConfigFlags } from './runtime-config.js';
 import { etcdFlags } from './etcd-flags.js';
 import { frontProxyFlags } from './request-header-flags.js';
+import { proxyFlags } from './proxy-flags.js';
 import { processFlags } from './process-flags.js';
 import { authenticationFlags } from './authentication-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
@@ -188,9 +189,10 @@ export const flags = {
     value: 'LIST',
     isRepeated: true,
     fallback: undefined,
-    help: 'URLs to call for webhooks that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a webhook under test, which has no endpoints.',
+    help: 'URLs to call for webhooks and APIServices that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a server under test, which has no endpoints.',
     parse: serviceUrls,
   },
+  ...proxyFlags,
   ...runtimeConfigFlags,
   controllers: {
     value: 'LIST',

@@ -50,6 +50,13 @@ export type Reply =
       readonly start: (output: Output) => void;
     }
   | {
+      /** A backend's response, which is passed on as it arrives. */
+      readonly type: 'relay';
+      readonly code: number;
+      readonly headers: Readonly<Record<string, string | string[]>>;
+      readonly body: AsyncIterable<Uint8Array>;
+    }
+  | {
       /** A switch of protocols. `start` takes over the socket and sends the response itself. */
       readonly type: 'upgrade';
       readonly code: 101;
@@ -105,6 +112,8 @@ export class RequestContext {
    * to free the seats. Returns a function to call when the wait ends.
    */
   beginClientWait: ((evict: (createError: () => Error) => void) => () => void) | undefined;
+  /** Gives up the request's APF seats before it has finished. */
+  releaseSeats: (() => void) | undefined;
   user: UserInfo = anonymous;
   /** The authenticated user, when `user` is impersonated. */
   impersonator: UserInfo | undefined;

@@ -25,6 +25,7 @@ import { mapStoreErrors } from '../storage/store-errors.js';
 import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
 import { prefixEnd, type Clock, type KeyValueStore } from '../../store/index.js';
 import type { WebhookConverter } from '../webhook-client/conversion-review.js';
+import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { WriteParameters } from './query-options.js';
 import { sizeOf, type RestRequest, type RestReply } from './rest-request.js';
 import { WriteYielder } from './write-yielder.js';
@@ -69,9 +70,17 @@ export interface RestDeps {
   readonly auditHook?: AuditHook | undefined;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation?: SimulationHooks | undefined;
+  /** Undefined if this API must not connect to kubelets, Pods or Services. */
+  readonly proxy?: ProxyDeps | undefined;
   readonly writeObservers?: Set<WriteObserver>;
   /** They are called in the same way for each get, list and watch. */
   readonly readObservers?: Set<WriteObserver>;
+}
+
+export interface ProxyDeps {
+  /** In order of preference. */
+  readonly kubeletAddressTypes: readonly string[];
+  readonly services: ServiceLookup;
 }
 
 /** Is called at the start of each write request. It must handle a rejection of `reply`. */

@@ -17,6 +17,9 @@ export interface RestRequest {
   readonly namespace: string | undefined;
   readonly name: string | undefined;
   readonly query: URLSearchParams;
+  /** For a proxy request over HTTP, the path after `/proxy` and the query as it was sent. */
+  readonly subpath?: string | undefined;
+  readonly search?: string | undefined;
   readonly user: UserInfo;
   /** First token of User-Agent up to '/': the default field manager. */
   readonly userAgent: string;
@@ -64,6 +67,8 @@ export const withRequestChanges = (
   namespace: call.namespace,
   name: call.name,
   query: call.query,
+  subpath: call.subpath,
+  search: call.search,
   user: call.user,
   userAgent: call.userAgent,
   contentType: call.contentType,
@@ -104,12 +109,31 @@ export type RestReply =
   | { readonly type: 'text'; readonly start: (sink: TextSink) => void }
   /** A command in a simulated Pod. */
   | { readonly type: 'exec'; readonly command: ScriptedCommand }
+  /** A request that a kubelet, a Pod or a Service answers. */
+  | { readonly type: 'proxy'; readonly target: ProxyTarget }
   | {
       readonly type: 'watch';
       readonly timeoutMs: number;
       /** Starts sending events to the sink. The response headers have been sent by then. */
       readonly start: (sink: WatchSink) => Stop;
     };
+
+export interface ProxyTarget {
+  /** `stream` stands for exec, attach and portforward. */
+  readonly type: 'log' | 'stream' | 'proxy';
+  /** An IP address. */
+  readonly host: string;
+  readonly port: number;
+  /** `kubelet` is HTTPS with the kubelet client certificate. */
+  readonly transport: 'http' | 'https' | 'kubelet';
+  /** The name that a kubelet's certificate must have. */
+  readonly serverName?: string;
+  readonly skipsVerification?: boolean | undefined;
+  /** The decoded path. */
+  readonly path: string;
+  /** The query string without the leading '?'. */
+  readonly search: string;
+}
 
 export interface CommandOutput {
   readonly stdout: string;

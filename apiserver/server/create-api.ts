@@ -92,12 +92,19 @@ export function createApi(
     random,
     newUid: randomUUID,
     simulation: context.simulation,
+    proxy: mayProxy(context)
+      ? { kubeletAddressTypes: config.kubelet.addressTypes, services: webhookClients.services }
+      : undefined,
     writeObservers: new Set(),
     readObservers: new Set(),
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
   return rest;
 }
+
+/** The addresses in a backup or an earlier revision may now belong to other hosts. */
+const mayProxy = ({ store, neverProxies }: ServerContext): boolean =>
+  store.isHistorical !== true && neverProxies !== true;
 
 const conversionDeps = (
   { lifetime, simulation, isBackup }: ServerContext,

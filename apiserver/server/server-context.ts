@@ -31,6 +31,8 @@ export interface ServerDeps {
   readonly initialObjects?: InitialObjects | undefined;
   /** Starts the test controls, without their routes, even if no flag asks for them. */
   readonly alwaysHasTestControls?: boolean | undefined;
+  /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */
+  readonly neverProxies?: boolean | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {

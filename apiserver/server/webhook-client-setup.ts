@@ -63,5 +63,6 @@ const mirrorEndpoints = (manualEndpoints: KubeObject): readonly JsonObject[] =>
     ports: [...getObjects(subset, 'ports')],
     endpoints: getObjects(subset, 'addresses').map((address) => ({
       addresses: [getString(address, 'ip')],
+      targetRef: address['targetRef'] ?? null,
     })),
   }));

@@ -88,7 +88,7 @@ export class RequestLog {
     };
     // The record is complete before the client can have the response.
     context.onReply((reply) => {
-      if (reply.type === 'stream') streamCode = reply.code;
+      if (reply.type === 'stream' || reply.type === 'relay') streamCode = reply.code;
       else {
         if (!context.isFinished) noteReply(record, reply);
         finish();

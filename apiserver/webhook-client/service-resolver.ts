@@ -138,7 +138,7 @@ async function resolveService(
   const { simulated } = lookup;
   const slices = await lookup.endpointSlices(namespace, name);
   let firstSimulated: Address | undefined;
-  for (const address of readyAddresses(slices, getString(declared, 'name'))) {
+  for (const { address } of readyEndpoints(slices, getString(declared, 'name'))) {
     if ((await simulated?.includes(address.host)) !== true) return address;
     firstSimulated ??= address;
   }
@@ -152,14 +152,21 @@ async function resolveService(
   throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
 }
 
-function* readyAddresses(slices: readonly JsonObject[], portName: string): Generator<Address> {
+/** `podName` is empty if the endpoint names no Pod. */
+export function* readyEndpoints(
+  slices: readonly JsonObject[],
+  portName: string,
+): Generator<{ readonly address: Address; readonly podName: string }> {
   for (const slice of slices) {
     const port = getObjects(slice, 'ports').find((each) => getString(each, 'name') === portName);
     if (port === undefined) continue;
     for (const endpoint of getObjects(slice, 'endpoints')) {
       const [host] = getStrings(endpoint, 'addresses');
       if (host !== undefined && getObject(endpoint, 'conditions')?.['ready'] !== false)
-        yield { host, port: getInt(port, 'port') };
+        yield {
+          address: { host, port: getInt(port, 'port') },
+          podName: getString(endpoint, 'targetRef', 'name'),
+        };
     }
   }
 }

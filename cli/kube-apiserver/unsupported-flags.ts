@@ -8,7 +8,7 @@ const ignoredSwitches = `
   shutdown-send-retry-after enable-garbage-collector watch-cache permit-address-sharing permit-port-sharing
   audit-log-batch-throttle-enable audit-log-truncate-enabled audit-webhook-batch-throttle-enable
   audit-webhook-truncate-enabled contention-profiling profiling service-account-lookup log-json-split-stream
-  log-text-split-stream aggregator-reject-forwarding-redirect enable-aggregator-routing enable-logs-handler`;
+  log-text-split-stream enable-aggregator-routing enable-logs-handler`;
 
 const ignoredValueFlags = `
   advertise-address external-hostname goaway-chance livez-grace-period shutdown-delay-duration
@@ -22,10 +22,8 @@ const ignoredValueFlags = `
   audit-webhook-version debug-socket-path allow-metric-labels allow-metric-labels-manifest disabled-metrics
   show-hidden-metrics-for-version log-flush-frequency log-json-info-buffer-size log-text-info-buffer-size
   logging-format vmodule coordinated-leadership-lease-duration coordinated-leadership-renew-deadline
-  coordinated-leadership-retry-period endpoint-reconciler-type kubelet-certificate-authority
-  kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
-  kubernetes-service-node-port max-connection-bytes-per-sec peer-advertise-ip peer-advertise-port peer-ca-file
-  proxy-client-cert-file proxy-client-key-file`;
+  coordinated-leadership-retry-period endpoint-reconciler-type
+  kubernetes-service-node-port max-connection-bytes-per-sec peer-advertise-ip peer-advertise-port peer-ca-file`;
 
 const rejectedSwitches = `
   emulation-forward-compatible runtime-config-emulation-forward-compatible`;

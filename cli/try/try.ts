@@ -79,6 +79,8 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
         simulationStrict: flags['simulation-strict'],
         podBehaviorFile: flags['pod-behavior-file'],
       }),
+      undefined,
+      { neverProxies: true },
     ),
   );
   const file = new KubeconfigFile(() => server.kubeconfigs.forAdmin(flags.namespace));

@@ -73,6 +73,10 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
+    title: 'Kubelets and aggregated APIs',
+    names: ['kubelet-*', 'enable-aggregation', 'proxy-client-*', 'aggregator-reject-*'],
+  },
+  {
     title: 'Clustering (etcd flags)',
     names: [
       'name',

@@ -67,7 +67,9 @@ export class ResourceRoutes {
     if (resource === undefined) throw noSuchResource();
     const verb = resolveVerb(resource, info);
     context.isServed = true;
-    const media = this.#negotiator.choose(context.request.headers.accept, {
+    // The backend of a proxy request chooses the media type.
+    const accept = info.subresource === 'proxy' ? undefined : context.request.headers.accept;
+    const media = this.#negotiator.choose(accept, {
       tables: !resource.virtual,
       protobuf: resource.isCustom !== true,
     });
@@ -206,6 +208,18 @@ class HttpRestRequest implements RestRequest {
 
   get query(): URLSearchParams {
     return this.#context.query;
+  }
+
+  get subpath(): string | undefined {
+    const { info } = this.#context;
+    if (this.subresource !== 'proxy' || info.type !== 'resource') return undefined;
+    return (
+      info.rest.map((segment) => `/${segment}`).join('') + (info.path.endsWith('/') ? '/' : '')
+    );
+  }
+
+  get search(): string {
+    return this.#context.search;
   }
 
   get user(): UserInfo {

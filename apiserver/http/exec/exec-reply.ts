@@ -16,7 +16,11 @@ const maxStdinBytes = 64 * 1024 * 1024;
 export function execReply(context: RequestContext, command: ScriptedCommand): Reply {
   const { query, response } = context;
   const { upgrade } = response;
-  if (upgrade === undefined) throw badRequest('Upgrade request required');
+  if (
+    upgrade === undefined ||
+    !/^(?:websocket|SPDY\/3\.1)$/i.test(upgrade.request.headers.upgrade ?? '')
+  )
+    throw badRequest('Upgrade request required');
   const hasTty = readBoolean(query, 'tty') === true;
   const streams = (['stdin', 'stdout', 'stderr'] as const).filter(
     (name) => readBoolean(query, name) === true && !(hasTty && name === 'stderr'),

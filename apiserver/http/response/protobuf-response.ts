@@ -50,7 +50,7 @@ export class ProtobufRenderer {
 
   render(
     context: RequestContext,
-    reply: Exclude<RestReply, { type: 'watch' | 'nothing' | 'text' | 'exec' }>,
+    reply: Exclude<RestReply, { type: 'watch' | 'nothing' | 'text' | 'exec' | 'proxy' }>,
     { media, resource }: RenderTarget,
   ): Reply | Promise<Reply> {
     const entries = this.#cacheFor(media);

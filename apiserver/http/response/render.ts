@@ -32,6 +32,7 @@ import {
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
 import type { ProtobufRenderer } from './protobuf-response.js';
+import type { SubresourceProxyDeps } from '../proxy/subresource-proxy.js';
 import type { RequestMetrics } from '../filters/request-metrics.js';
 import {
   parseIncludeObject,
@@ -46,6 +47,7 @@ import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.js';
 export interface RenderDeps {
   readonly metrics: RequestMetrics;
   readonly protobuf: ProtobufRenderer;
+  readonly proxy: SubresourceProxyDeps;
   readonly objectClock?: RenderTarget['objectClock'];
 }
 
@@ -58,6 +60,7 @@ export interface RenderTarget {
   readonly media: MediaChoice;
 }
 
+const loadProxy = loadOnDemand(() => import('../proxy/subresource-proxy.js'));
 const loadExec = loadOnDemand(() => import('../exec/exec-reply.js'));
 
 const noContent: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
@@ -86,6 +89,10 @@ export function render(
   if (reply.type === 'nothing') return noContent;
   if (reply.type === 'exec')
     return loadExec().then(({ execReply }) => execReply(context, reply.command));
+  if (reply.type === 'proxy')
+    return loadProxy().then(({ proxySubresource }) =>
+      proxySubresource(context, reply.target, deps.proxy),
+    );
   if (reply.type === 'text')
     return { type: 'stream', code: 200, contentType: 'text/plain', start: reply.start };
   if (target.media.format === 'protobuf' && reply.type !== 'watch')

@@ -59,6 +59,8 @@ export async function writeReply(
       if (!allowsBody) return;
       if (reply.reusedChunks !== undefined) return writeReusedChunks(context, reply.reusedChunks);
       return writeChunks(context, reply.chunks);
+    case 'relay':
+      return relay(context, reply);
     case 'upgrade':
       reply.start();
       return;
@@ -67,6 +69,26 @@ export async function writeReply(
       writeHead(context, reply.code, { 'Content-Type': reply.contentType });
       response.flushHeaders();
       reply.start(new WatchOutput(context, limits));
+  }
+}
+
+async function relay(
+  context: RequestContext,
+  { code, headers, body }: Reply & { type: 'relay' },
+): Promise<void> {
+  const { response } = context;
+  if (!writeHead(context, code, headers)) return;
+  response.flushHeaders();
+  try {
+    for await (const chunk of body) {
+      // The listener ends open streams when it closes.
+      if (response.destroyed || response.writableEnded) return;
+      if (!response.write(chunk)) await waitForDrain(response);
+    }
+    if (!response.writableEnded) response.end();
+  } catch {
+    // The client must not take a truncated response for a complete one.
+    if (!context.isFinished) context.disconnect();
   }
 }
 
@@ -86,7 +108,11 @@ const waitForSocket = (response: HttpResponse): Promise<boolean> =>
   });
 
 /** Writes the headers. Returns false if that completes the response, so that no body may follow. */
-function writeHead(context: RequestContext, code: number, headers: Headers): boolean {
+function writeHead(
+  context: RequestContext,
+  code: number,
+  headers: Readonly<Record<string, string | string[]>>,
+): boolean {
   const { request, response } = context;
   const isTooLong =
     !request.complete && !request.reset && declaredBytes(context) > maxDiscardedBytes;

@@ -3,6 +3,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
 import type { HttpRequest, HttpResponse } from './types.js';
 
 export class Http2Request implements HttpRequest {
@@ -54,6 +55,14 @@ export class Http2Request implements HttpRequest {
     // Node.js emits 'end' for an empty body without waiting for a reader.
     if (event === 'end' && this.#stream.readableEnded) listener();
     else this.#stream.once(event, listener);
+  }
+
+  pipe(destination: Writable): void {
+    this.#stream.pipe(destination);
+  }
+
+  resume(): void {
+    this.#stream.resume();
   }
 
   reset(): void {

@@ -27,6 +27,7 @@ import { requestHeaderBytes } from '../request-headers.js';
 import { writeReply } from '../response/write-response.js';
 import { DeadlineQueue } from '../filters/deadline-queue.js';
 import type { FailureLog } from '../filters/error-to-status.js';
+import { isLongRunning } from '../filters/request-info.js';
 import { SlotArray } from '../filters/slot-array.js';
 import { handleUpgrades } from './upgrade.js';
 import { closeIfReserved } from '../../../runtime/file-descriptors.js';
@@ -42,6 +43,8 @@ export interface ListenerConfig {
   readonly requestTimeoutMs: number;
   /** 0 disables HTTP/2. */
   readonly maxHttp2Streams: number;
+  /** Returns true if an extension API server serves the URL, and so decides about an upgrade. */
+  readonly isAggregated?: ((url: string) => boolean) | undefined;
 }
 
 const maxHeaderBytes = 64 * 1024;
@@ -128,7 +131,7 @@ export class Listener {
       begin(request, response);
     };
     server.on('request', withHeaderLimit(server, onHttp1Request));
-    handleUpgrades(server, begin);
+    handleUpgrades(server, begin, config.isAggregated);
     if (config.maxHttp2Streams > 0) listener.#http2 = enableHttp2(server, config, clock, begin);
     listener.#handshakes = new HandshakeQueue(server, clock, headersTimeoutMs);
     server.on('connection', closeIfReserved);
@@ -235,8 +238,9 @@ export class Listener {
     });
     try {
       const reply = await handler(context);
-      if (reply.type === 'stream') this.#streams.add(response);
-      else this.#setWriteDeadline(context);
+      const isOpenEnded = reply.type === 'relay' && isLongRunning(context.info);
+      if (reply.type === 'stream' || isOpenEnded) this.#streams.add(response);
+      else if (reply.type !== 'upgrade') this.#setWriteDeadline(context);
       await writeReply(context, reply, { maxWatchQueueBytes, maxUnreadMs: this.#writeTimeoutMs });
     } catch (error) {
       if (response.destroyed) return;

@@ -15,6 +15,8 @@ export interface HttpRequest {
   readonly complete: boolean;
   on(event: 'data', listener: (chunk: Buffer) => void): unknown;
   once(event: 'end' | 'error' | 'close', listener: () => void): unknown;
+  pipe(destination: Writable): unknown;
+  resume(): unknown;
   /** Resets only this request's stream. Absent for HTTP/1.1, which has no multiplexing. */
   reset?(): void;
 }

@@ -11,11 +11,14 @@ import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 export function handleUpgrades(
   server: Server,
   begin: (request: HttpRequest, response: HttpResponse) => void,
+  isAggregated: (url: string) => boolean = () => false,
 ): void {
   const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
+    const { url = '', headers } = request;
+    const isConnect = (connectPath.test(url) || isAggregated(url)) && canSwitch(headers);
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    if (activeResponse(socket) === undefined && (isWebSocketWatch(request) || isExec(request))) {
+    if (activeResponse(socket) === undefined && (isWebSocketWatch(request) || isConnect)) {
       socket.on('error', () => undefined); // A 'close' event follows.
       loadWebSocket().then(
         ({ WebSocketResponse }) => {
@@ -41,11 +44,12 @@ function isWebSocketWatch({ method, url = '', headers }: IncomingMessage): boole
   return isUpgrade && isWatch && 'sec-websocket-key' in headers && isSameOrigin(headers);
 }
 
-function isExec({ url = '', headers }: IncomingMessage): boolean {
+const connectPath =
+  /^\/api\/v1\/(?:namespaces\/[^/?]+\/(?:pods|services)|nodes)\/[^/?]+\/(?:exec|attach|portforward|proxy)(?:[/?]|$)/;
+
+function canSwitch(headers: IncomingMessage['headers']): boolean {
   const hasBody = Number(headers['content-length'] ?? 0) > 0 || 'transfer-encoding' in headers;
-  const isUpgrade = /^(?:websocket|SPDY\/3\.1)$/i.test(headers.upgrade ?? '') && !hasBody;
-  const isExecPath = /^\/api\/v1\/namespaces\/[^/?]+\/pods\/[^/?]+\/exec\?/.test(url);
-  return isUpgrade && isExecPath && isSameOrigin(headers);
+  return !hasBody && isSameOrigin(headers);
 }
 
 /**

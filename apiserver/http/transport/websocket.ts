@@ -1,7 +1,7 @@
 // Watches over WebSocket, which fabric8's Java client tries first. Each event is one message. The
 // filter chain sees an ordinary response. The handshake completes only when that response is a
-// successful watch, so errors are sent as plain HTTP. An exec request gets this response too, and
-// takes over its socket on success.
+// successful watch, so errors are sent as plain HTTP. Other upgrade requests get this response
+// too, and take over its socket on success.
 import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Writable } from 'node:stream';

@@ -81,6 +81,7 @@ export async function handleConvertedRead(
     case 'nothing':
     case 'text':
     case 'exec':
+    case 'proxy':
       return reply;
   }
 }

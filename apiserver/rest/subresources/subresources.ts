@@ -12,7 +12,7 @@ import { approvalRules } from './approval.js';
 import { bindPod } from './binding.js';
 import { evict } from './eviction.js';
 import { finalizeRules } from './finalize.js';
-import { connect } from './connect-stubs.js';
+import { connect } from './connect.js';
 import { ephemeralContainersRules, resizeRules } from './pod-resize-ephemeral-containers.js';
 import { scale } from './scale.js';
 import { statusRules } from './status.js';

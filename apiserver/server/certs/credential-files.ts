@@ -1,4 +1,5 @@
 // Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { KeyPair } from '../../pki/certificates.js';
 import { parsePemCertificates } from '../../auth/authentication/certificate-chain.js';
@@ -7,6 +8,7 @@ import {
   StaticTokenAuthenticator,
 } from '../../auth/authentication/bearer-token.js';
 import { UsageError, type Config } from '../../flags/config.js';
+import type { KeyPairFiles } from '../../flags/proxy-flags.js';
 import { readFlagFile, readFlagFileText } from '../flag-files.js';
 
 /** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
@@ -19,12 +21,18 @@ export interface Credentials {
   readonly proxyAuthorities: readonly string[];
   /** The key pair from --tls-cert-file or --cert-dir. */
   readonly serving: KeyPair | undefined;
+  /** The key pair from --kubelet-client-certificate. */
+  readonly kubeletClient: KeyPair | undefined;
+  /** The PEM bundle from --kubelet-certificate-authority. */
+  readonly kubeletCa: string | undefined;
+  /** The key pair from --proxy-client-cert-file. */
+  readonly proxyClient: KeyPair | undefined;
 }
 
 export type MutableCredentials = { -readonly [Name in keyof Credentials]: Credentials[Name] };
 
 export async function readCredentials(config: Config): Promise<MutableCredentials> {
-  const { tokenFile, clientCaFile, frontProxy } = config;
+  const { tokenFile, clientCaFile, frontProxy, kubelet, aggregation } = config;
   const servingFiles = servingFilesOf(config);
   const [tokens, clientCa, proxyCa, certificate, key] = await Promise.all([
     tokenFile === undefined
@@ -46,7 +54,24 @@ export async function readCredentials(config: Config): Promise<MutableCredential
     clientAuthorities: clientCa === undefined ? [] : [clientCa],
     proxyAuthorities: proxyCa === undefined ? [] : [proxyCa],
     serving: certificate === undefined || key === undefined ? undefined : { certificate, key },
+    kubeletClient: kubelet.clientFiles && (await readKeyPair(kubelet.clientFiles)),
+    kubeletCa:
+      kubelet.caFile &&
+      (await readFlagFile('kubelet-certificate-authority', kubelet.caFile, checkCertificate)),
+    proxyClient: aggregation?.clientFiles && (await readKeyPair(aggregation.clientFiles)),
   };
+}
+
+async function readKeyPair({ certificate, key }: KeyPairFiles): Promise<KeyPair> {
+  const pem = await readFlagFile(certificate.flag, certificate.path, checkCertificate);
+  return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]));
+}
+
+/** Throws if the key does not match, which happens while only one file has been replaced. */
+export function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
+  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
+    throw new Error('the private key does not match the certificate');
+  return { certificate, key };
 }
 
 /**

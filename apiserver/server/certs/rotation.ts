@@ -1,6 +1,6 @@
 // Rotates certificates at runtime: reloads the files that flags name, and renews generated
 // certificates before they expire. The server's CA lasts ten years and is replaced only at startup.
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { isFresh, openPki, type Pki, type PkiOptions } from '../../pki/pki.js';
@@ -8,6 +8,7 @@ import { sleep, systemTimeMs } from '../../../store/index.js';
 import { watchFiles } from '../file-watcher.js';
 import {
   checkCertificate,
+  parseKeyPair,
   servingCertFlag,
   assertDistinctProxyCas,
   servingFilesOf,
@@ -89,6 +90,26 @@ export function startCertificateRotation(config: Config, renewed: RotationDeps):
       parseKeyPair,
       (pair) => (credentials.serving = pair),
     );
+  for (const [name, paths] of [
+    ['kubeletClient', config.kubelet.clientFiles],
+    ['proxyClient', config.aggregation?.clientFiles],
+  ] as const) {
+    const known = credentials[name];
+    if (paths && known)
+      follow(
+        [paths.certificate.flag, paths.certificate.path, paths.key.path],
+        [known.certificate, known.key],
+        parseKeyPair,
+        (pair) => (credentials[name] = pair),
+      );
+  }
+  if (config.kubelet.caFile !== undefined)
+    follow(
+      ['kubelet-certificate-authority', config.kubelet.caFile],
+      [credentials.kubeletCa ?? ''],
+      parseCaBundle,
+      ([pem]) => (credentials.kubeletCa = pem),
+    );
   /** Repeats the startup check that user CAs and proxy CAs are distinct. */
   const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
     if (frontProxy.allowedNames.length === 0)
@@ -116,13 +137,6 @@ export function startCertificateRotation(config: Config, renewed: RotationDeps):
 }
 
 const parseCaBundle = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
-
-/** Throws if the key does not match, which happens while only one file has been replaced. */
-function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
-  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
-    throw new Error('the private key does not match the certificate');
-  return { certificate, key };
-}
 
 async function renewGeneratedCertificates({
   pki,

@@ -10,6 +10,7 @@ import type { FlowController } from '../../http/flow-control/controller.js';
 import type { HealthChecks } from '../../http/endpoints/healthz.js';
 import { indentBytes, prefersPretty } from '../../http/response/json-body.js';
 import type { ProtobufRenderer } from '../../http/response/protobuf-response.js';
+import type { SubresourceProxyDeps } from '../../http/proxy/subresource-proxy.js';
 import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../http/endpoints/oidc-discovery.js';
 import { CoreRoutes } from '../../http/endpoints/core-routes.js';
@@ -51,6 +52,7 @@ export interface HandlerDeps {
   readonly metrics: RequestMetrics;
   readonly fairness: FlowController;
   readonly protobuf: ProtobufRenderer;
+  readonly proxy: SubresourceProxyDeps;
   readonly health: HealthChecks;
   readonly failures: FailureLog;
   readonly onWarning: (text: string) => void;
@@ -111,6 +113,7 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     {
       metrics,
       protobuf: handlerDeps.protobuf,
+      proxy: handlerDeps.proxy,
       objectClock: deps.simulation?.clock,
       trace: handlerDeps.trace,
       hasWatchers: (resource) => deps.caches.for(resource).watcherCount > 0,

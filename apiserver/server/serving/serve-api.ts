@@ -12,6 +12,7 @@ import { RestHandler, type RestDeps } from '../../rest/rest-handler.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
+import { generatedKubeletClient } from '../certs/client-certificates.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
 import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
@@ -26,6 +27,16 @@ export interface ServedApi {
   /** The state that health checks report. */
   readonly state: ServerState;
   readonly testHooks: TestHooks;
+}
+
+function proxyDeps(config: Config, { credentials }: ServerContext, pki: Pki): HandlerDeps['proxy'] {
+  const generated = generatedKubeletClient(pki);
+  return {
+    frontProxy: config.frontProxy,
+    kubeletTimeoutMs: config.kubelet.timeoutMs,
+    kubeletClient: async () => credentials.kubeletClient ?? generated(),
+    kubeletCa: () => credentials.kubeletCa,
+  };
 }
 
 export async function serveApi(
@@ -53,6 +64,7 @@ export async function serveApi(
     metrics,
     fairness: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
+    proxy: proxyDeps(config, context, pki),
     health: withFailureLog(healthChecks(context, config, state), context.log),
     failures,
     address,

@@ -1,56 +1,72 @@
-// Stubs for log, exec, attach, portforward and proxy. There is no kubelet or endpoint behind this
-// server, so they return the errors that kube-apiserver returns when it cannot reach one. Pods
-// on simulated nodes are passed to the simulation.
+// Handles log, exec, attach, portforward and proxy. Pods on simulated nodes are passed to the
+// simulation. For all others it returns a target, to which only the HTTP layer connects.
 import { authorizationError } from '../../auth/authorization/authorizer.js';
 import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
 import {
-  ApiError,
   badRequest,
   forbidden,
+  internalError,
   serviceUnavailable,
+  type ApiError,
 } from '../../apimachinery/api-error.js';
-import type { GroupVersionKind, KubeObject } from '../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
+import { readBoolean } from '../query-options.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 import { checkLogOptions } from './log-options.js';
+
+const loadTargets = loadOnDemand(() => import('./proxy-targets.js'));
 
 export async function connect(rest: RestDeps, call: RestRequest): Promise<RestReply> {
   const { resource, subresource } = call;
   if (subresource === 'log') checkLogOptions(call.name ?? '', call.query);
-  else await admit(rest, call);
+  const options = subresource === 'log' ? connectionOptions(call) : await admit(rest, call);
   if (call.verb === 'get' && streams.has(subresource)) await requireCreatePermission(rest, call);
-  const { name, port } =
-    subresource === 'proxy' ? parseProxyTarget(call) : { name: call.name ?? '', port: '' };
+  const { name, ...endpoint } =
+    subresource === 'proxy'
+      ? parseProxyTarget(call)
+      : { scheme: '', name: call.name ?? '', port: '' };
   const object = await findObject(
     rest,
     withRequestChanges(call, { name, query: new URLSearchParams() }),
   );
-  if (resource.plural === 'services') {
-    const ports = getObjects(object, 'spec', 'ports');
-    if (/^\d+$/.test(port) && !ports.some((one) => one['port'] === Number(port)))
-      throw serviceUnavailable(`no service port ${port} found for service "${name}"`);
-    throw serviceUnavailable(`no endpoints available for service "${name}"`);
+  if (resource.plural === 'services') checkServicePort(object, endpoint.port);
+  if (resource.plural === 'pods') {
+    if (takesContainer.has(subresource ?? '')) checkContainer(options, object);
+    if (getString(object, 'spec', 'nodeName') === '') {
+      // An unscheduled Pod has no logs.
+      if (subresource === 'log') return { type: 'nothing' };
+      throw badRequest(`pod ${name} does not have a host assigned`);
+    }
+    const simulated = await rest.simulation?.connectToPod(rest, call, object);
+    if (simulated !== undefined) return simulated;
   }
-  if (resource.plural === 'nodes') {
-    throw serviceUnavailable(`error trying to reach service: no kubelet answers for node ${name}`);
-  }
-  if (takesContainer.has(subresource ?? '')) checkContainer(call, object);
+  const { proxy } = rest;
+  const request = { rest, call, object, options, ...endpoint };
+  const target = proxy && (await (await loadTargets()).findTarget({ ...request, proxy }));
+  if (target === undefined) throw unreachableError(resource.plural, object);
+  return { type: 'proxy', target };
+}
+
+function unreachableError(plural: string, object: KubeObject): ApiError {
+  const { name = '' } = object.metadata;
+  if (plural === 'services')
+    return serviceUnavailable(`no endpoints available for service "${name}"`);
+  if (plural === 'nodes')
+    return serviceUnavailable(`error trying to reach service: no kubelet answers for node ${name}`);
   const nodeName = getString(object, 'spec', 'nodeName');
-  if (nodeName === '') {
-    // An unscheduled Pod has no logs.
-    if (subresource === 'log') return { type: 'nothing' };
-    throw badRequest(`pod ${name} does not have a host assigned`);
-  }
-  const simulated = await rest.simulation?.connectToPod(rest, call, object);
-  if (simulated !== undefined) return simulated;
-  throw new ApiError(
-    500,
-    'InternalError',
-    `Internal error occurred: error dialing backend: no kubelet answers for node ${nodeName}`,
-  );
+  return internalError(`error dialing backend: no kubelet answers for node ${nodeName}`);
+}
+
+function checkServicePort(service: KubeObject, port: string): void {
+  const ports = getObjects(service, 'spec', 'ports');
+  const { name = '' } = service.metadata;
+  if (/^\d+$/.test(port) && !ports.some((one) => one['port'] === Number(port)))
+    throw serviceUnavailable(`no service port ${port} found for service "${name}"`);
 }
 
 const streams: ReadonlySet<string | undefined> = new Set(['exec', 'attach', 'portforward']);
@@ -71,12 +87,13 @@ async function requireCreatePermission(rest: RestDeps, call: RestRequest): Promi
 const takesContainer: ReadonlySet<string> = new Set(['log', 'exec', 'attach']);
 
 /** Checks that the named container exists, or that the Pod has only one if none is named. */
-function checkContainer({ name = '', query }: RestRequest, pod: KubeObject): void {
+function checkContainer(options: KubeObject, pod: KubeObject): void {
+  const { name = '' } = pod.metadata;
   const lists = ['initContainers', 'containers', 'ephemeralContainers'];
   const names = lists
     .flatMap((list) => getObjects(pod, 'spec', list))
     .map((one) => getString(one, 'name'));
-  const requested = query.get('container') ?? '';
+  const requested = getString(options, 'container');
   if (requested === '' && getObjects(pod, 'spec', 'containers').length > 1)
     throw badRequest(
       `a container name must be specified for pod ${name}, choose one of: [${names.join(' ')}]`,
@@ -87,6 +104,7 @@ function checkContainer({ name = '', query }: RestRequest, pod: KubeObject): voi
 
 /** Parses a proxy target, which may have a scheme and a port: `https:name:443`. */
 function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
+  scheme: string;
   name: string;
   port: string;
 } {
@@ -94,11 +112,15 @@ function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
   const [scheme = '', name = '', port = ''] = parts.length === 3 ? parts : ['', ...parts];
   if (parts.length > 3 || name === '' || !['', 'http', 'https'].includes(scheme))
     throw badRequest(`invalid ${resource.singular} request ${JSON.stringify(target)}`);
-  return { name, port };
+  return { scheme, name, port };
 }
 
-/** Runs admission before the Pod is looked up, so that webhooks and policies can deny a CONNECT. */
-async function admit(rest: RestDeps, call: RestRequest): Promise<void> {
+/**
+ * Runs admission before the Pod is looked up, so that webhooks and policies can deny a CONNECT.
+ * Returns the admitted options.
+ */
+async function admit(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
+  const options = connectionOptions(call);
   const {
     resource,
     subresource = '',
@@ -116,7 +138,7 @@ async function admit(rest: RestDeps, call: RestRequest): Promise<void> {
     subresource,
     namespace,
     name,
-    object: connectionOptions(resource.subresources[subresource]?.kind, call.query),
+    object: options,
     oldObject: undefined,
     user,
     isDryRun: false,
@@ -129,17 +151,22 @@ async function admit(rest: RestDeps, call: RestRequest): Promise<void> {
   };
   await rest.admission.mutate(request);
   await rest.admission.validate(request);
+  return request.object ?? options;
 }
 
 const booleanOptions = ['stdin', 'stdout', 'stderr', 'tty'];
 
-/** Builds PodExecOptions or a similar options object from the query. */
-function connectionOptions(kind: GroupVersionKind | undefined, query: URLSearchParams): KubeObject {
-  const options: KubeObject = { kind: kind?.kind ?? '', apiVersion: 'v1', metadata: {} };
+/** Builds PodExecOptions or a similar options object from the request. */
+function connectionOptions(call: RestRequest): KubeObject {
+  const { resource, subresource = '', query, subpath = '' } = call;
+  const kind = resource.subresources[subresource]?.kind.kind ?? '';
+  const options: KubeObject = { kind, apiVersion: 'v1', metadata: {} };
+  // The query of a proxy request belongs to its backend.
+  if (subresource === 'proxy') return subpath === '' ? options : { ...options, path: subpath };
   for (const name of booleanOptions)
-    if (query.has(name)) options[name] = /^(1|true)$/.test(query.get(name) ?? '');
-  for (const name of ['container', 'path']) if (query.has(name)) options[name] = query.get(name);
+    if (query.has(name)) options[name] = readBoolean(query, name) === true;
+  if (query.has('container')) options['container'] = query.get('container');
   if (query.has('command')) options['command'] = query.getAll('command');
-  if (query.has('ports')) options['ports'] = query.getAll('ports').map(Number);
+  if (query.has('ports')) options['ports'] = query.getAll('ports').join().split(',').map(Number);
   return options;
 }

@@ -1,0 +1,94 @@
+// The reverse proxy for kubelets, the proxy subresources and aggregated APIs. It streams both ways
+// with backpressure, passes protocol upgrades through, and ends when either side goes away.
+import type { ClientRequest } from 'node:http';
+import type { Socket } from 'node:net';
+import type { FrontProxyOptions } from '../../auth/authentication/request-header.js';
+import type { Reply, RequestContext } from '../request-context.js';
+import {
+  BackendError,
+  send,
+  type Backend,
+  type BackendHeaders,
+  type BackendResponse,
+} from './backend-request.js';
+import { requestHeaders, responseHeaders } from './headers.js';
+
+export interface ForwardOptions {
+  /** The decoded path. */
+  readonly path: string;
+  /** The query string without the leading '?'. */
+  readonly search: string;
+  /** They are added to the caller's headers. */
+  readonly headers?: BackendHeaders;
+  readonly frontProxy: FrontProxyOptions;
+}
+
+/** How long a backend may take to read what a client sent before it disconnected. */
+const lingerMs = 5_000;
+
+export const toRequestTarget = (path: string, search: string): string =>
+  encodeURI(path).replace(/[?#]/g, encodeURIComponent) + (search === '' ? '' : `?${search}`);
+
+/**
+ * Sends the request to the backend, and resolves when the response headers arrive.
+ * @throws BackendError
+ */
+export async function forward(
+  context: RequestContext,
+  backend: Backend,
+  { path, search, headers, frontProxy }: ForwardOptions,
+): Promise<BackendResponse> {
+  const { request, method, signal } = context;
+  // A slow backend would otherwise use up the seats of unrelated requests.
+  context.releaseSeats?.();
+  const writeBody = (outgoing: ClientRequest): void => {
+    request.pipe(outgoing);
+    // The client may have to finish sending before it reads an early response.
+    outgoing.once('close', () => request.resume());
+  };
+  const response = await send(backend, {
+    method,
+    path: toRequestTarget(path, search),
+    headers: { ...requestHeaders(context, frontProxy), ...headers },
+    signal,
+    writeBody: context.bodyBytes === 0 ? undefined : writeBody,
+  });
+  const { code, message, tunnel } = response;
+  if (tunnel !== undefined)
+    context.onFinish(() => {
+      tunnel.setTimeout(lingerMs, () => tunnel.destroy()).destroySoon();
+    });
+  else if (context.response.upgrade !== undefined && code < 400) {
+    message.destroy();
+    throw new BackendError(`invalid upgrade response: status code ${code}`);
+  }
+  return response;
+}
+
+/** Passes the backend's response to the client. `headers` replace those of the backend. */
+export function toReply(
+  context: RequestContext,
+  { code, message, tunnel }: BackendResponse,
+  headers: BackendHeaders = {},
+): Reply {
+  const { upgrade } = context.response;
+  if (tunnel === undefined || upgrade === undefined) {
+    const all = { ...responseHeaders(message.headers), ...headers };
+    return { type: 'relay', code, headers: all, body: message };
+  }
+  const start = (): void => {
+    const { socket } = upgrade.request;
+    const lines = message.rawHeaders.map((text, at) => text + (at % 2 === 0 ? ': ' : '\r\n'));
+    socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');
+    socket.unshift(upgrade.early);
+    join(socket, tunnel);
+  };
+  return { type: 'upgrade', code: 101, start };
+}
+
+function join(client: Socket, backend: Socket): void {
+  client.pipe(backend).pipe(client);
+  // A pipe does not end its destination if the source is reset.
+  if (backend.destroyed) client.end();
+  else backend.once('close', () => client.end());
+}

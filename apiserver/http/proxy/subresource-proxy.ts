@@ -1,0 +1,114 @@
+// Serves log, exec, attach, portforward and proxy, once the REST layer has chosen their target. It
+// is loaded on first use.
+import {
+  ApiError,
+  badRequest,
+  internalError,
+  serviceUnavailable,
+} from '../../apimachinery/api-error.js';
+import type { FrontProxyOptions } from '../../auth/authentication/request-header.js';
+import type { KeyPair } from '../../pki/certificates.js';
+import type { ProxyTarget } from '../../rest/rest-request.js';
+import { tlsOptionsFor } from '../../webhook-client/webhook-agent.js';
+import type { Reply, RequestContext } from '../request-context.js';
+import { authorityOf, BackendError, readText, send, type Backend } from './backend-request.js';
+import { forward, toReply, toRequestTarget } from './reverse-proxy.js';
+
+export interface SubresourceProxyDeps {
+  readonly frontProxy: FrontProxyOptions;
+  readonly kubeletTimeoutMs: number;
+  readonly kubeletClient: () => Promise<KeyPair>;
+  /** Returns undefined if the certificates of kubelets are not verified. */
+  readonly kubeletCa: () => string | undefined;
+}
+
+const workloadConnectTimeoutMs = 30_000;
+const maxErrorBytes = 50_000;
+
+export async function proxySubresource(
+  context: RequestContext,
+  target: ProxyTarget,
+  deps: SubresourceProxyDeps,
+): Promise<Reply> {
+  const { type, path, search } = target;
+  if (type === 'stream' && context.response.upgrade === undefined)
+    throw badRequest('Upgrade request required');
+  const backend = await toBackend(target, deps);
+  try {
+    if (type === 'log') return await streamLog(context, backend, target);
+    if (type === 'proxy') return await proxy(context, backend, target, deps);
+    const { frontProxy } = deps;
+    return toReply(context, await forward(context, backend, { path, search, frontProxy }));
+  } catch (error) {
+    if (!(error instanceof BackendError)) throw error;
+    if (type === 'proxy')
+      throw serviceUnavailable(`error trying to reach service: ${error.message}`);
+    if (type === 'stream') throw internalError(`error dialing backend: ${error.message}`);
+    const url = `https://${authorityOf(backend)}${toRequestTarget(path, search)}`;
+    throw new ApiError(500, '', `Get ${JSON.stringify(url)}: ${error.message}`);
+  }
+}
+
+async function toBackend(target: ProxyTarget, deps: SubresourceProxyDeps): Promise<Backend> {
+  const { host, port, transport, serverName = host } = target;
+  if (transport !== 'kubelet') {
+    // As in kube-apiserver, a workload gets no client certificate, and its own is not verified.
+    const tls = transport === 'https' ? { rejectUnauthorized: false } : undefined;
+    return { host, port, tls, connectTimeoutMs: workloadConnectTimeoutMs };
+  }
+  const caBundle = deps.kubeletCa();
+  const tls = tlsOptionsFor({
+    names: [serverName],
+    caBundle,
+    skipsVerification: caBundle === undefined || target.skipsVerification === true,
+    caller: await deps.kubeletClient(),
+  });
+  return { host, port, tls, connectTimeoutMs: deps.kubeletTimeoutMs };
+}
+
+/** The kubelet reports errors as text, which becomes a Status. */
+async function streamLog(
+  { signal }: RequestContext,
+  backend: Backend,
+  target: ProxyTarget,
+): Promise<Reply> {
+  const path = toRequestTarget(target.path, target.search);
+  const { code, message } = await send(backend, { method: 'GET', path, headers: {}, signal });
+  if (code < 300)
+    return { type: 'relay', code: 200, headers: { 'Content-Type': 'text/plain' }, body: message };
+  const text = await readText(message, maxErrorBytes);
+  if (code === 400) throw badRequest(text);
+  if (code === 404) throw new ApiError(404, 'NotFound', text);
+  // A 401 or 403 concerns this server's certificate. A client would take it for its own.
+  throw internalError(code === 500 ? text : `the kubelet responded with ${code}: ${text}`);
+}
+
+async function proxy(
+  context: RequestContext,
+  backend: Backend,
+  { path, search }: ProxyTarget,
+  { frontProxy }: SubresourceProxyDeps,
+): Promise<Reply> {
+  const { info, method, request, response } = context;
+  const prefix = toRequestTarget(info.path.slice(0, info.path.length - path.length), '');
+  // Relative links in a page resolve only below a path that ends with a slash.
+  if (path === '' && (method === 'GET' || method === 'HEAD') && response.upgrade === undefined) {
+    const headers = { Location: prefix + toRequestTarget('/', search) };
+    return { type: 'bytes', code: 301, contentType: 'text/plain', body: new Uint8Array(), headers };
+  }
+  const host = String(request.headers[':authority'] ?? request.headers.host ?? '');
+  const headers = {
+    host,
+    'x-forwarded-uri': toRequestTarget(info.path, ''),
+    'x-forwarded-host': host,
+    'x-forwarded-proto': 'https',
+  };
+  const options = { path: path || '/', search, headers, frontProxy };
+  const answer = await forward(context, backend, options);
+  // A redirect within the backend must lead through the proxy again.
+  const [, authority, rest] =
+    /^(?:(?:https?:)?\/\/([^/]*))?(\/.*)$/.exec(answer.message.headers.location ?? '') ?? [];
+  const isOwn = authority === undefined || [host, authorityOf(backend)].includes(authority);
+  const needsPrefix = rest !== undefined && isOwn && !rest.startsWith(prefix);
+  return toReply(context, answer, needsPrefix ? { Location: prefix + rest } : {});
+}

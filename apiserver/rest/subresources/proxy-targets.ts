@@ -1,0 +1,182 @@
+// Chooses the address and the path for a request to a kubelet, a Pod or a Service. The addresses
+// come from objects that users write, so kube-apiserver's restrictions apply, and simulated
+// addresses are never chosen. It is loaded on first use.
+import { lookup } from 'node:dns/promises';
+import { BlockList, isIP } from 'node:net';
+import { createEntryGetter } from '../../admission/listers.js';
+import { badRequest, internalError, serviceUnavailable } from '../../apimachinery/api-error.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { getInt, getObjects, getString } from '../../kinds/validation/field-accessors.js';
+import { readyEndpoints } from '../../webhook-client/service-resolver.js';
+import { readBoolean } from '../query-options.js';
+import type { ProxyDeps, RestDeps } from '../rest-deps.js';
+import type { ProxyTarget, RestRequest } from '../rest-request.js';
+
+export interface TargetRequest {
+  readonly rest: RestDeps;
+  readonly proxy: ProxyDeps;
+  readonly call: RestRequest;
+  /** The Node, Pod or Service. */
+  readonly object: KubeObject;
+  /** PodExecOptions or a similar object, after admission. */
+  readonly options: KubeObject;
+  /** From the name of a proxy request. They are empty if it has none. */
+  readonly scheme: string;
+  readonly port: string;
+}
+
+type Address = Pick<ProxyTarget, 'host' | 'port' | 'transport' | 'serverName'>;
+
+/** Returns undefined if there is nothing to connect to. */
+export async function findTarget(request: TargetRequest): Promise<ProxyTarget | undefined> {
+  const { call, options } = request;
+  if (call.subresource !== 'proxy') return kubeletTarget(request);
+  const { plural } = call.resource;
+  const find = plural === 'nodes' ? nodeAddress : plural === 'pods' ? podAddress : serviceAddress;
+  const address = await find(request);
+  if (address === undefined) return undefined;
+  if (!isGlobalUnicast(address.host)) throw badRequest('address not allowed');
+  const path = getString(options, 'path');
+  return { ...address, type: 'proxy', path, search: call.search ?? '' };
+}
+
+const readCore = async (
+  { catalog, caches }: RestDeps,
+  plural: string,
+  path: string,
+): Promise<KubeObject | undefined> =>
+  (await createEntryGetter(catalog, caches)({ group: '', version: 'v1', plural }, path))?.read();
+
+const isSimulated = async ({ services }: ProxyDeps, host: string): Promise<boolean> =>
+  (await services.simulated?.includes(host)) === true;
+
+/** A kubelet always reports its port, so a Node without one was written by hand. */
+async function kubeletAddress(proxy: ProxyDeps, node: KubeObject): Promise<Address | undefined> {
+  const port = getInt(node, 'status', 'daemonEndpoints', 'kubeletEndpoint', 'Port');
+  if (port === 0) return undefined;
+  const addresses = getObjects(node, 'status', 'addresses');
+  const [preferred] = proxy.kubeletAddressTypes.flatMap((type) =>
+    addresses.filter((each) => each['type'] === type),
+  );
+  const serverName = getString(preferred, 'address');
+  if (serverName === '')
+    throw internalError(
+      `no preferred addresses found; known addresses: ${JSON.stringify(addresses)}`,
+    );
+  if (await isSimulated(proxy, serverName)) return undefined;
+  // The name is resolved only once, so that the checked address is the one that is dialed.
+  const { address: host } = await lookup(serverName, { verbatim: false }).catch(() => {
+    throw internalError(
+      `error dialing backend: dial tcp: lookup ${serverName}: no such host (see --kubelet-preferred-address-types)`,
+    );
+  });
+  if (await isSimulated(proxy, host)) return undefined;
+  return { host, port, serverName, transport: 'kubelet' };
+}
+
+async function kubeletTarget(request: TargetRequest): Promise<ProxyTarget | undefined> {
+  const { rest, proxy, call, object: pod, options } = request;
+  const nodeName = getString(pod, 'spec', 'nodeName');
+  const node = await readCore(rest, 'nodes', nodeName);
+  const address = node && (await kubeletAddress(proxy, node));
+  if (address === undefined) return undefined;
+  const podPath = `${call.namespace ?? ''}/${call.name ?? ''}`;
+  const container =
+    getString(options, 'container') || getString(getObjects(pod, 'spec', 'containers')[0], 'name');
+  if (call.subresource === 'log')
+    return {
+      ...address,
+      type: 'log',
+      path: `/containerLogs/${podPath}/${container}`,
+      search: logQuery(call.query),
+      skipsVerification: readBoolean(call.query, 'insecureSkipTLSVerifyBackend'),
+    };
+  const path =
+    call.subresource === 'portforward'
+      ? `/portForward/${podPath}`
+      : `/${call.subresource ?? ''}/${podPath}/${container}`;
+  return { ...address, type: 'stream', path, search: streamQuery(options) };
+}
+
+function logQuery(query: URLSearchParams): string {
+  const result = new URLSearchParams();
+  for (const name of ['follow', 'previous', 'timestamps'])
+    if (readBoolean(query, name) === true) result.set(name, 'true');
+  for (const name of ['limitBytes', 'sinceSeconds', 'sinceTime', 'tailLines']) {
+    const value = query.get(name);
+    if (value) result.set(name, value);
+  }
+  return result.toString();
+}
+
+/** The kubelet has its own names for the options. */
+const streamParameters = { stdin: 'input', stdout: 'output', stderr: 'error', tty: 'tty' };
+
+function streamQuery(options: KubeObject): string {
+  const { command, ports } = options;
+  const result = new URLSearchParams();
+  for (const word of Array.isArray(command) ? command : [])
+    if (typeof word === 'string') result.append('command', word);
+  for (const [option, parameter] of Object.entries(streamParameters))
+    if (options[option] === true) result.set(parameter, '1');
+  if (Array.isArray(ports)) result.set('port', ports.map(Number).join(','));
+  return result.toString();
+}
+
+const transportOf = (scheme: string): 'http' | 'https' => (scheme === 'https' ? 'https' : 'http');
+
+function parsePort(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535) return Number(text);
+  throw badRequest(`invalid port ${JSON.stringify(text)}`);
+}
+
+async function nodeAddress(request: TargetRequest): Promise<Address | undefined> {
+  const { proxy, object, scheme, port } = request;
+  const kubelet = await kubeletAddress(proxy, object);
+  if (kubelet === undefined || port === '' || parsePort(port) === kubelet.port) return kubelet;
+  return { host: kubelet.host, port: parsePort(port), transport: transportOf(scheme) };
+}
+
+const podIps = (pod: KubeObject | undefined): string[] => [
+  getString(pod, 'status', 'podIP'),
+  ...getObjects(pod, 'status', 'podIPs').map((each) => getString(each, 'ip')),
+];
+
+async function podAddress(request: TargetRequest): Promise<Address | undefined> {
+  const { proxy, object: pod, scheme, port } = request;
+  const host = podIps(pod).find((ip) => ip !== '') ?? '';
+  if (await isSimulated(proxy, host)) return undefined;
+  const [first] = getObjects(pod, 'spec', 'containers').flatMap((one) => getObjects(one, 'ports'));
+  const fallback = getInt(first, 'containerPort') || (scheme === 'https' ? 443 : 80);
+  return { host, port: port === '' ? fallback : parsePort(port), transport: transportOf(scheme) };
+}
+
+async function serviceAddress(request: TargetRequest): Promise<Address | undefined> {
+  const { rest, proxy, object: service, scheme, port } = request;
+  const { namespace = '', name = '' } = service.metadata;
+  const numbered = getObjects(service, 'spec', 'ports').find(
+    (each) => String(getInt(each, 'port')) === port,
+  );
+  const slices = await proxy.services.endpointSlices(namespace, name);
+  const ready = [...readyEndpoints(slices, numbered ? getString(numbered, 'name') : port)];
+  const start = Math.floor(rest.random() * ready.length);
+  for (const { address, podName } of [...ready.slice(start), ...ready.slice(0, start)]) {
+    // Anyone who may write Endpoints could otherwise reach any host through this server.
+    const pod = await readCore(rest, 'pods', `${namespace}/${podName}`);
+    if (podIps(pod).includes(address.host) && !(await isSimulated(proxy, address.host)))
+      return { ...address, transport: transportOf(scheme) };
+  }
+  return undefined;
+}
+
+const notGlobalUnicast = new BlockList();
+for (const range of ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/4'])
+  notGlobalUnicast.addSubnet(range.split('/')[0] ?? '', Number(range.split('/')[1]));
+notGlobalUnicast.addAddress('255.255.255.255');
+notGlobalUnicast.addSubnet('::', 127, 'ipv6');
+notGlobalUnicast.addSubnet('fe80::', 10, 'ipv6');
+notGlobalUnicast.addSubnet('ff00::', 8, 'ipv6');
+
+/** Private ranges count as global, as in Go. IPv4 rules also match IPv4-mapped addresses. */
+export const isGlobalUnicast = (host: string): boolean =>
+  isIP(host) !== 0 && !notGlobalUnicast.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4');
