@@ -176,6 +176,18 @@ export const mayImport = {
     'apiserver/bootstrap',
     'store/index',
   ],
+  'apiserver/aggregator': [
+    ...apiBase,
+    'apiserver/storage',
+    'apiserver/kinds',
+    'apiserver/auth',
+    'apiserver/pki',
+    'apiserver/webhook-client',
+    'apiserver/rest',
+    'apiserver/http',
+    'apiserver/controllers/framework',
+    'store/index',
+  ],
   'apiserver/simulated-nodes': [
     'apiserver/bootstrap',
     ...apiBase,

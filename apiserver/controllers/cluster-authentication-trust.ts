@@ -8,7 +8,7 @@ import { equalJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { pemBlocks } from '../apimachinery/pem.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import { caCommonName } from '../pki/pki.js';
+import { caCommonName, frontProxyCaName } from '../pki/pki.js';
 import { startInformer } from '../storage/informer.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
@@ -121,7 +121,8 @@ function* mergeCaBundles(
 function shouldKeepCertificate(pem: string, own: string, nowMs: number): boolean {
   try {
     const { subject, validTo } = new X509Certificate(pem);
-    const isWithdrawn = subject === `CN=${caCommonName}` && !own.includes(pem.trimEnd());
+    const isGenerated = [caCommonName, frontProxyCaName].some((name) => subject === `CN=${name}`);
+    const isWithdrawn = isGenerated && !own.includes(pem.trimEnd());
     return !isWithdrawn && Date.parse(validTo) > nowMs;
   } catch {
     return false;

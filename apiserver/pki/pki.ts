@@ -39,11 +39,13 @@ export interface PkiOptions {
 
 const dayMs = 24 * 3600 * 1000;
 const caValidityDays = 3650;
-const leafValidityDays = 365;
+export const leafValidityDays = 365;
 const renewBeforeMs = 30 * dayMs;
 /** Certificates are backdated, because client clocks may be behind. */
 const backdateMs = 3600 * 1000;
 export const caCommonName = 'frontdesk-ca';
+export const frontProxyCaName = 'frontdesk-front-proxy-ca';
+export const frontProxyClientName = 'front-proxy-client';
 export const adminName = 'kubernetes-admin';
 
 export async function openPki(options: PkiOptions): Promise<Pki> {
@@ -108,6 +110,20 @@ export async function issueClientCertificate(
   const { createClientCertificate } = await loadCertificates();
   const issuer = { certificate: authority, key: authorityKey };
   return createClientCertificate(issuer, caCommonName, subject, validity(nowMs, leafValidityDays));
+}
+
+/** Loads or generates a further CA. Without a directory, it is not stored. */
+export async function openCa(
+  directory: string | undefined,
+  fileName: string,
+  commonName: string,
+  nowMs: number,
+): Promise<KeyPair> {
+  const found = directory === undefined ? undefined : await read(directory, fileName);
+  if (found && isFresh(found, nowMs)) return found;
+  const ca = (await loadCertificates()).createCa(commonName, validity(nowMs, caValidityDays));
+  if (directory !== undefined) await keep(directory, fileName, ca);
+  return ca;
 }
 
 export type CsrSigner = (template: CertificateTemplate) => Promise<string>;

@@ -28,6 +28,7 @@ import { Timeline } from '../storage/revision-timeline.js';
 import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
 import { systemClock, Trace } from '../../store/index.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
+import type { Aggregation } from './aggregation.js';
 import { createApi } from './create-api.js';
 import { selectControllers } from './enabled-controllers.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
@@ -204,19 +205,24 @@ async function serve(
   bootstrapTokens.open(createObjectFinder(deps));
   const caBundle = await prepare(config, context, deps, pki, controllers);
   authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
-  const served = await serveApi(config, context, deps, access, pki);
+  const aggregation = await openAggregation(config, context, deps, caBundle);
+  const aggregator = aggregation?.aggregator;
+  const served = await serveApi(config, { ...context, aggregator }, deps, access, pki);
   const { url, state, metrics, listener } = served;
   const kubeconfigPath = await resolveKubeconfigPath(config, url);
   const kubeconfigs = new Kubeconfigs(url, caBundle, pki);
   const caConsumers = { listener, authenticator: access.authenticator };
   await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
   startCertificateRotation(config, { ...context, pki, trust: caBundle });
-  const options = controllersOptions(config, context, deps, served, { rootCa: caBundle, pki });
+  const options = {
+    ...controllersOptions(config, context, deps, served, { rootCa: caBundle, pki }),
+    aggregatedApis: aggregator,
+  };
   await startControllers(options, coreControllers);
   await serveEtcdClients(config, context, pki, caBundle);
   void warnAboutUnboundUsers(config, context, access.rbac);
   // No client request depends on the remaining controllers having started.
-  void startControllers(options, controllers);
+  void startControllers(options, controllers.concat(aggregation?.controller ?? []));
   if (simulation === undefined) hintAtSimulation(deps, context.log);
   else simulation.start({ ...options, leadership: context.leadership, report: options.onError });
   const testSupport = await prepareForTests(config, context, deps, served.testHooks);
@@ -245,6 +251,19 @@ async function serve(
       await lifetime.end();
     },
   };
+}
+
+async function openAggregation(
+  config: Config,
+  context: ServerContext,
+  deps: RestDeps,
+  caBundle: CaBundle,
+): Promise<Aggregation | undefined> {
+  if (config.aggregation === undefined) return undefined;
+  const { startAggregation } = await import('./aggregation.js');
+  return startAggregation(config, context, deps, () => {
+    caBundle.renewed();
+  });
 }
 
 async function openAuthentication(config: Config, context: ServerContext, pki: Pki) {

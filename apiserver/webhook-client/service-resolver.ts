@@ -37,7 +37,7 @@ export interface ServiceLookup {
 
 const httpsPort = 443;
 
-const hostAndPort = (url: string): { readonly host: string; readonly port: number } => {
+export const hostAndPort = (url: string): { readonly host: string; readonly port: number } => {
   const { hostname, port } = new URL(url);
   return { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? httpsPort : Number(port) };
 };

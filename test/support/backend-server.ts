@@ -1,9 +1,12 @@
 // A server on loopback that stands for a kubelet, a Pod or an extension API server, and an
 // interceptor that keeps connections to made-up addresses on this machine.
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import { onTestFinished } from './cleanup.js';
 
@@ -70,3 +73,13 @@ export function interceptConnections(): string[] {
   onTestFinished(() => spy.mockRestore());
   return hosts;
 }
+
+/** Writes certificates or other files for flags. Returns a function that gives a file's path. */
+export async function writeFiles(files: Record<string, string>) {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  for (const [name, content] of Object.entries(files))
+    await writeFile(join(directory, name), content);
+  return (name) => join(directory, name);
+}
+

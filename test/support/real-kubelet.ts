@@ -92,7 +92,7 @@ const run = (program, ...args) => execFileSync(program, args, { encoding: 'utf8'
  * the KubeletConfiguration. By default, the kubelet's own API accepts every request.
  * @throws Error unless the process was started by `runIsolated`.
  */
-export async function startRealKubelet(kubeconfigPath: string, config = {}) {
+export async function startRealKubelet(kubeconfigPath: string, config = {}, moreFlags: string[] = []) {
   if (fs.readFileSync('/proc/self/uid_map', 'utf8').trim().replaceAll(/\s+/g, ' ') !== idMap)
     throw new Error('startRealKubelet must be called by a script that runIsolated started');
   // Standard input closes if the parent dies. Exiting then ends the namespaces.
@@ -118,6 +118,7 @@ export async function startRealKubelet(kubeconfigPath: string, config = {}) {
     `--kubeconfig=${kubeconfigPath}`,
     `--hostname-override=${realNode.name}`,
     `--node-ip=${realNode.ip}`,
+    ...moreFlags,
   ];
   const isHealthy = () =>
     fetch('http://127.0.0.1:10248/healthz').then(

@@ -1,7 +1,7 @@
 // Deletes all objects of the given resources concurrently, in one namespace or in all. Reports the
 // objects that remain because of finalizers, a grace period or a rejected deletion. Objects that
 // are already terminating are not deleted again.
-import { ApiError, staleObject } from '../../apimachinery/api-error.js';
+import { ApiError, staleObject, type QualifiedResource } from '../../apimachinery/api-error.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
@@ -16,7 +16,7 @@ import { inParallel } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface RemainingObject {
-  readonly resource: Resource;
+  readonly resource: QualifiedResource;
   readonly finalizers: readonly string[];
   /** The error that rejected the deletion, such as a denial or timeout in a webhook or policy. */
   readonly deletionError?: ApiError;

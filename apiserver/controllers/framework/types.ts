@@ -4,6 +4,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { CsrSigner } from '../../pki/pki.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { Clock } from '../../../store/index.js';
+import type { AggregatedApis } from './aggregated-apis.js';
 
 export interface Controller {
   /** The name used in --controllers. */
@@ -43,6 +44,8 @@ export interface ControllerSettings {
   readonly address?: ServerAddress | undefined;
   /** The CA that verifies the server's certificate. If undefined, it is not published. */
   readonly rootCa?: RootCa | undefined;
+  /** Undefined if aggregation is off. */
+  readonly aggregatedApis?: AggregatedApis | undefined;
 }
 
 export interface RootCa {

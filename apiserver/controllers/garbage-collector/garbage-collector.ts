@@ -4,11 +4,18 @@
 // race only causes a retry.
 import type { KubeObject, ObjectMeta, OwnerReference } from '../../apimachinery/kube-object.js';
 import { parseApiVersion } from '../../apimachinery/kube-object.js';
-import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { startInformer, type InformerEvent } from '../../storage/informer.js';
+import { startAggregatedInformers } from './aggregated-informers.js';
+import { DependentClient, isAggregated } from './dependent-client.js';
+import {
+  resourceKey,
+  type AggregatedApis,
+  type AggregatedResource,
+} from '../framework/aggregated-apis.js';
+import { stopOnAbort } from '../framework/leader-election.js';
 import { classifyOwners, type Owner } from './classify-owners.js';
 import { OwnerGraph, type Dependent } from './owner-graph.js';
 import {
@@ -20,16 +27,13 @@ import {
   removeOwnerReferences,
 } from './owner-references.js';
 import type { ControllerContext } from '../framework/types.js';
-import {
-  updateIfUnchanged,
-  controllerClient,
-  objectRef,
-  ignoreNotFoundOrConflict,
-} from '../framework/client.js';
+import { controllerUser, controllerClient, objectRef } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { inParallel, defaultConcurrency } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import { copyString } from '../../apimachinery/json/util.js';
+
+const controllerName = 'generic-garbage-collector';
 
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
   new GarbageCollector(context).start();
@@ -37,28 +41,66 @@ export const startGarbageCollector = (context: ControllerContext): Promise<void>
 class GarbageCollector {
   private readonly context: ControllerContext;
   private readonly rest: RestDeps;
-  private readonly client: LocalClient;
+  private readonly client: DependentClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
   /** The UIDs of cached owners. The value is undefined if the owner is being deleted. */
   private readonly liveUids = new WeakMap<StoredEntry, string | undefined>();
-  /** The UIDs of owners in foreground deletion whose dependents have all been queued. */
-  private readonly dependentsQueued = new Set<string>();
+  /** The owners in foreground deletion whose dependents have all been queued, by UID. */
+  private readonly dependentsQueued = new Map<string, Dependent>();
+  /** The objects with an owner whose kind an extension API server may serve later. */
+  private readonly unresolved = new Map<string, Dependent>();
   /** The watched storage paths. All versions of a resource share one. */
   private readonly watchedPaths = new Set<string>();
   /** The registry's generation at the last scan for new resources. */
   private generation = 0;
 
   constructor(context: ControllerContext) {
-    const { rest } = context;
+    const { rest, aggregatedApis, signal } = context;
     this.context = context;
     this.rest = rest;
-    this.client = controllerClient(rest, 'generic-garbage-collector');
+    this.client = new DependentClient(
+      controllerClient(rest, controllerName),
+      aggregatedApis?.client(controllerUser(controllerName), signal),
+    );
     this.queue = new WorkQueue((item) => this.reconcile(item), context, defaultConcurrency);
   }
 
   async start(): Promise<void> {
     await this.watchNewResources();
+    if (this.context.aggregatedApis) this.watchAggregated(this.context.aggregatedApis);
+  }
+
+  private watchAggregated(apis: AggregatedApis): void {
+    const itemOf = (resource: AggregatedResource, { metadata }: KubeObject): Dependent =>
+      aggregatedItem(resource, metadata.namespace, metadata.name ?? '');
+    startAggregatedInformers({
+      ...this.context,
+      apis,
+      user: controllerUser(controllerName),
+      onUpsert: (resource, object) => {
+        const item = itemOf(resource, object);
+        const { ownerReferences = [], deletionTimestamp } = object.metadata;
+        const hadOwners = this.graph.has(item);
+        this.graph.set(
+          item,
+          ownerReferences.map(({ uid }) => uid),
+        );
+        if (ownerReferences.length > 0 || deletionTimestamp !== undefined)
+          this.queue.add(item.id, item);
+        // The update may have unblocked an owner in foreground deletion.
+        if (hadOwners)
+          for (const owner of this.dependentsQueued.values()) this.queue.add(owner.id, owner);
+      },
+      onDelete: (resource, object) => {
+        this.onDelete(itemOf(resource, object), object.metadata);
+      },
+    });
+    const retryUnresolved = (): void => {
+      for (const item of this.unresolved.values()) this.queue.add(item.id, item);
+      this.unresolved.clear();
+    };
+    stopOnAbort(this.context.signal, apis.onChange(retryUnresolved));
   }
 
   /** Starts watching resources that are not watched yet. CRDs add resources at run time. */
@@ -103,8 +145,12 @@ class GarbageCollector {
     }
     // Skips decoding a deleted object if no object has an owner.
     if (before === undefined || this.graph.isEmpty) return;
-    const { metadata } = before;
-    this.graph.set(this.toItem(resource, before), []);
+    this.onDelete(this.toItem(resource, before), before.metadata);
+  }
+
+  private onDelete(item: Dependent, metadata: ObjectMeta): void {
+    this.graph.set(item, []);
+    this.unresolved.delete(item.id);
     this.dependentsQueued.delete(metadata.uid ?? '');
     this.enqueueDependents(metadata.uid ?? '');
     // An owner in foreground deletion may have been waiting for this dependent.
@@ -167,7 +213,7 @@ class GarbageCollector {
   /** Reconciles the current state of one object. */
   private async reconcile(item: Dependent): Promise<void> {
     await yieldBeforeItem(this.cached(item)?.sizeBytes);
-    const object = await ignoreNotFoundOrConflict(this.client.get(item));
+    const object = await this.client.get(item);
     if (object === undefined) return;
     const { deletionTimestamp, finalizers = [], ownerReferences = [] } = object.metadata;
     if (deletionTimestamp !== undefined) {
@@ -188,6 +234,11 @@ class GarbageCollector {
     references: readonly OwnerReference[],
   ): Promise<void> {
     const { uid = '', resourceVersion, namespace } = object.metadata;
+    if (
+      this.context.aggregatedApis &&
+      references.some((each) => !this.resolveOwner(each, namespace))
+    )
+      this.unresolved.set(item.id, item);
     const { stale, hasWaitingOwner } = await classifyOwners(references, (reference) =>
       this.fetchOwner(reference, namespace),
     );
@@ -199,7 +250,7 @@ class GarbageCollector {
     const propagationPolicy =
       hasWaitingOwner && hasDependents ? 'Foreground' : propagationPolicyOf(object);
     const preconditions = { uid, resourceVersion };
-    await ignoreNotFoundOrConflict(this.client.delete(item, { propagationPolicy, preconditions }));
+    await this.client.delete(item, { propagationPolicy, preconditions });
   }
 
   private async fetchOwner(
@@ -209,7 +260,7 @@ class GarbageCollector {
     const item = this.resolveOwner(reference, namespace);
     if (item === undefined) return 'unknown';
     await yieldBeforeItem(this.cached(item)?.sizeBytes);
-    const owner = await ignoreNotFoundOrConflict(this.client.get(item));
+    const owner = await this.client.get(item);
     if (owner !== undefined)
       return { uid: owner.metadata.uid, isDeletingDependents: isInForegroundDeletion(owner) };
     // The 404 may mean that the owner's resource is no longer served.
@@ -220,7 +271,7 @@ class GarbageCollector {
     const { uid = '' } = owner.metadata;
     await inParallel(this.dependentsOf(owner), async (dependent) => {
       await yieldBeforeItem(this.cached(dependent)?.sizeBytes);
-      await this.change(dependent, (object) => removeOwnerReferences(object, [uid]));
+      await this.client.change(dependent, (object) => removeOwnerReferences(object, [uid]));
     });
     await this.removeFinalizer(item, owner, orphanFinalizer);
   }
@@ -233,7 +284,7 @@ class GarbageCollector {
     const { uid = '' } = owner.metadata;
     const dependents = this.dependentsOf(owner);
     if (!this.dependentsQueued.has(uid)) {
-      this.dependentsQueued.add(uid);
+      this.dependentsQueued.set(uid, item);
       for (const dependent of dependents) this.queue.add(dependent.id, dependent);
     }
     for (const dependent of dependents) if (await this.isBlocking(dependent, owner)) return;
@@ -249,7 +300,7 @@ class GarbageCollector {
 
   private async isBlocking(dependent: Dependent, owner: KubeObject): Promise<boolean> {
     await yieldBeforeItem(this.cached(dependent)?.sizeBytes);
-    const object = await ignoreNotFoundOrConflict(this.client.get(dependent));
+    const object = await this.client.get(dependent);
     const reference = object?.metadata.ownerReferences?.find(
       ({ uid }) => uid === owner.metadata.uid,
     );
@@ -281,41 +332,35 @@ class GarbageCollector {
         const item = this.resolveOwner(reference, namespace);
         const entry = item && this.cached(item);
         await yieldBeforeItem(entry?.sizeBytes);
-        const owner = entry?.parse();
+        const owner = item && isAggregated(item) ? await this.client.get(item) : entry?.parse();
         if (owner?.metadata.uid === reference.uid) pending.push(owner);
       }
     }
     return false;
   }
 
-  private async change(item: Dependent, change: (object: KubeObject) => boolean): Promise<void> {
-    await ignoreNotFoundOrConflict(this.client.change(item, change));
-  }
-
   private async dropReferences(
     item: Dependent,
-    { metadata: { resourceVersion } }: KubeObject,
+    seen: KubeObject,
     references: readonly OwnerReference[],
   ): Promise<void> {
     const uids = references.map((reference) => reference.uid);
     const drop = (object: KubeObject): boolean => removeOwnerReferences(object, uids);
-    await updateIfUnchanged(this.client, item, resourceVersion, drop);
+    await this.client.changeIfUnchanged(item, seen, drop);
   }
 
   /** Removes a finalizer, provided the owner is unchanged since its dependents were processed. */
-  private async removeFinalizer(
-    item: Dependent,
-    { metadata: { resourceVersion } }: KubeObject,
-    name: string,
-  ): Promise<void> {
-    await updateIfUnchanged(this.client, item, resourceVersion, ({ metadata }) => {
+  private async removeFinalizer(item: Dependent, seen: KubeObject, name: string): Promise<void> {
+    await this.client.changeIfUnchanged(item, seen, ({ metadata }) => {
       metadata.finalizers = (metadata.finalizers ?? []).filter((other) => other !== name);
       if (metadata.finalizers.length === 0) delete metadata.finalizers;
       return true;
     });
   }
 
-  private cached({ resource, namespace, name }: Dependent): StoredEntry | undefined {
+  private cached(item: Dependent): StoredEntry | undefined {
+    if (isAggregated(item)) return undefined;
+    const { resource, namespace, name } = item;
     return cacheOf(this.rest, resource).at(pathOf(resource, namespace, name));
   }
 
@@ -333,12 +378,17 @@ class GarbageCollector {
     namespace: string | undefined,
   ): Dependent | undefined {
     const { group, version } = parseApiVersion(apiVersion);
-    const resource = this.rest.catalog.findKind(group, version, kind);
+    const resource =
+      this.context.aggregatedApis
+        ?.resources()
+        .find((each) => each.kind === kind && each.group === group && each.version === version) ??
+      this.rest.catalog.findKind(group, version, kind);
     // The existence of a kind without `get`, such as TokenReview, cannot be checked.
     if (resource?.verbs.includes('get') !== true) return undefined;
     const isNamespaced = resource.scope === 'Namespaced';
     if (isNamespaced && namespace === undefined) return undefined;
     const ownerNamespace = isNamespaced ? namespace : undefined;
+    if ('isAggregated' in resource) return aggregatedItem(resource, ownerNamespace, name);
     const path = pathOf(resource, ownerNamespace, name);
     return {
       id: `${this.rest.layout.path(resource)}/${path}`,
@@ -346,5 +396,16 @@ class GarbageCollector {
     };
   }
 }
+
+const aggregatedItem = (
+  resource: AggregatedResource,
+  namespace: string | undefined,
+  name: string,
+): Dependent => ({
+  id: `${resourceKey(resource)}/${namespace ?? ''}/${name}`,
+  resource,
+  namespace,
+  name,
+});
 
 const isDeletable = ({ virtual, verbs }: Resource): boolean => !virtual && verbs.includes('delete');

@@ -1,11 +1,12 @@
 // The garbage collector's index from owner UID to dependents. It holds only objects that have
 // ownerReferences, and makes no decisions.
+import type { AggregatedRef } from '../framework/aggregated-apis.js';
 import type { ObjectRef } from '../framework/client.js';
 
-export interface Dependent extends ObjectRef {
+export type Dependent = (ObjectRef | AggregatedRef) & {
   /** `<storage path>/<namespace>/<name>`: unique among all objects. */
   readonly id: string;
-}
+};
 
 export class OwnerGraph {
   private readonly dependents = new Map<string, Map<string, Dependent>>();

@@ -8,6 +8,8 @@ import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { namespaceFinalizers } from '../../rest/update-pipeline.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { startInformer } from '../../storage/informer.js';
+import { sleep } from '../../../store/index.js';
+import { deleteAggregatedContent } from './aggregated-content.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import {
   deletionConditions,
@@ -24,6 +26,7 @@ import type { ControllerContext } from '../framework/types.js';
 import {
   updateIfUnchanged,
   controllerClient,
+  controllerUser,
   whileUnchanged,
   objectRef,
 } from '../framework/client.js';
@@ -31,6 +34,7 @@ import { WorkQueue } from '../framework/work-queue.js';
 
 const finalizer = 'kubernetes';
 const user = 'namespace-controller';
+const pollIntervalMs = 1_000;
 
 export const startNamespaceDeletion = (context: ControllerContext): Promise<void> =>
   new NamespaceDeletionController(context).start();
@@ -40,6 +44,8 @@ class NamespaceDeletionController {
   private readonly rest: RestDeps;
   private readonly queue: WorkQueue<string>;
   private readonly terminating = new Set<string>();
+  /** The namespaces for which another pass is scheduled. */
+  private readonly polled = new Set<string>();
   private readonly client: LocalClient;
   private readonly namespaces: Resource;
 
@@ -62,6 +68,10 @@ class NamespaceDeletionController {
       if (slash > 0 && this.terminating.has(namespace)) this.queue.add(namespace, namespace);
     });
     stopOnAbort(this.context.signal, unobserve);
+    const unsubscribe = this.context.aggregatedApis?.onChange(() => {
+      for (const name of this.terminating) this.queue.add(name, name);
+    });
+    if (unsubscribe) stopOnAbort(this.context.signal, unsubscribe);
     await startInformer({
       ...this.context,
       cache: () => cacheOf(this.rest, this.namespaces),
@@ -86,9 +96,11 @@ class NamespaceDeletionController {
     const { rest } = this;
     const entry = await cacheOf(rest, this.namespaces).get(name, { type: 'fresh' });
     if (entry === undefined || !needsFinalizing(entry.parse())) return;
-    const remaining = await this.deleteContent(entry);
-    const reportedVersion = await this.updateConditions(entry, remaining);
-    if (remaining.length === 0) {
+    // A backend that does not answer may still hold objects of this namespace.
+    const unavailable = this.context.aggregatedApis?.unavailable() ?? [];
+    const remaining = await this.deleteContent(entry, unavailable);
+    const reportedVersion = await this.updateConditions(entry, remaining, unavailable);
+    if (remaining.length === 0 && unavailable.length === 0) {
       if (reportedVersion !== undefined) await this.release(name, reportedVersion);
       return;
     }
@@ -100,7 +112,10 @@ class NamespaceDeletionController {
    * Deletes all content and returns what remains. Other resources are not deleted while Pods are
    * still terminating. Pods whose deletion was rejected are not waited for.
    */
-  private async deleteContent(entry: StoredEntry): Promise<RemainingObject[]> {
+  private async deleteContent(
+    entry: StoredEntry,
+    unavailable: readonly string[],
+  ): Promise<RemainingObject[]> {
     const { rest } = this;
     const { name: namespace } = entry;
     const precondition = whileUnchanged(this.namespaces, namespace, entry);
@@ -111,7 +126,27 @@ class NamespaceDeletionController {
     const pods = await bulkDelete(rest, client, kinds.filter(isPods), namespace);
     if (pods.some(({ deletionError }) => deletionError === undefined)) return pods;
     const others = kinds.filter((resource) => !isPods(resource));
-    return [...pods, ...(await bulkDelete(rest, client, others, namespace))];
+    const local = await bulkDelete(rest, client, others, namespace);
+    return [...pods, ...local, ...(await this.deleteAggregated(namespace, unavailable))];
+  }
+
+  private async deleteAggregated(
+    namespace: string,
+    unavailable: readonly string[],
+  ): Promise<RemainingObject[]> {
+    const { aggregatedApis: apis, signal, clock } = this.context;
+    if (apis === undefined) return [];
+    const client = apis.client(controllerUser(user), signal);
+    const remaining = await deleteAggregatedContent(apis, client, namespace, unavailable);
+    // No local event reports that these objects are gone.
+    if (remaining.length > 0 && !this.polled.has(namespace)) {
+      this.polled.add(namespace);
+      void sleep(clock, pollIntervalMs, signal).then(() => {
+        this.polled.delete(namespace);
+        this.queue.add(namespace, namespace);
+      });
+    }
+    return remaining;
   }
 
   /**
@@ -121,6 +156,7 @@ class NamespaceDeletionController {
   private async updateConditions(
     { name, revision }: StoredEntry,
     remaining: readonly RemainingObject[],
+    unavailable: readonly string[],
   ): Promise<string | undefined> {
     const updateConditions = (object: KubeObject): boolean => {
       const status = isJsonObject(object['status']) ? object['status'] : {};
@@ -128,8 +164,12 @@ class NamespaceDeletionController {
         ? status['conditions'].filter(isJsonObject)
         : [];
       // No conditions are needed if everything was deleted in the first pass.
-      if (remaining.length === 0 && old.length === 0) return false;
-      const conditions = deletionConditions(remaining, formatTime(this.rest.clock.now()));
+      if (remaining.length + unavailable.length + old.length === 0) return false;
+      const conditions = deletionConditions(
+        remaining,
+        unavailable,
+        formatTime(this.rest.clock.now()),
+      );
       const merged = mergeConditions(old, conditions);
       if (merged === undefined) return false;
       object['status'] = { ...status, conditions: merged };

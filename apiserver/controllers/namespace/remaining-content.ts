@@ -1,5 +1,6 @@
 // Lists the namespaced resources, and summarizes a terminating namespace's remaining objects and
 // finalizers as status conditions.
+import type { QualifiedResource } from '../../apimachinery/api-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
@@ -24,9 +25,10 @@ export async function listNamespacedResources(rest: RestDeps): Promise<Resource[
 /** The condition reason when a deletion is rejected. */
 export const contentDeletionFailedReason = 'ContentDeletionFailed';
 
-/** Returns the five conditions of a terminating namespace. */
+/** Returns the five conditions of a terminating namespace. `unavailable` lists group versions. */
 export function deletionConditions(
   remaining: readonly RemainingObject[],
+  unavailable: readonly string[],
   now: string,
 ): JsonObject[] {
   const kinds = tally(remaining.map(({ resource }) => nameOf(resource)));
@@ -38,12 +40,7 @@ export function deletionConditions(
     message: string,
   ): JsonObject => ({ type, status, lastTransitionTime: now, reason, message });
   return [
-    condition(
-      'NamespaceDeletionDiscoveryFailure',
-      'False',
-      'ResourcesDiscovered',
-      'All resources successfully discovered',
-    ),
+    condition('NamespaceDeletionDiscoveryFailure', ...discoveryFailure(unavailable)),
     condition(
       'NamespaceDeletionGroupVersionParsingFailure',
       'False',
@@ -80,6 +77,16 @@ export function deletionConditions(
   ];
 }
 
+function discoveryFailure(
+  unavailable: readonly string[],
+): [status: 'True' | 'False', reason: string, message: string] {
+  if (unavailable.length === 0)
+    return ['False', 'ResourcesDiscovered', 'All resources successfully discovered'];
+  const causes = unavailable.map((name) => `${name}: stale GroupVersion discovery: ${name}`);
+  const message = `Discovery failed for some groups, ${causes.length} failing: unable to retrieve the complete list of server APIs: ${causes.join(', ')}`;
+  return ['True', 'DiscoveryFailed', message];
+}
+
 const maxReportedErrors = 5;
 const maxErrorLength = 1_000;
 
@@ -87,7 +94,7 @@ const maxErrorLength = 1_000;
 function contentFailure(
   remaining: readonly RemainingObject[],
 ): [status: 'True' | 'False', reason: string, message: string] {
-  const kinds = new Set<Resource>();
+  const kinds = new Set<QualifiedResource>();
   const messages: string[] = [];
   for (const { resource, deletionError } of remaining) {
     if (deletionError === undefined) continue;
@@ -104,7 +111,7 @@ function contentFailure(
   return ['True', contentDeletionFailedReason, message];
 }
 
-const nameOf = ({ plural, group }: Resource): string => `${plural}.${group}`;
+const nameOf = ({ plural, group }: QualifiedResource): string => `${plural}.${group}`;
 
 function tally(names: readonly string[]): [string, number][] {
   const counts = new Map<string, number>();

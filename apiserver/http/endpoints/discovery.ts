@@ -3,7 +3,15 @@
 // text.
 import { createHash } from 'node:crypto';
 import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { ResourceRegistry } from '../../kinds/resource-registry.js';
+import {
+  customPriority,
+  customVersionPriority,
+} from '../../kinds/apiregistration/local-api-services.js';
+import {
+  compareVersions,
+  type RegisteredGroup,
+  type ResourceRegistry,
+} from '../../kinds/resource-registry.js';
 import type { Resource, Subresource } from '../../kinds/resource.js';
 import { bodyOf } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
@@ -12,11 +20,16 @@ import {
   type DocumentReply,
   type DocumentRequest,
 } from '../response/cached-document.js';
+import {
+  noAggregatedVersions,
+  type AggregatedVersion,
+  type AggregatedVersions,
+} from '../proxy/aggregated-documents.js';
 import { encodeJson } from '../response/protobuf-cache.js';
 import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 
-type AggregatedVersion = 'v2' | 'v2beta1';
+type DiscoveryVersion = 'v2' | 'v2beta1';
 
 const json = 'application/json';
 const encoder = new TextEncoder();
@@ -26,10 +39,13 @@ export class Discovery {
   readonly #catalog: ResourceRegistry;
   readonly #serverAddress: string;
   #generation = -1;
+  readonly #findAggregated: AggregatedVersions;
+  #aggregated: readonly AggregatedVersion[] = [];
   #documents = new Map<string, CachedDocument | undefined>();
 
   /** `serverAddress` is the host:port advertised in /api. */
-  constructor(catalog: ResourceRegistry, serverAddress: string) {
+  constructor(catalog: ResourceRegistry, serverAddress: string, aggregated = noAggregatedVersions) {
+    this.#findAggregated = aggregated;
     this.#catalog = catalog;
     this.#serverAddress = serverAddress;
   }
@@ -39,7 +55,11 @@ export class Discovery {
    * slash. Returns undefined if the document does not exist.
    */
   serve(path: string, request: DocumentRequest): DocumentReply | undefined {
-    if (this.#generation !== this.#catalog.generation) {
+    if (
+      this.#generation !== this.#catalog.generation ||
+      this.#aggregated !== this.#findAggregated()
+    ) {
+      this.#aggregated = this.#findAggregated();
       this.#documents = new Map();
       this.#generation = this.#catalog.generation;
     }
@@ -48,7 +68,7 @@ export class Discovery {
     const aggregated = isRoot ? aggregatedVersion(request.accept) : undefined;
     if (aggregated !== undefined)
       return this.#document(`${page} ${aggregated}`, () =>
-        this.#aggregated(page, aggregated),
+        this.#discoveryList(page, aggregated),
       )?.replyTagged(request);
     const format = negotiateStatus(request.accept);
     const document = this.#document(`${page} ${format}`, () => this.#plain(page, format));
@@ -96,8 +116,22 @@ export class Discovery {
     };
   }
 
+  #groups(): readonly RegisteredGroup[] {
+    return servedGroups(this.#catalog, this.#aggregated);
+  }
+
+  #versionDiscovery(group: string, version: string): JsonObject {
+    const remote = this.#aggregated.find(
+      (each) => each.group === group && each.version === version,
+    );
+    if (remote?.isAvailable === false) return { version, freshness: 'Stale' };
+    const resources =
+      remote?.resources ?? this.#catalog.version(group, version).map(aggregatedEntry);
+    return { version, resources: [...resources], freshness: 'Current' };
+  }
+
   #groupList(): JsonObject {
-    const groups = this.#catalog.groups().filter(({ name }) => name !== '');
+    const groups = this.#groups().filter(({ name }) => name !== '');
     return {
       kind: 'APIGroupList',
       apiVersion: 'v1',
@@ -106,7 +140,7 @@ export class Discovery {
   }
 
   #group(groupName: string): JsonObject | undefined {
-    const group = this.#catalog.groups().find(({ name }) => name === groupName);
+    const group = this.#groups().find(({ name }) => name === groupName);
     return group && { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(groupName, group.versions) };
   }
 
@@ -126,18 +160,13 @@ export class Discovery {
     };
   }
 
-  #aggregated(page: string, version: AggregatedVersion): CachedDocument {
+  #discoveryList(page: string, version: DiscoveryVersion): CachedDocument {
     const isCore = page === '/api';
-    const items = this.#catalog
-      .groups()
+    const items = this.#groups()
       .filter(({ name }) => (name === '') === isCore)
       .map(({ name, versions }) => ({
         metadata: name === '' ? {} : { name },
-        versions: versions.map((it) => ({
-          version: it,
-          resources: this.#catalog.version(name, it).map(aggregatedEntry),
-          freshness: 'Current',
-        })),
+        versions: versions.map((it) => this.#versionDiscovery(name, it)),
       }));
     return new CachedDocument(
       encode({
@@ -152,13 +181,49 @@ export class Discovery {
   }
 }
 
+/** kube-apiserver gives its own groups priorities around this one. */
+const builtInPriority = 17_000;
+
+/** Merges the aggregated group versions into the local ones, by the priorities of their APIServices. */
+export function servedGroups(
+  catalog: ResourceRegistry,
+  aggregated: readonly AggregatedVersion[],
+): readonly RegisteredGroup[] {
+  if (aggregated.length === 0) return catalog.groups();
+  const builtIn = new Set(catalog.all().flatMap(({ group, isCustom }) => (isCustom ? [] : group)));
+  const local = catalog.groups().flatMap(({ name: group, versions }) =>
+    versions
+      .filter((it) => !aggregated.some((each) => each.group === group && each.version === it))
+      .map((version) => ({
+        group,
+        version,
+        groupPriority: builtIn.has(group) ? builtInPriority : customPriority,
+        versionPriority: customVersionPriority,
+      })),
+  );
+  const all = [...local, ...aggregated].sort(
+    (a, b) =>
+      b.groupPriority - a.groupPriority ||
+      (builtIn.has(a.group) && builtIn.has(b.group) ? 0 : a.group.localeCompare(b.group)),
+  );
+  return [...new Set(all.map(({ group }) => group))].map((name) => ({
+    name,
+    versions: all
+      .filter(({ group }) => group === name)
+      .sort(
+        (a, b) => b.versionPriority - a.versionPriority || compareVersions(a.version, b.version),
+      )
+      .map(({ version }) => version),
+  }));
+}
+
 const encode = (value: JsonObject): Uint8Array => encoder.encode(`${JSON.stringify(value)}\n`);
 
 /**
  * Returns the client's preferred aggregated discovery version, or undefined if it prefers plain
  * JSON.
  */
-function aggregatedVersion(accept: string | undefined): AggregatedVersion | undefined {
+function aggregatedVersion(accept: string | undefined): DiscoveryVersion | undefined {
   if (accept?.includes('apidiscovery.k8s.io') !== true) return undefined;
   for (const { type, subtype, parameters } of parseAccept(accept)) {
     const isJson =

@@ -13,6 +13,11 @@ import type {
   DocumentReply,
   DocumentRequest,
 } from '../response/cached-document.js';
+import {
+  noAggregatedVersions,
+  type AggregatedVersion,
+  type AggregatedVersions,
+} from '../proxy/aggregated-documents.js';
 import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
 import { buildApiPaths, type ApiPath, type Operation } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
@@ -38,6 +43,8 @@ export class OpenApiV2 {
   readonly #head: SwaggerHead;
   readonly #parameters = new Map<Parameter, SwaggerParameter>();
   #generation = -1;
+  readonly #findAggregated: AggregatedVersions;
+  #aggregated: readonly AggregatedVersion[] = [];
   /** Keyed by media type. Concurrent requests share one build. */
   readonly #documents = new Map<string, Promise<CachedDocument>>();
 
@@ -47,7 +54,9 @@ export class OpenApiV2 {
     types: TypeRegistry,
     descriptions: Descriptions,
     version: string,
+    aggregated = noAggregatedVersions,
   ) {
+    this.#findAggregated = aggregated;
     this.#catalog = catalog;
     this.#types = types;
     this.#writer = new TypeWriter('v2', types, descriptions);
@@ -57,7 +66,11 @@ export class OpenApiV2 {
   /** Throws a 406 error if the client accepts neither format. */
   async answer(request: DocumentRequest): Promise<DocumentReply> {
     const mediaType = mediaTypeFor(request.accept);
-    if (this.#generation !== this.#catalog.generation) {
+    if (
+      this.#generation !== this.#catalog.generation ||
+      this.#aggregated !== this.#findAggregated()
+    ) {
+      this.#aggregated = this.#findAggregated();
       this.#generation = this.#catalog.generation;
       this.#documents.clear();
     }
@@ -112,14 +125,20 @@ export class OpenApiV2 {
   }
 
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
+    const remote = new Map(this.#aggregated.flatMap(({ swagger }) => [...(swagger?.paths ?? [])]));
     for (const resource of resources)
-      for (const path of buildApiPaths([resource])) yield [path.path, this.#path(path)];
+      for (const path of buildApiPaths([resource]))
+        if (!remote.has(path.path)) yield [path.path, this.#path(path)];
+    yield* remote;
   }
 
   *#definitions(
     definitions: ReadonlyMap<SchemaName, SchemaNode>,
   ): Iterable<readonly [string, SwaggerNode]> {
     for (const [name, node] of definitions) yield [name, this.#writer.definition(name, node)];
+    // A backend has its own copies of shared types, such as ObjectMeta.
+    const remote = this.#aggregated.flatMap(({ swagger }) => [...(swagger?.definitions ?? [])]);
+    yield* new Map(remote.filter(([name]) => !definitions.has(name)));
   }
 
   #path({ parameters, operations }: ApiPath): SwaggerPath {

@@ -11,6 +11,11 @@ import {
   type DocumentReply,
   type DocumentRequest,
 } from '../response/cached-document.js';
+import {
+  noAggregatedVersions,
+  type AggregatedVersion,
+  type AggregatedVersions,
+} from '../proxy/aggregated-documents.js';
 import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
 import {
   buildApiPaths,
@@ -50,6 +55,8 @@ export class OpenApiV3 {
   readonly #parameterJsonCache = new WeakMap<readonly Parameter[], string>();
   #index: Promise<CachedDocument> | undefined;
   #generation = -1;
+  readonly #findAggregated: AggregatedVersions;
+  #aggregated: readonly AggregatedVersion[] = [];
 
   /** `version` is the server's gitVersion. */
   constructor(
@@ -57,7 +64,9 @@ export class OpenApiV3 {
     types: TypeRegistry,
     descriptions: Descriptions,
     version: string,
+    aggregated = noAggregatedVersions,
   ) {
+    this.#findAggregated = aggregated;
     this.#catalog = catalog;
     this.#types = types;
     this.#writer = new TypeWriter('v3', types, descriptions);
@@ -94,6 +103,8 @@ export class OpenApiV3 {
   }
 
   #refresh(): void {
+    if (this.#aggregated !== this.#findAggregated()) this.#index = undefined;
+    this.#aggregated = this.#findAggregated();
     if (this.#generation === this.#catalog.generation) return;
     this.#generation = this.#catalog.generation;
     this.#index = undefined;
@@ -122,6 +133,10 @@ export class OpenApiV3 {
         const document = await this.#documentOf(name, version);
         paths[root.slice(1)] = { serverRelativeURL: documentUrl(root, document) };
       }
+    // kubectl fails on a document that it cannot fetch, and falls back to v2 for one that is absent.
+    for (const { group, version, isAvailable, openApiV3Url: url } of this.#aggregated)
+      paths[`apis/${group}/${version}`] =
+        isAvailable && url ? { serverRelativeURL: url } : undefined;
     return new CachedDocument(encoder.encode(JSON.stringify({ paths })), json);
   }
 

@@ -52,11 +52,14 @@ export function requestHeaders(
   return result;
 }
 
-/** The names are capitalized, so that they replace this server's default headers. */
+/**
+ * The names are capitalized, so that they replace this server's default headers. Node.js adds Date
+ * itself, and rejects a second one over HTTP/2.
+ */
 export const responseHeaders = (headers: IncomingHttpHeaders): BackendHeaders =>
   Object.fromEntries(
     Object.entries(headers).flatMap(([name, value = '']) =>
-      isEndToEnd(name, headers)
+      isEndToEnd(name, headers) && name !== 'date'
         ? [[name.replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase()), value]]
         : [],
     ),

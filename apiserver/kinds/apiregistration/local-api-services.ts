@@ -4,14 +4,20 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ResourceRegistry } from '../resource-registry.js';
 
 const corePriority = 18000;
-const customPriority = 1000;
-const customVersionPriority = 100;
+export const customPriority = 1000;
+export const customVersionPriority = 100;
 
 /**
  * Marks automatically managed APIServices. With 'onstart', the object is created at server startup.
  * With 'true', it is created and deleted along with its group version.
  */
 export const autoManagedLabel = 'kube-aggregator.kubernetes.io/automanaged';
+
+export const localAvailability = {
+  status: 'True',
+  reason: 'Local',
+  message: 'Local APIServices are always available',
+} as const;
 
 export interface GroupVersion {
   readonly group: string;
@@ -65,9 +71,7 @@ const buildApiService = (
     conditions: [
       {
         type: 'Available',
-        status: 'True',
-        reason: 'Local',
-        message: 'Local APIServices are always available',
+        ...localAvailability,
         lastTransitionTime: now,
       },
     ],

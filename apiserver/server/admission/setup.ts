@@ -4,6 +4,7 @@ import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
 import type { RbacAuthorizer } from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { AdmissionChain, type AdmissionPlugin } from '../../admission/chain.js';
+import { aggregationHint } from '../../admission/plugins/aggregation-hint.js';
 import { csrImpersonationCheck } from '../../admission/plugins/csr-impersonation-check.js';
 import { equivalentResourceMapper } from '../../admission/conversion.js';
 import { resourceClaimStatusAuthorization } from '../../admission/plugins/resource-claim-status-authorization.js';
@@ -60,7 +61,7 @@ export function createAdmission(
   config: Config,
   context: Pick<
     ServerContext,
-    'log' | 'trace' | 'clock' | 'random' | 'admissionSetup' | 'simulation'
+    'log' | 'trace' | 'clock' | 'random' | 'admissionSetup' | 'simulation' | 'neverProxies'
   >,
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
@@ -113,7 +114,8 @@ export function createAdmission(
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
   const mandatory = mandatoryPlugins({ ...deps, authorizer }, look);
   const simulated = context.simulation?.admissionPlugins ?? [];
-  return new AdmissionChain([...plugins, ...mandatory, ...simulated], trace);
+  const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
+  return new AdmissionChain([...plugins, ...mandatory, ...simulated, ...hints], trace);
 }
 
 const hasServiceAccountController = ({ controllers }: Config): boolean =>

@@ -1,5 +1,6 @@
 // Builds the data that tells aggregated API servers which client CAs and front proxies to trust.
 import type { Config } from '../../flags/config.js';
+import { frontProxyClientName } from '../../pki/pki.js';
 import type { Credentials } from '../certs/credential-files.js';
 
 /**
@@ -8,19 +9,26 @@ import type { Credentials } from '../certs/credential-files.js';
  */
 export function buildAuthenticationInfo(
   { frontProxy }: Pick<Config, 'frontProxy'>,
-  { clientAuthorities, proxyAuthorities }: Credentials,
+  { clientAuthorities, proxyAuthorities, generatedProxyAuthorities: generated }: Credentials,
   serverCas: readonly string[],
 ): Readonly<Record<string, string>> {
   const clients = [...[...serverCas].sort(), ...clientAuthorities].map(withFinalNewline).join('');
-  if (proxyAuthorities.length === 0) return { 'client-ca-file': clients };
+  const proxies = [...proxyAuthorities, ...generated.toSorted()];
+  if (proxies.length === 0) return { 'client-ca-file': clients };
+  // The aggregator always sends the standard headers, whichever ones this server accepts.
+  const withOwn = (configured: readonly string[], own: string): string =>
+    JSON.stringify(generated.length === 0 ? configured : [...new Set([...configured, own])]);
+  const allowsAnyName = proxyAuthorities.length > 0 && frontProxy.allowedNames.length === 0;
   return {
     'client-ca-file': clients,
-    'requestheader-client-ca-file': proxyAuthorities.map(withFinalNewline).join(''),
-    'requestheader-username-headers': JSON.stringify(frontProxy.userHeaders),
-    'requestheader-uid-headers': JSON.stringify(frontProxy.uidHeaders),
-    'requestheader-group-headers': JSON.stringify(frontProxy.groupHeaders),
-    'requestheader-extra-headers-prefix': JSON.stringify(frontProxy.extraPrefixes),
-    'requestheader-allowed-names': JSON.stringify(frontProxy.allowedNames),
+    'requestheader-client-ca-file': proxies.map(withFinalNewline).join(''),
+    'requestheader-username-headers': withOwn(frontProxy.userHeaders, 'x-remote-user'),
+    'requestheader-uid-headers': withOwn(frontProxy.uidHeaders, 'x-remote-uid'),
+    'requestheader-group-headers': withOwn(frontProxy.groupHeaders, 'x-remote-group'),
+    'requestheader-extra-headers-prefix': withOwn(frontProxy.extraPrefixes, 'x-remote-extra-'),
+    'requestheader-allowed-names': allowsAnyName
+      ? '[]'
+      : withOwn(frontProxy.allowedNames, frontProxyClientName),
   };
 }
 

@@ -1,15 +1,17 @@
 // Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
+import type { Aggregator } from '../../aggregator/aggregator.js';
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import type { Config } from '../../flags/config.js';
 import type { AuditLog } from '../../http/audit/audit-log.js';
 import type { RequestContext, Handler, Reply } from '../../http/request-context.js';
 import type { DocumentRequest } from '../../http/response/cached-document.js';
-import { Discovery } from '../../http/endpoints/discovery.js';
+import { Discovery, servedGroups } from '../../http/endpoints/discovery.js';
 import type { FlowController } from '../../http/flow-control/controller.js';
 import type { HealthChecks } from '../../http/endpoints/healthz.js';
 import { indentBytes, prefersPretty } from '../../http/response/json-body.js';
 import type { ProtobufRenderer } from '../../http/response/protobuf-response.js';
+import { noAggregatedVersions } from '../../http/proxy/aggregated-documents.js';
 import type { SubresourceProxyDeps } from '../../http/proxy/subresource-proxy.js';
 import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../http/endpoints/oidc-discovery.js';
@@ -53,6 +55,7 @@ export interface HandlerDeps {
   readonly fairness: FlowController;
   readonly protobuf: ProtobufRenderer;
   readonly proxy: SubresourceProxyDeps;
+  readonly aggregator?: Aggregator | undefined;
   readonly health: HealthChecks;
   readonly failures: FailureLog;
   readonly onWarning: (text: string) => void;
@@ -106,7 +109,7 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 
 /** Creates the routes that run after the filter chain. */
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
-  const { deps, metrics } = handlerDeps;
+  const { deps, metrics, aggregator } = handlerDeps;
   const resources = new ResourceRoutes(
     deps.catalog,
     handlerDeps.rest,
@@ -121,18 +124,20 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     handlerDeps.onWarning,
   );
   const paths = createPathRoutes(handlerDeps);
-  return (call) =>
+  const local: Handler = (call) =>
     call.info.type === 'resource' ? resources.handle(call, call.info) : paths.handle(call);
+  return aggregator === undefined ? local : (call) => aggregator.route(call, local);
 }
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   const { config, deps, metrics, auditLog, health, address, node } = handlerDeps;
   let discovery: Discovery | undefined;
-  const openapi = new OpenApiDocuments(deps.catalog, deps.types);
+  const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
+  const openapi = new OpenApiDocuments(deps.catalog, deps.types, aggregated);
   return new CoreRoutes({
     health,
     discovery: (call) => {
-      discovery ??= new Discovery(deps.catalog, address());
+      discovery ??= new Discovery(deps.catalog, address(), aggregated);
       const { acceptEncoding, ...request } = documentRequest(call);
       // Pretty-printed responses are not compressed.
       const discoveryRequest = prefersPretty(call) ? request : { ...request, acceptEncoding };
@@ -170,13 +175,11 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       store: handlerDeps.store,
       keyRoot: deps.layout.root,
       apiPaths: () =>
-        deps.catalog
-          .groups()
-          .flatMap(({ name, versions }) =>
-            name === ''
-              ? versions.map((version) => `/api/${version}`)
-              : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
-          ),
+        servedGroups(deps.catalog, aggregated()).flatMap(({ name, versions }) =>
+          name === ''
+            ? versions.map((version) => `/api/${version}`)
+            : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
+        ),
     },
   });
 }

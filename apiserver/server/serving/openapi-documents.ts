@@ -2,6 +2,7 @@
 import type { DocumentReply, DocumentRequest } from '../../http/response/cached-document.js';
 import type { OpenApiV2 } from '../../http/openapi/openapi-v2.js';
 import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
+import type { AggregatedVersions } from '../../http/proxy/aggregated-documents.js';
 import { versionInfo } from '../../http/endpoints/version.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
@@ -15,9 +16,11 @@ interface Documents {
 export class OpenApiDocuments {
   readonly #catalog: ResourceRegistry;
   readonly #types: TypeRegistry;
+  readonly #aggregated: AggregatedVersions;
   readonly #load = loadOnDemand(() => this.#make());
 
-  constructor(catalog: ResourceRegistry, types: TypeRegistry) {
+  constructor(catalog: ResourceRegistry, types: TypeRegistry, aggregated: AggregatedVersions) {
+    this.#aggregated = aggregated;
     this.#catalog = catalog;
     this.#types = types;
   }
@@ -44,8 +47,8 @@ export class OpenApiDocuments {
     const version = versionInfo()['gitVersion'] ?? '';
     const descriptions = new Descriptions();
     return {
-      v2: new OpenApiV2(this.#catalog, this.#types, descriptions, version),
-      v3: new OpenApiV3(this.#catalog, this.#types, descriptions, version),
+      v2: new OpenApiV2(this.#catalog, this.#types, descriptions, version, this.#aggregated),
+      v3: new OpenApiV3(this.#catalog, this.#types, descriptions, version, this.#aggregated),
     };
   }
 }

@@ -41,7 +41,7 @@ function proxyDeps(config: Config, { credentials }: ServerContext, pki: Pki): Ha
 
 export async function serveApi(
   config: Config,
-  context: ServerContext,
+  context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
   deps: RestDeps,
   access: AccessControl,
   pki: Pki,
@@ -73,6 +73,7 @@ export async function serveApi(
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
   const listening = {
     ...config,
+    isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
@@ -111,6 +112,7 @@ function createHistoricalApis(
         deps: historicalDeps,
         rest: new RestHandler(historicalDeps),
         node: undefined,
+        aggregator: undefined,
       };
       return createRoutes({ ...handlerDeps, ...overrides, lifetime: { signal } });
     },

@@ -1,0 +1,14 @@
+// Tells the author of an APIService why its Service gets no requests.
+import { isSet } from '../../kinds/validation/field-accessors.js';
+import type { AdmissionPlugin } from '../chain.js';
+
+export const aggregationHint: AdmissionPlugin = {
+  name: 'AggregationHint',
+  resources: ['apiservices.apiregistration.k8s.io'],
+  validate: ({ object, oldObject, warn }) => {
+    if (isSet(object, 'spec', 'service') && !isSet(oldObject, 'spec', 'service'))
+      warn(
+        'spec.service: requests are not forwarded unless the server runs with --enable-aggregation',
+      );
+  },
+};

@@ -1,0 +1,84 @@
+// Finds the addresses of an APIService's Service. It follows the rules for webhooks, and explains a
+// failure with kube-apiserver's reasons.
+import type { JsonObject } from '../apimachinery/kube-object.js';
+import { getBool, getInt, getObjects, getString } from '../kinds/validation/field-accessors.js';
+import {
+  hostAndPort,
+  readyEndpoints,
+  type ServiceLookup,
+} from '../webhook-client/service-resolver.js';
+import type { WebhookTlsConfig } from '../webhook-client/webhook-agent.js';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The reason and the message of an Available condition that is False. */
+export interface Failure {
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface ResolvedService {
+  readonly addresses: readonly Address[];
+  /** The value of the Host header. */
+  readonly authority: string;
+  readonly tls: WebhookTlsConfig;
+}
+
+export const simulatedReason = 'SimulatedEndpoints';
+
+export async function resolveService(
+  spec: JsonObject,
+  lookup: ServiceLookup,
+): Promise<ResolvedService | Failure> {
+  const namespace = getString(spec, 'service', 'namespace');
+  const name = getString(spec, 'service', 'name');
+  const port = getInt(spec, 'service', 'port');
+  const dnsName = `${name}.${namespace}.svc`;
+  const authority = `${dnsName}:${port}`;
+  const caBundle = Buffer.from(getString(spec, 'caBundle'), 'base64').toString() || undefined;
+  const skipsVerification = getBool(spec, 'insecureSkipTLSVerify');
+  const override = lookup.overrides[`${namespace}/${name}`];
+  if (override !== undefined) {
+    const address = hostAndPort(override);
+    const names = [dnsName, address.host];
+    const tls = { names, caBundle, skipsVerification: skipsVerification || caBundle === undefined };
+    return { addresses: [address], authority, tls };
+  }
+  const found = await findAddresses(namespace, name, port, lookup);
+  if ('reason' in found) return found;
+  const addresses = [];
+  for (const address of found)
+    if ((await lookup.simulated?.includes(address.host)) !== true) addresses.push(address);
+  if (addresses.length > 0)
+    return { addresses, authority, tls: { names: [dnsName], caBundle, skipsVerification } };
+  const message = `the endpoints of service/${name} in "${namespace}" are simulated`;
+  return { reason: simulatedReason, message };
+}
+
+async function findAddresses(
+  namespace: string,
+  name: string,
+  port: number,
+  lookup: ServiceLookup,
+): Promise<readonly Address[] | Failure> {
+  const subject = `service/${name} in "${namespace}"`;
+  const service = await lookup.service(`${namespace}/${name}`);
+  if (service === undefined)
+    return { reason: 'ServiceNotFound', message: `${subject} is not present` };
+  if (getString(service, 'spec', 'type') === 'ExternalName')
+    return [{ host: getString(service, 'spec', 'externalName'), port }];
+  const declared = getObjects(service, 'spec', 'ports').find((each) => each['port'] === port);
+  if (declared === undefined)
+    return { reason: 'ServicePortError', message: `${subject} is not listening on port ${port}` };
+  const slices = await lookup.endpointSlices(namespace, name);
+  if (slices.length === 0)
+    return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${subject}` };
+  const portName = getString(declared, 'name');
+  const addresses = [...readyEndpoints(slices, portName)].map(({ address }) => address);
+  if (addresses.length > 0) return addresses;
+  const message = `endpointslices for ${subject} have no addresses with port name "${portName}"`;
+  return { reason: 'MissingEndpoints', message };
+}
