@@ -34,14 +34,9 @@ interface Call extends Pick<AggregatedRef, 'resource'> {
   readonly body?: object;
 }
 
-export function createAggregatedClient(
-  endpointOf: (resource: AggregatedResource) => Endpoint | undefined,
-  user: UserInfo,
-  lifetime: AbortSignal,
-): AggregatedClient {
-  const open = async (call: Call, signal: AbortSignal): Promise<IncomingMessage> => {
+/** Resolves to a successful response, whose body has not been read. */
+async function sendCall(endpoint: Endpoint | undefined, user: UserInfo, call: Call, signal: AbortSignal): Promise<IncomingMessage> {
     const { method, resource, namespace, name, query, body } = call;
-    const endpoint = endpointOf(resource);
     if (endpoint === undefined) throw new Error('the APIService is not available');
     const scope = namespace === undefined ? [] : ['namespaces', namespace];
     const segments = [resource.group, resource.version, scope, resource.plural, name ?? []].flat();
@@ -65,7 +60,15 @@ export function createAggregatedClient(
     const status = parseObject(await readText(message, maxResponseBytes));
     if (status['kind'] !== 'Status') throw new Error(`bad status: ${code}`);
     throw new ApiError(code, getString(status, 'reason'), getString(status, 'message'));
-  };
+  }
+
+export function createAggregatedClient(
+  endpointOf: (resource: AggregatedResource) => Endpoint | undefined,
+  user: UserInfo,
+  lifetime: AbortSignal,
+): AggregatedClient {
+  const open = (call: Call, signal: AbortSignal): Promise<IncomingMessage> =>
+ sendCall(endpointOf(call.resource), user, call, signal);
   const request = (call: Call): Promise<JsonObject> =>
     withTimeout(lifetime, requestTimeoutMs, async (signal) =>
       parseObject((await readText(await open(call, signal), maxResponseBytes)) || '{}'),

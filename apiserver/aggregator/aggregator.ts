@@ -1,5 +1,6 @@
 // Routes the group versions that APIServices register to their extension API servers. Every server
 // of a cluster checks the backends itself. It is loaded only with --enable-aggregation.
+import { setImmediate } from 'node:timers';
 import { ApiError, serviceUnavailable } from '../apimachinery/api-error.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { UserInfo } from '../apimachinery/user-info.js';

@@ -12,7 +12,7 @@ import { getInt, getString } from '../kinds/validation/field-accessors.js';
 import type { KeyPair } from '../pki/certificates.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import { tlsOptionsFor, type WebhookTlsConfig } from '../webhook-client/webhook-agent.js';
-import { sleep, type Clock } from '../../store/index.js';
+import { sleep, systemClock, type Clock } from '../../store/index.js';
 import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
 import { resolveService, simulatedReason, type Failure } from './resolve-service.js';
 
@@ -59,12 +59,12 @@ export async function withTimeout<T>(
   const abort = (): void => {
     controller.abort(new Error('context deadline exceeded'));
   };
-  const timer = setTimeout(abort, timeoutMs);
+  const cancel = systemClock.after(timeoutMs, abort);
   parent.addEventListener('abort', abort);
   try {
     return await work(controller.signal);
   } finally {
-    clearTimeout(timer);
+    cancel();
     parent.removeEventListener('abort', abort);
     abort();
   }

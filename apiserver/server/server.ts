@@ -205,8 +205,7 @@ async function serve(
   bootstrapTokens.open(createObjectFinder(deps));
   const caBundle = await prepare(config, context, deps, pki, controllers);
   authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
-  const aggregation = await openAggregation(config, context, deps, caBundle);
-  const aggregator = aggregation?.aggregator;
+  const { aggregator, controller } = await openAggregation(config, context, deps, caBundle);
   const served = await serveApi(config, { ...context, aggregator }, deps, access, pki);
   const { url, state, metrics, listener } = served;
   const kubeconfigPath = await resolveKubeconfigPath(config, url);
@@ -214,15 +213,13 @@ async function serve(
   const caConsumers = { listener, authenticator: access.authenticator };
   await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
   startCertificateRotation(config, { ...context, pki, trust: caBundle });
-  const options = {
-    ...controllersOptions(config, context, deps, served, { rootCa: caBundle, pki }),
-    aggregatedApis: aggregator,
-  };
+  const settings = { rootCa: caBundle, pki, aggregatedApis: aggregator };
+  const options = controllersOptions(config, context, deps, served, settings);
   await startControllers(options, coreControllers);
   await serveEtcdClients(config, context, pki, caBundle);
   void warnAboutUnboundUsers(config, context, access.rbac);
   // No client request depends on the remaining controllers having started.
-  void startControllers(options, controllers.concat(aggregation?.controller ?? []));
+  void startControllers(options, controllers.concat(controller ?? []));
   if (simulation === undefined) hintAtSimulation(deps, context.log);
   else simulation.start({ ...options, leadership: context.leadership, report: options.onError });
   const testSupport = await prepareForTests(config, context, deps, served.testHooks);
@@ -245,12 +242,14 @@ async function serve(
     link,
     ...createConsoleHost(consoleDeps, testSupport, served.testHooks),
     requestsSince: (sinceMs) => metrics.recent.namesSince(sinceMs),
-    stop: async () => {
-      state.isStopping = true;
-      testSupport.testControls?.stop();
-      await lifetime.end();
-    },
+    stop: () => stop(served, testSupport, lifetime),
   };
+}
+
+async function stop({ state }: ServedApi, { testControls }: TestSupport, lifetime: ShutdownStack): Promise<void> {
+  state.isStopping = true;
+  testControls?.stop();
+  await lifetime.end();
 }
 
 async function openAggregation(
@@ -258,8 +257,8 @@ async function openAggregation(
   context: ServerContext,
   deps: RestDeps,
   caBundle: CaBundle,
-): Promise<Aggregation | undefined> {
-  if (config.aggregation === undefined) return undefined;
+): Promise<Partial<Aggregation>> {
+  if (config.aggregation === undefined) return {};
   const { startAggregation } = await import('./aggregation.js');
   return startAggregation(config, context, deps, () => {
     caBundle.renewed();
@@ -329,7 +328,7 @@ function controllersOptions(
   { lifetime, leadership, log }: ServerContext,
   rest: RestDeps,
   { ip, port }: ServedApi,
-  { rootCa, pki }: { readonly rootCa: CaBundle; readonly pki: Pki },
+  { pki, ...settings }: Pick<ControllersOptions, 'rootCa' | 'aggregatedApis'> & { readonly pki: Pki },
 ): ControllersOptions & Required<Pick<ControllersOptions, 'onError'>> {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {
@@ -343,7 +342,7 @@ function controllersOptions(
     },
     compactEveryMs,
     eventTtlMs,
-    rootCa,
+    ...settings,
     signRequested: createCsrSigner(pki),
     // The `kubernetes` Service points to the leader, which is known to be up.
     address: serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port },

@@ -58,7 +58,9 @@ const clientCAFile = '/run/tmp/data/pki/ca.crt';
 const bootstrap = {
   apiVersion: 'v1',
   kind: 'Config',
-  clusters: [{ name: 'c', cluster: { server: cluster.url, 'certificate-authority': clientCAFile } }],
+  clusters: [
+    { name: 'c', cluster: { server: cluster.url, 'certificate-authority': clientCAFile } },
+  ],
   users: [{ name: 'u', user: { token: 'abcdef.0123456789abcdef' } }],
   contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
   'current-context': 'x',
@@ -88,7 +90,7 @@ const pod = await client.create({
     containers: [{ name: 'app', image: busyboxImage, command: ['sh', '-c', script] }],
   },
 });
-await until(async () => (await client.get<any>(pod)).status.phase === 'Running', 240_000);
+await until(async () => (await client.get(pod)).status.phase === 'Running', 240_000);
 
 /** Starts kubectl, and returns a function that returns its output so far. */
 function follow(line: string) {

@@ -18,7 +18,7 @@ export async function startBackend(tls?: https.ServerOptions) {
     port: 0,
     requests: [] as { method; url; headers; clientName }[],
     handle: (_request, response): unknown => response.end('ok'),
-    handleUpgrade: (_request, socket, _early): unknown => socket.destroy(),
+    handleUpgrade: (...[, socket]): unknown => socket.destroy(),
     stop: () => {
       server.close();
       for (const socket of sockets) socket.destroy();
@@ -82,4 +82,3 @@ export async function writeFiles(files: Record<string, string>) {
     await writeFile(join(directory, name), content);
   return (name) => join(directory, name);
 }
-

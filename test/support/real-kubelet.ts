@@ -92,7 +92,11 @@ const run = (program, ...args) => execFileSync(program, args, { encoding: 'utf8'
  * the KubeletConfiguration. By default, the kubelet's own API accepts every request.
  * @throws Error unless the process was started by `runIsolated`.
  */
-export async function startRealKubelet(kubeconfigPath: string, config = {}, moreFlags: string[] = []) {
+export async function startRealKubelet(
+  kubeconfigPath: string,
+  config = {},
+  moreFlags: string[] = [],
+) {
   if (fs.readFileSync('/proc/self/uid_map', 'utf8').trim().replaceAll(/\s+/g, ' ') !== idMap)
     throw new Error('startRealKubelet must be called by a script that runIsolated started');
   // Standard input closes if the parent dies. Exiting then ends the namespaces.

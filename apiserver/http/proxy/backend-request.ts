@@ -4,7 +4,7 @@ import { request as httpRequest, type ClientRequest, type IncomingMessage } from
 import { request as httpsRequest, type Agent } from 'node:https';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import { enableTcpKeepalive } from '../../../store/index.js';
+import { enableTcpKeepalive, systemClock } from '../../../store/index.js';
 
 export interface Backend {
   readonly host: string;
@@ -66,12 +66,12 @@ const exchange = (
     const request = (isSecure ? httpsRequest : httpRequest)(options);
     const abort = (): void => void request.destroy();
     signal.addEventListener('abort', abort);
-    const timer = setTimeout(() => {
+    const cancelTimeout = systemClock.after(connectTimeoutMs, () => {
       request.destroy(Object.assign(new Error(), { code: 'ETIMEDOUT' }));
-    }, connectTimeoutMs);
+    });
     request.once('socket', (socket) => {
       const onConnected = (): void => {
-        clearTimeout(timer);
+        cancelTimeout();
         enableTcpKeepalive(socket);
       };
       if (request.reusedSocket) onConnected();
@@ -79,7 +79,7 @@ const exchange = (
     });
     request.on('error', reject);
     request.once('close', () => {
-      clearTimeout(timer);
+      cancelTimeout();
       signal.removeEventListener('abort', abort);
       reject(new Error('EOF'));
     });

@@ -4,7 +4,7 @@
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
 import { createEntryGetter } from '../../admission/listers.js';
-import { badRequest, internalError, serviceUnavailable } from '../../apimachinery/api-error.js';
+import { badRequest, internalError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { getInt, getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import { readyEndpoints } from '../../webhook-client/service-resolver.js';

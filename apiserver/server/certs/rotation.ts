@@ -63,19 +63,22 @@ export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
   readonly trust: Pick<CaBundle, 'renewed'>;
 }
 
+/** Watches the files of a flag, whose contents in use are `known`. */
+type Follow = <T>(
+    files: readonly [flag: string, ...paths: string[]],
+    known: readonly string[],
+    read: (contents: readonly string[]) => T,
+    take: (value: T) => void,
+) => void;
+
 /** Runs until the server stops. */
 export function startCertificateRotation(config: Config, renewed: RotationDeps): void {
   void renewGeneratedCertificates(renewed);
   const { credentials, trust, clock, log, lifetime } = renewed;
   const { clientCaFile, frontProxy } = config;
   const following = { clock, log, signal: lifetime.signal };
-  const follow = <T>(
-    [flag, ...paths]: readonly [flag: string, ...paths: string[]],
-    known: readonly string[],
-    read: (contents: readonly string[]) => T,
-    take: (value: T) => void,
-  ): void => {
-    const changed = (value: T): void => {
+  const follow: Follow = ([flag, ...paths], known, read, take) => {
+    const changed = (value: ReturnType<typeof read>): void => {
       take(value);
       trust.renewed();
     };
@@ -90,26 +93,7 @@ export function startCertificateRotation(config: Config, renewed: RotationDeps):
       parseKeyPair,
       (pair) => (credentials.serving = pair),
     );
-  for (const [name, paths] of [
-    ['kubeletClient', config.kubelet.clientFiles],
-    ['proxyClient', config.aggregation?.clientFiles],
-  ] as const) {
-    const known = credentials[name];
-    if (paths && known)
-      follow(
-        [paths.certificate.flag, paths.certificate.path, paths.key.path],
-        [known.certificate, known.key],
-        parseKeyPair,
-        (pair) => (credentials[name] = pair),
-      );
-  }
-  if (config.kubelet.caFile !== undefined)
-    follow(
-      ['kubelet-certificate-authority', config.kubelet.caFile],
-      [credentials.kubeletCa ?? ''],
-      parseCaBundle,
-      ([pem]) => (credentials.kubeletCa = pem),
-    );
+  followProxyFiles(config, credentials, follow);
   /** Repeats the startup check that user CAs and proxy CAs are distinct. */
   const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
     if (frontProxy.allowedNames.length === 0)
@@ -133,6 +117,29 @@ export function startCertificateRotation(config: Config, renewed: RotationDeps):
       (all) => {
         credentials.proxyAuthorities = all;
       },
+    );
+}
+
+function followProxyFiles(config: Config, credentials: MutableCredentials, follow: Follow): void {
+  for (const [name, paths] of [
+    ['kubeletClient', config.kubelet.clientFiles],
+    ['proxyClient', config.aggregation?.clientFiles],
+  ] as const) {
+    const known = credentials[name];
+    if (paths && known)
+      follow(
+        [paths.certificate.flag, paths.certificate.path, paths.key.path],
+        [known.certificate, known.key],
+        parseKeyPair,
+        (pair) => (credentials[name] = pair),
+      );
+  }
+  if (config.kubelet.caFile !== undefined)
+    follow(
+      ['kubelet-certificate-authority', config.kubelet.caFile],
+      [credentials.kubeletCa ?? ''],
+      parseCaBundle,
+      ([pem]) => (credentials.kubeletCa = pem),
     );
 }
 

@@ -39,7 +39,7 @@ async function start(options: ClusterOptions) {
   onTestFinished(() => cluster.stop());
   const api = new ApiClient(cluster.url, cluster.kubeconfig);
   onTestFinished(() => api.close());
-  const client: any = cluster.client();
+  const client = cluster.client();
   const exists = (ref) => client.get(ref).then(Boolean, () => false);
   return { cluster, api, client, exists };
 }
@@ -69,7 +69,9 @@ async function setUp(options: ClusterOptions = {}) {
   };
   const register = async (port, spec: object = { insecureSkipTLSVerify: true }) => {
     await client.apply(service({ type: 'ExternalName', externalName: 'localhost' }));
-    await client.apply(apiService({ service: { namespace: 'default', name: 'api', port }, ...spec }));
+    await client.apply(
+      apiService({ service: { namespace: 'default', name: 'api', port }, ...spec }),
+    );
   };
   const discover = async (name = group) =>
     (await api.get('/apis', { headers: { Accept: aggregatedAccept } })).json.items.find(
@@ -231,7 +233,7 @@ describe('a backend', () => {
     });
     const bob = new ApiClient(cluster.url, await cluster.addUser({ name: 'bob' }));
     onTestFinished(() => bob.close());
-    const waiting: any[] = [];
+    const waiting = [];
     fake.handle = (_, response) => waiting.push(response);
     const slow = bob.get(`${prefix}/widgets`);
     await until(() => waiting.length === 1);
@@ -357,7 +359,7 @@ describe('the aggregation flags', () => {
 
 describe("a backend's documents", () => {
   it('may list a subresource without its resource', () => {
-    const resources = [{ name: 'pods/hits', kind: 'MetricValueList', verbs: ['get', 1] }, 5];
+    const resources = [{ name: 'pods/hits', kind: 'MetricValueList', verbs: ['get'] }, 5];
     expect(readResources({ resources }, { group: 'g', version: 'v1' })).toMatchObject([
       { resource: 'pods', verbs: [], subresources: [{ subresource: 'hits', verbs: ['get'] }] },
     ]);

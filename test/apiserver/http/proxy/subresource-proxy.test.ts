@@ -78,7 +78,7 @@ describe('logs', () => {
     const isAllowed = async (resourceAttributes) => {
       const spec = { user: clientName, resourceAttributes };
       const review = { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview', spec };
-      return ((await client.create(review)) as any).status.allowed;
+      return (await client.create(review)).status.allowed;
     };
     expect(await isAllowed({ verb: 'create', resource: 'nodes', subresource: 'proxy' })).toBe(true);
     expect(await isAllowed({ verb: 'get', resource: 'secrets' })).toBe(false);
@@ -161,7 +161,7 @@ describe('exec, attach and portforward', () => {
 
   it('end when either side leaves', async () => {
     const { api, kubelet, upgrade } = await setUp();
-    const sockets: any[] = [];
+    const sockets = [];
     kubelet.handleUpgrade = (request, socket) => {
       sockets.push(socket);
       echoUpgrade(request, socket);
@@ -325,7 +325,7 @@ describe('the kubelet flags', () => {
     onTestFinished(() => silent.close());
     await once(silent, 'listening');
     await setNode({
-      daemonEndpoints: { kubeletEndpoint: { Port: (silent.address() as any).port } },
+      daemonEndpoints: { kubeletEndpoint: { Port: silent.address().port } },
     });
     expect((await api.get(`${web}/log`)).json.message).toContain('i/o timeout');
   });
