@@ -35,32 +35,37 @@ interface Call extends Pick<AggregatedRef, 'resource'> {
 }
 
 /** Resolves to a successful response, whose body has not been read. */
-async function sendCall(endpoint: Endpoint | undefined, user: UserInfo, call: Call, signal: AbortSignal): Promise<IncomingMessage> {
-    const { method, resource, namespace, name, query, body } = call;
-    if (endpoint === undefined) throw new Error('the APIService is not available');
-    const scope = namespace === undefined ? [] : ['namespaces', namespace];
-    const segments = [resource.group, resource.version, scope, resource.plural, name ?? []].flat();
-    const isList = name === undefined && query?.['watch'] === undefined;
-    const text = body === undefined ? '' : JSON.stringify(body);
-    const { code, message } = await send(endpoint, {
-      method,
-      path: toRequestTarget(`/apis/${segments.join('/')}`, String(new URLSearchParams(query))),
-      headers: {
-        ...identityHeaders(user),
-        host: endpoint.authority,
-        accept: `application/json;as=PartialObjectMetadata${isList ? 'List' : ''};g=meta.k8s.io;v=v1,application/json`,
-        'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
-        'content-length': String(Buffer.byteLength(text)),
-      },
-      signal,
-      writeBody: (request) => request.end(text),
-    });
-    if (code < 300) return message;
-    // A 404 that is not a Status does not show that the object is gone.
-    const status = parseObject(await readText(message, maxResponseBytes));
-    if (status['kind'] !== 'Status') throw new Error(`bad status: ${code}`);
-    throw new ApiError(code, getString(status, 'reason'), getString(status, 'message'));
-  }
+async function sendCall(
+  endpoint: Endpoint | undefined,
+  user: UserInfo,
+  call: Call,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const { method, resource, namespace, name, query, body } = call;
+  if (endpoint === undefined) throw new Error('the APIService is not available');
+  const scope = namespace === undefined ? [] : ['namespaces', namespace];
+  const segments = [resource.group, resource.version, scope, resource.plural, name ?? []].flat();
+  const isList = name === undefined && query?.['watch'] === undefined;
+  const text = body === undefined ? '' : JSON.stringify(body);
+  const { code, message } = await send(endpoint, {
+    method,
+    path: toRequestTarget(`/apis/${segments.join('/')}`, String(new URLSearchParams(query))),
+    headers: {
+      ...identityHeaders(user),
+      host: endpoint.authority,
+      accept: `application/json;as=PartialObjectMetadata${isList ? 'List' : ''};g=meta.k8s.io;v=v1,application/json`,
+      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-length': String(Buffer.byteLength(text)),
+    },
+    signal,
+    writeBody: (request) => request.end(text),
+  });
+  if (code < 300) return message;
+  // A 404 that is not a Status does not show that the object is gone.
+  const status = parseObject(await readText(message, maxResponseBytes));
+  if (status['kind'] !== 'Status') throw new Error(`bad status: ${code}`);
+  throw new ApiError(code, getString(status, 'reason'), getString(status, 'message'));
+}
 
 export function createAggregatedClient(
   endpointOf: (resource: AggregatedResource) => Endpoint | undefined,
@@ -68,7 +73,7 @@ export function createAggregatedClient(
   lifetime: AbortSignal,
 ): AggregatedClient {
   const open = (call: Call, signal: AbortSignal): Promise<IncomingMessage> =>
- sendCall(endpointOf(call.resource), user, call, signal);
+    sendCall(endpointOf(call.resource), user, call, signal);
   const request = (call: Call): Promise<JsonObject> =>
     withTimeout(lifetime, requestTimeoutMs, async (signal) =>
       parseObject((await readText(await open(call, signal), maxResponseBytes)) || '{}'),

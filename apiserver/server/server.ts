@@ -246,7 +246,11 @@ async function serve(
   };
 }
 
-async function stop({ state }: ServedApi, { testControls }: TestSupport, lifetime: ShutdownStack): Promise<void> {
+async function stop(
+  { state }: ServedApi,
+  { testControls }: TestSupport,
+  lifetime: ShutdownStack,
+): Promise<void> {
   state.isStopping = true;
   testControls?.stop();
   await lifetime.end();
@@ -328,7 +332,10 @@ function controllersOptions(
   { lifetime, leadership, log }: ServerContext,
   rest: RestDeps,
   { ip, port }: ServedApi,
-  { pki, ...settings }: Pick<ControllersOptions, 'rootCa' | 'aggregatedApis'> & { readonly pki: Pki },
+  {
+    pki,
+    ...settings
+  }: Pick<ControllersOptions, 'rootCa' | 'aggregatedApis'> & { readonly pki: Pki },
 ): ControllersOptions & Required<Pick<ControllersOptions, 'onError'>> {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {

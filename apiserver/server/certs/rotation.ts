@@ -65,10 +65,10 @@ export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
 
 /** Watches the files of a flag, whose contents in use are `known`. */
 type Follow = <T>(
-    files: readonly [flag: string, ...paths: string[]],
-    known: readonly string[],
-    read: (contents: readonly string[]) => T,
-    take: (value: T) => void,
+  files: readonly [flag: string, ...paths: string[]],
+  known: readonly string[],
+  read: (contents: readonly string[]) => T,
+  take: (value: T) => void,
 ) => void;
 
 /** Runs until the server stops. */
