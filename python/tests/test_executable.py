@@ -63,6 +63,29 @@ def test_try_runs_a_command_that_is_frontdesk_again():
     assert "Passed" in run("try", "--", FRONTDESK, "apply", "-f", "-", input=json.dumps(POD))
 
 
+def test_test_controller_finds_a_bug_in_a_python_controller(tmp_path):
+    """The controller takes its first write as proof that it has also made the second."""
+    controller = """
+import time
+from kubernetes import client, config
+config.load_kube_config()
+api = client.CoreV1Api()
+if not api.list_namespaced_secret("default").items:
+    api.create_namespaced_secret("default", {"metadata": {"name": "first"}})
+    api.create_namespaced_secret("default", {"metadata": {"name": "second"}})
+time.sleep(3600)
+"""
+    sample = tmp_path / "pod.json"
+    sample.write_text(json.dumps(POD))
+    flags = [f"--sample={sample}", "--replay=0/crash/create/secrets/default/first", "-o", "json"]
+    flags += ["--parallel=3", "--quiet-period=300ms", "--timeout=1s"]
+    command = [FRONTDESK, "test-controller", *flags, "--", sys.executable, "-c", controller]
+    result = subprocess.run(command, capture_output=True, text=True)
+    assert result.returncode == 1, result.stdout + result.stderr
+    [finding] = json.loads(result.stdout)["findings"]
+    assert "Secret default/second" in json.dumps(finding["differences"])
+
+
 def test_learn_starts_its_members(tmp_path):
     with running("learn", f"--data-dir={tmp_path}", "--console-port=0") as output:
         assert any("3 members run" in line for line in output)
