@@ -109,6 +109,8 @@ class Cluster:
             cluster.until(job, lambda job: job["status"]["succeeded"] == 1)
         """
         __tracebackhide__ = True
+        if not callable(predicate):
+            raise TypeError(f"expected a predicate, not {predicate!r}; pass a timeout as timeout=")
         deadline = time.monotonic() + timeout
         while True:
             found = self.get(ref)

@@ -152,7 +152,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
         if lines := cluster.diagnosis():
             report.sections.append(("frontdesk", "\n".join(lines)))
         if seconds := _read_keep_seconds():
-            _keep_open(item, cluster, seconds)
+            _keep_open(item, cluster, seconds, report.longreprtext)
     except ClusterError as error:
         report.sections.append(("frontdesk", str(error)))
 
@@ -165,10 +165,12 @@ def _read_keep_seconds() -> float:
     return sum(float(count) * SECONDS_PER_UNIT[unit] for count, unit in re.findall(part, text))
 
 
-def _keep_open(item: pytest.Item, cluster: Cluster, seconds: float) -> None:
+def _keep_open(item: pytest.Item, cluster: Cluster, seconds: float, failure: str) -> None:
     """Waits before the fixtures are torn down, so that the operator under test is still running."""
+    # pytest prints the failure only at the end of the session, when the cluster is gone.
     message = (
-        f"\nfrontdesk: {item.nodeid} failed. Its cluster stays open for {seconds:g} s, or until "
+        f"\n{failure}\n\n"
+        f"frontdesk: {item.nodeid} failed. Its cluster stays open for {seconds:g} s, or until "
         f"Ctrl-C.\n  {cluster.console_link()}\n"
         f"  export KUBECONFIG={shlex.quote(str(cluster.kubeconfig))}"
     )

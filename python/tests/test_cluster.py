@@ -41,6 +41,11 @@ def test_until_rejects_an_unknown_kind_at_once(cluster):
         cluster.until({**SETTINGS, "kind": "ConfigMapp"}, timeout=3600)
 
 
+def test_until_rejects_a_timeout_in_place_of_the_predicate(cluster):
+    with pytest.raises(TypeError, match="timeout="):
+        cluster.until(SETTINGS, 30)
+
+
 def test_until_gone_waits_for_the_deletion(cluster):
     create_settings()
     with pytest.raises(ClusterError, match="still exists"):

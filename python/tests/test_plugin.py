@@ -129,7 +129,7 @@ def test_a_failure_shows_the_rejected_requests_and_keeps_the_cluster_open(run, m
     result = run(FORBIDDEN_WRITE)
     assert result.ret == 1
     result.stdout.fnmatch_lines(["*- frontdesk -*", "*create ConfigMap by *robot: 403*"])
-    result.stderr.fnmatch_lines(["*test_write failed. Its cluster stays open*", "  http*"])
+    result.stderr.fnmatch_lines(["E *403*", "*test_write failed. Its cluster stays*", "  http*"])
 
 
 def test_a_server_that_does_not_start_shows_its_own_error(run):
