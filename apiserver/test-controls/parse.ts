@@ -42,6 +42,11 @@ export const withoutUndefined = <T extends object>(object: T): T =>
   // Safe because only optional fields can be undefined.
   Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T;
 
+const allVerbs = ['get', 'list', 'watch', ...writeVerbs];
+
+const findImpossibleVerb = (match: RequestMatch | undefined, possible: readonly string[]) =>
+  [match?.verb ?? []].flat().find((verb) => !possible.some((one) => matchesAny(verb, one)));
+
 const matchKeys = [...patternFields, 'hasPrecondition'];
 
 const readMatch = (field: FieldReader): RequestMatch =>
@@ -55,8 +60,13 @@ const readMatch = (field: FieldReader): RequestMatch =>
 /** @throws InputError if `input` is not a RequestQuery. */
 export function parseQuery(input: unknown): RequestQuery {
   const field = fieldsOf(input, 'query', [...matchKeys, 'code', 'rejected', 'afterId']);
+  const match = readMatch(field);
+  // An empty result for a verb such as POST would let `no request was sent` pass unnoticed.
+  const verb = findImpossibleVerb(match, allVerbs);
+  if (verb !== undefined)
+    throw new InputError(`invalid verb ${show(verb)}: expected one of ${allVerbs.join(', ')}`);
   return {
-    ...readMatch(field),
+    ...match,
     code: field('code', codes),
     rejected: field('rejected', boolean),
     afterId: field('afterId', count(0)),
@@ -92,8 +102,6 @@ function parseAction(input: unknown): FaultAction | undefined {
   return withoutUndefined({ type, ...Object.fromEntries(values) }) as FaultAction;
 }
 
-const allVerbs = ['get', 'list', 'watch', ...writeVerbs];
-
 export const isAfterCommit = (action: FaultAction): boolean =>
   action.type === 'lost-response' || (action.type === 'hold' && action.at === 'after-commit');
 
@@ -115,11 +123,11 @@ export function parseFaultRule(input: unknown): FaultRule {
   ]);
   const action = required(field, 'action', ['an object with a type', parseAction]);
   const possible = verbsOf(action);
-  for (const verb of [match?.verb ?? []].flat())
-    if (!possible.some((one) => matchesAny(verb, one)))
-      throw new InputError(
-        `invalid match.verb ${show(verb)}: this action applies to ${possible.join(', ')}`,
-      );
+  const verb = findImpossibleVerb(match, possible);
+  if (verb !== undefined)
+    throw new InputError(
+      `invalid match.verb ${show(verb)}: this action applies to ${possible.join(', ')}`,
+    );
   return withoutUndefined({
     match,
     skip: field('skip', count(0)),

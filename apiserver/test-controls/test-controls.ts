@@ -312,7 +312,7 @@ export class TestControls {
     this.checkRunning();
     const { simulation } = this.#deps;
     if (simulation !== undefined) return simulation;
-    throw new ClusterError(`${method}() requires the option simulatedNodes`);
+    throw new ClusterError(`${method}() requires the option simulatedNodes (--simulated-nodes)`);
   }
 
   /** @throws ClusterError if the cluster is stopped. */

@@ -76,6 +76,12 @@ describe('cluster.requests()', () => {
     expect(t.cluster.requests({ afterId: denied!.id })).toMatchObject([{ code: 404 }]);
   });
 
+  it.each(['POST', 'put', 'creat'])('rejects a query for the verb %s', (verb) => {
+    expect(() => t.cluster.requests({ verb: ['get', verb] })).toThrow(
+      `invalid verb "${verb}": expected one of get, list, watch, create`,
+    );
+  });
+
   it('shows a watch as open until it ends, also across a reset', async () => {
     const watch = await t.api.watch(`${configMaps}?watch=1&resourceVersion=0`);
     await t.cluster.reset();
