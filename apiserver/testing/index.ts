@@ -148,7 +148,9 @@ type Waits = Set<Wait<unknown>>;
 function failOnUnmatchedRules(unmatched: readonly UnmatchedRule[] = []): void {
   if (unmatched.length === 0) return;
   const heading = 'these rules never matched, so no fault was tested (or set optional: true):';
-  throw new Error([heading, ...unmatched.map(({ rule }) => JSON.stringify(rule))].join('\n  '));
+  const rules = unmatched.map(({ rule }) => JSON.stringify(rule));
+  const hint = 'Rules affect only clients that use HTTPS, and so not cluster.client().';
+  throw new Error(`${[heading, ...rules].join('\n  ')}\n${hint}`);
 }
 
 /** Prints API warnings, which most clients discard, and rules that never matched. */

@@ -11,6 +11,12 @@ const defaultTimeoutMs = 4000;
 
 const pollMs = 20;
 
+/** `settled` takes an options object, so callers also pass one to the other waits. */
+function deadlineIn(timeoutMs: unknown): AbortSignal {
+  if (typeof timeoutMs === 'number') return AbortSignal.timeout(timeoutMs);
+  throw new TypeError(`the timeout must be a number of milliseconds, not ${inspect(timeoutMs)}`);
+}
+
 /** A running wait. `report` describes its present state, for a test that ends before it does. */
 export interface Wait<T> {
   readonly result: Promise<T>;
@@ -49,7 +55,7 @@ export function until<T extends object>(
   let reason = '';
   const report = (when = '') => describe(cluster, key, `is not as expected${when}${reason}`, last);
   const run = async (): Promise<Stored<T>> => {
-    for await (last of states<T>(cluster.client(), key, AbortSignal.timeout(timeoutMs))) {
+    for await (last of states<T>(cluster.client(), key, deadlineIn(timeoutMs))) {
       const outcome = last === undefined ? '' : await check(last).catch(asSuffix);
       if (outcome !== true) reason = outcome;
       else if (last !== undefined) return last;
@@ -68,7 +74,7 @@ export function untilGone(
   let last: Stored<object> | undefined;
   const report = (when = '') => describe(cluster, key, `is still there${when}`, last);
   const run = async (): Promise<void> => {
-    for await (last of states(cluster.client(), key, AbortSignal.timeout(timeoutMs)))
+    for await (last of states(cluster.client(), key, deadlineIn(timeoutMs)))
       if (last === undefined) return;
     throw new Error(await report(` after ${timeoutMs / 1000} s`));
   };
@@ -84,7 +90,7 @@ export function poll(
   let reason = '';
   const report = (when = '') => withDiagnosis(cluster, `the assertion still fails${when}${reason}`);
   const run = async (): Promise<void> => {
-    const deadline = AbortSignal.timeout(timeoutMs);
+    const deadline = deadlineIn(timeoutMs);
     for (;;) {
       const outcome = await fromAssertion(assertion)(undefined).catch(asSuffix);
       if (outcome === true) return;

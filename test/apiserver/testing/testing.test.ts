@@ -148,6 +148,14 @@ describe('the waits of testCluster', () => {
     );
   });
 
+  it('reject an options object in place of a timeout', async () => {
+    const options = { timeoutMs: 30 } as never;
+    const message = 'the timeout must be a number of milliseconds, not { timeoutMs: 30 }';
+    await expect(cluster.until(configMap('a'), undefined, options)).rejects.toThrow(message);
+    await expect(cluster.untilGone(configMap('a'), options)).rejects.toThrow(message);
+    await expect(cluster.eventually(() => true, options)).rejects.toThrow(message);
+  });
+
   it.each(['HTTPS', 'an in-process client'])(
     'name a write over %s that keeps being denied',
     async (via) => {
