@@ -2,7 +2,7 @@
 // commands, arguments, later variables and `subPathExpr`.
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Pod } from '../../controllers/framework/reconcile/objects.js';
-import type { Container } from './plan.js';
+import type { Container } from './container-plan.js';
 
 /** Stands for a value that cannot be determined, such as a key of a missing Secret. */
 export const unknownValue = '\0';

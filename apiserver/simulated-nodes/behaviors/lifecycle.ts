@@ -1,7 +1,7 @@
 // Works out what a container's probes and hooks do to its plan. They succeed, unless the spec shows
 // that they cannot. Their delays count only with realistic timing.
 import { formatOutput, predictCommand } from './command.js';
-import type { Container, ContainerPlan, Run, RunEvent } from './plan.js';
+import type { Container, ContainerPlan, Run, RunEvent } from './container-plan.js';
 import { checkCommand } from './spec-rules.js';
 
 type Probe = NonNullable<Container['readinessProbe']>;

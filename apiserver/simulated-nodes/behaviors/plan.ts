@@ -1,10 +1,10 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
 import { matchesPattern } from '../../../runtime/wildcard.js';
-import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
-import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
-import { predictCommand, type LogLine, type Prediction } from './command.js';
+import type { Pod } from '../../controllers/framework/reconcile/objects.js';
+import { predictCommand, type Prediction } from './command.js';
+import type { Container, ContainerPlan, Role, Run } from './container-plan.js';
 import { environmentOf, expand, unknownValue } from './environment.js';
 import { withLifecycleDelays, withLifecycleFailures } from './lifecycle.js';
 import { parseBehavior, parseBehaviorAnnotation, type Behavior, type Rule } from './parse.js';
@@ -22,9 +22,6 @@ export const behaviorAnnotation = 'frontdesk.test/behavior';
 /** Set by `cluster.setPodBehavior`. It takes precedence even over the `podBehavior` function. */
 export const overrideAnnotation = 'frontdesk.test/behavior-override';
 
-export type Container = Api<ApiContainer>;
-export type Role = 'init' | 'sidecar' | 'main' | 'ephemeral';
-
 export interface BehaviorSources {
   readonly podBehavior?: PodBehaviorFunction | undefined;
   readonly rules: readonly Rule[];
@@ -35,49 +32,6 @@ export interface PlanOptions {
   readonly isRealistic?: boolean;
   /** The source of the Node, and of the variables that come from ConfigMaps and Secrets. */
   readonly cluster?: ClusterView | undefined;
-}
-
-export interface RunEvent {
-  readonly afterMs: number;
-  readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
-  readonly message: string;
-}
-
-/** One run of a container. Times count from its start, and Infinity means never. */
-export interface Run {
-  /** The time until the startup probe succeeds. */
-  readonly startedAfterMs?: number;
-  readonly readyAfterMs: number;
-  readonly exitAfterMs: number;
-  readonly exitCode: number;
-  readonly reason?: string;
-  readonly events?: readonly RunEvent[];
-}
-
-export interface ContainerPlan {
-  readonly container: Container;
-  readonly role: Role;
-  readonly behavior: Behavior;
-  /** The time from the Pod's start until the image is pulled and the container is created. */
-  readonly createAfterMs: number;
-  readonly pullFailures: number;
-  /** The messages of `InvalidImageName`, `CreateContainerConfigError` and `StartError`. */
-  readonly imageError?: string | undefined;
-  readonly configError?: string | undefined;
-  readonly startError?: string | undefined;
-  readonly postStartMs: number;
-  /** The first `failures` attempts are `failedRun`, and the others are `run`. */
-  readonly failures: number;
-  readonly failedRun: Run;
-  readonly run: Run;
-  readonly preStopMs: number;
-  readonly failsPreStop?: boolean;
-  /** The time that the container takes to stop after SIGTERM, and its exit code then. */
-  readonly stopAfterMs: number;
-  readonly stopExitCode: number;
-  /** Undefined if the container's output is unknown. */
-  readonly logs: readonly LogLine[] | undefined;
 }
 
 export interface PodPlan {

@@ -7,7 +7,7 @@ import type { Node, Pod } from '../../controllers/framework/reconcile/objects.js
 import { getString } from '../../kinds/validation/field-accessors.js';
 import { expand, type Environment } from './environment.js';
 import { findImageError } from './image-reference.js';
-import type { Container } from './plan.js';
+import type { Container } from './container-plan.js';
 
 export interface PodProblem {
   readonly reason: string;

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type * as core from 'kubernetes-types/core/v1.js';
 import type { Api, Pod } from '../../controllers/framework/reconcile/objects.js';
-import type { Container, ContainerPlan } from '../behaviors/plan.js';
+import type { Container, ContainerPlan } from '../behaviors/container-plan.js';
 
 export type ContainerStatus = Api<core.ContainerStatus>;
 export type Terminated = Api<core.ContainerStateTerminated>;

@@ -2,7 +2,8 @@
 import { formatTime } from '../../apimachinery/time.js';
 import { getObjects, getString, valueAt } from '../../kinds/validation/field-accessors.js';
 import { formatOutput } from '../behaviors/command.js';
-import { restartPolicyOf, type ContainerPlan, type Run } from '../behaviors/plan.js';
+import type { ContainerPlan, Run } from '../behaviors/container-plan.js';
+import { restartPolicyOf } from '../behaviors/plan.js';
 import { formatPod } from '../behaviors/spec-rules.js';
 import {
   awaitingRestart,

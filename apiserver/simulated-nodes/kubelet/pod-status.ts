@@ -4,7 +4,8 @@ import {
   withCondition,
   type Pod,
 } from '../../controllers/framework/reconcile/objects.js';
-import type { ContainerPlan, PodPlan, Role } from '../behaviors/plan.js';
+import type { ContainerPlan, Role } from '../behaviors/container-plan.js';
+import type { PodPlan } from '../behaviors/plan.js';
 import { initialStatus, stopContainer, type ContainerStatus } from './container-status.js';
 
 export type PodStatus = Pod['status'];

@@ -15,7 +15,8 @@ import {
   getStrings,
 } from '../../../apiserver/kinds/validation/field-accessors.js';
 import { environmentOf } from '../../../apiserver/simulated-nodes/behaviors/environment.js';
-import { containersOf, type Container } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
+import type { Container } from '../../../apiserver/simulated-nodes/behaviors/container-plan.js';
+import { containersOf } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
 import {
   checkConfig,
   checkImage,
