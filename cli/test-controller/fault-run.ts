@@ -87,6 +87,9 @@ export class FaultRun {
       }
       for (const handle of controls.faults()) handle.remove();
     }
+    // The restart hides a panic from the comparison.
+    for (const exit of run.controller.exits)
+      this.warnings.add(`the controller ${exit}, and recovered after a restart`);
     return undefined;
   }
 

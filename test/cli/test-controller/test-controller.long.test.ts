@@ -79,6 +79,20 @@ describe('frontdesk test-controller', () => {
   );
 
   it.concurrent(
+    'warns about a controller that exits on an error and then recovers',
+    async () => {
+      const run = '1/server-error/create/secrets/default/demo';
+      const args = [...withSample, '--timeout=10s', '--replay', run, ...widgets('panics')];
+      const message = 'the controller exited with code 2, and recovered after a restart';
+      expect(await sweepReport(args)).toMatchObject({
+        code: 0,
+        warnings: [{ message, runs: [run] }],
+      });
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
     'prints a finding with a command that replays only its run',
     async () => {
       const args = [...withSample, '--faults', 'crash', ...widgets('status-first')];

@@ -104,6 +104,7 @@ function schedule() {
       for (const widget of all) await reconcile(widget);
     } catch (error) {
       console.error(`reconcile failed: ${error.message}`);
+      if (has('panics')) process.exit(2);
       hasFailed = true;
       setTimeout(schedule, 50);
     }
