@@ -25,6 +25,51 @@ async function help(...command) {
   return (await promisify(execFile)(process.execPath, [program, 'help', ...command])).stdout;
 }
 
+/**
+ * Maps the name of each flag that a help text describes to its lines.
+ * @param {string} text
+ */
+const flagEntries = (text) =>
+  new Map(
+    [...text.matchAll(/^ {2}(--[\w-]+)(?: .*)?\n(?: {3,}.*\n)*/gm)].map(([lines, name = '']) => [
+      name,
+      lines,
+    ]),
+  );
+
+/**
+ * Removes line breaks, and the type and default that a boolean flag shows only if it needs a value.
+ * @param {string} lines
+ */
+const comparable = (lines) =>
+  lines
+    .replace(/\s+/g, ' ')
+    .replace(/ BOOL| \(default (?:true|false)\)/g, '')
+    .trim();
+
+/**
+ * Describes `kube-apiserver` by its differences from `serve`, which has most of the same flags.
+ * @param {string} text
+ */
+async function differencesFromServe(text) {
+  const [usage = '', ...paragraphs] = text.trim().split('\n\n');
+  const nameLists = paragraphs.filter((paragraph) => /^.*:\n {2}--[\w-]+,/.test(paragraph));
+  const own = flagEntries(`${paragraphs.filter((p) => !nameLists.includes(p)).join('\n')}\n`);
+  const serve = flagEntries(await help('serve'));
+  const missing = [...serve.keys()].filter((name) => !text.split(/[\s,]+/).includes(name));
+  const changed = [...own]
+    .filter(([name, lines]) => comparable(lines) !== comparable(serve.get(name) ?? ''))
+    .map(([, lines]) => lines);
+  return [
+    codeBlock(usage),
+    'The flags and defaults are those of [serve](#frontdesk-serve), with the differences below. ' +
+      'As in kube-apiserver, a boolean flag is written `--flag` or `--flag=false`. ' +
+      'Only [some flags](etcd.md#use-an-external-etcd) can be set in the environment.',
+    `These flags do not exist: ${missing.map((name) => `\`${name}\``).join(', ')}.`,
+    codeBlock([`Added or changed:\n${changed.join('').trimEnd()}`, ...nameLists].join('\n\n')),
+  ];
+}
+
 async function cliPage() {
   const overview = await help();
   const [, commandList = ''] = /^Commands:\n((?: .*\n)+)/m.exec(overview) ?? [];
@@ -41,7 +86,8 @@ async function cliPage() {
     const flags = paragraphs.length > 1 ? paragraphs.join('\n\n') : undefined;
     const twin = commandByFlags.get(flags);
     sections.push(`## frontdesk ${name}`);
-    if (twin === undefined) {
+    if (name === 'kube-apiserver') sections.push(...(await differencesFromServe(text)));
+    else if (twin === undefined) {
       sections.push(codeBlock(text));
       if (flags !== undefined) commandByFlags.set(flags, name);
     } else {
@@ -51,7 +97,7 @@ async function cliPage() {
   return [
     '# Command line reference',
     notice,
-    'This page shows the output of `frontdesk help` for every command.',
+    'This page is generated from the output of `frontdesk help` for every command.',
     names.map((name) => `[${name}](#frontdesk-${name})`).join(', '),
     codeBlock(overview),
     ...sections,

@@ -188,7 +188,7 @@ export const clientFlags = {
   limit: {
     value: 'COUNT',
     fallback: '1000',
-    help: 'Maximum number of keys, or of most recent changes, to print.',
+    help: 'Maximum number of most recent changes to print.',
     parse: integerIn(1, 10_000),
   },
   reverse: { value: '', fallback: 'false', help: 'Print the oldest change first.', parse: boolean },
@@ -247,9 +247,14 @@ const keyOutputFlag = {
   parse: oneOf('yaml', 'json'),
 };
 
+const keyLimitFlag = {
+  ...clientFlags.limit,
+  help: 'Maximum number of keys to print.',
+};
+
 export function flagsForCommand(command: ClientCommand): FlagTable {
   const flags = flagsByCommand[command].map((name) => [name, clientFlags[name]] as const);
-  const own = command === 'inspect' ? { output: keyOutputFlag } : {};
+  const own = command === 'inspect' ? { output: keyOutputFlag, limit: keyLimitFlag } : {};
   return { ...Object.fromEntries(flags), ...own };
 }
 
