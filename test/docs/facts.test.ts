@@ -1,5 +1,5 @@
 // Checks the names and values in handwritten pages against the program.
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { optionalControllers } from '../../apiserver/controllers/registry.js';
@@ -50,6 +50,24 @@ it('each source path that a page mentions exists', () => {
     /`((?:apiserver|console|store|cli|scripts|schemas|test|docs)\/[\w./-]*)`/g,
   );
   expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});
+
+it('each error and log message that the manual quotes is in the source', () => {
+  const kubectlErrors = /^(?:x509|net\/http):/;
+  const source = ['apiserver', 'runtime', 'store', 'cli']
+    .flatMap((directory) =>
+      readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
+        .filter((path) => path.endsWith('.ts'))
+        .map((path) => readPage(join(directory, path))),
+    )
+    .join('');
+  const fragments = ['docs/troubleshooting.md', 'docs/monitoring.md']
+    .flatMap((page) => matches(readPage(page), /^\| (`[^|]*)/gm))
+    .flatMap((cell) => matches(cell, /`([^`]+)`/g))
+    .filter((text) => text.includes(' ') && !kubectlErrors.test(text))
+    .flatMap((text) => text.split('…').map((fragment) => fragment.trim()));
+  expect(fragments).toContain('is in use by another program');
+  expect(fragments.filter((fragment) => !source.includes(fragment))).toEqual([]);
 });
 
 it('the deployment guide lists each controller', () => {
