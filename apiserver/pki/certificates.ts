@@ -1,6 +1,6 @@
 // Creates X.509 v3 CA, server and client certificates (RFC 5280) with P-256 keys. node:crypto
-// generates keys and signs, and the rest is encoded as DER here. This module is imported only when
-// a certificate is needed.
+// generates keys and signs, and the rest is encoded as DER here, because loading the ASN.1 packages
+// would slow every startCluster(). This module is imported only when a certificate is needed.
 import {
   createECDH,
   createHash,

@@ -6,6 +6,8 @@
 //
 // The elements are located by position. The CertificateList schema of @peculiar/asn1-x509 silently
 // drops the revoked certificates of a CRL that has no nextUpdate.
+//
+// A CRL is parsed synchronously whenever its file changes, so a long list blocks the event loop.
 import type { AsnType } from 'asn1js';
 import { loadAsn1 } from './asn1.js';
 

@@ -1,6 +1,7 @@
-// The on-disk backend, in one LMDB file. Defragmentation replaces the file with a compacted copy.
-// Reads continue and views stay valid during it, while commits wait. After a crash at any step, the
-// database is either the old file or the copy, and both hold the same data.
+// The on-disk backend, in one LMDB file. Defragmentation replaces the file with a compacted copy,
+// because LMDB cannot compact in place. Reads continue and views stay valid during it, while
+// commits wait. After a crash at any step, the database is either the old file or the copy, and
+// both hold the same data.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';

@@ -1,6 +1,7 @@
 // Serializes a member's backend in etcd's snapshot format, for Maintenance.Snapshot and scheduled
 // snapshots. The backend already uses etcd's schema, so this only adds the entries that etcd alone
-// reads: the ConfState and the storage version.
+// reads: the ConfState and the storage version. One read transaction is walked twice, to lay out
+// the pages and then to write them, so the size is known in advance without a temporary file.
 import { Buffer } from 'node:buffer';
 import { decodeRole, decodeUser } from '../auth/codec.js';
 import type { NodeSnapshot } from '../member-api.js';

@@ -1,4 +1,6 @@
-// The protobuf codec for etcd's messages, shared by the server and the client.
+// The protobuf codec for etcd's messages, shared by the server and the client. It is table-driven,
+// because protobufjs represents 64-bit integers as objects, which would need another pass over each
+// message. Tests compare the two encoders byte for byte.
 //
 // Decoding fills in zero values, so only message and oneof fields can be absent. Encoding accepts
 // partial messages. 64-bit IDs are bigints, and counters are numbers that must be safe integers.

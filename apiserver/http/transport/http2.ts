@@ -1,6 +1,9 @@
 // Manages the HTTP/2 connections of clients that select it through ALPN: stream limits, idle
 // timeouts, keepalive pings and shutdown. Each stream is handled as an ordinary request. nghttp2
 // itself detects floods of resets and header frames and closes the connection.
+//
+// These connections bypass the HTTP/1.1 server, because Node's combined server lacks its timeouts
+// and adds overhead.
 import {
   constants,
   performServerHandshake,

@@ -26,7 +26,10 @@ export interface WalDisk {
   /** Returns the path to use in error messages. */
   path(name: string): string;
   list(): string[];
-  /** Creates a sparse, zero-filled file of `sizeBytes`, so that writes do not change its size. */
+  /**
+   * Creates a sparse, zero-filled file of `sizeBytes`, because writing within a file is faster than
+   * growing it.
+   */
   create(name: string, sizeBytes: number): WalFile;
   open(name: string): WalFile;
   rename(from: string, to: string): void;

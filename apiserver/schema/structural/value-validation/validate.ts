@@ -1,5 +1,6 @@
 // Validates a custom resource by interpreting its CRD schema, so unused parts of a large schema
-// cost nothing. The order and wording of errors follow kube-openapi and apiextensions.
+// cost nothing. Unlike built-in schemas, these are user input and change at run time, so they are
+// not compiled. The order and wording of errors follow kube-openapi and apiextensions.
 import { quote } from '../../../apimachinery/api-error.js';
 import {
   required,
