@@ -36,7 +36,7 @@ it('each flag that a page mentions exists', () => {
     'show-labels',
   ];
   const known = [...matches(readPage('docs/cli.md'), /--([\w-]+)/g), ...flagsOfOtherPrograms];
-  expect(mentions(/`--([\w-]+)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
+  expect(mentions(/`--(\w[\w-]*)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
 });
 
 it('each metric that a page mentions exists', () => {
