@@ -8,6 +8,7 @@ import {
   type Observed,
   type Pod,
 } from '../../apiserver/controllers/framework/reconcile/objects.js';
+import { getBool } from '../../apiserver/kinds/validation/field-accessors.js';
 import { append } from './append.js';
 import type { Entry, History } from './history.js';
 
@@ -111,6 +112,8 @@ export class Workloads {
   #explain(entry: Entry): string[] {
     if (progressOf(entry)?.ready === true) return [];
     const { object } = entry;
+    if (entry.type === 'Deployment' && getBool(object, 'spec', 'paused'))
+      return ['the rollout is paused (spec.paused)'];
     const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))

@@ -22,6 +22,7 @@ export const ruleNames = [
   'selector-matches-nothing',
   'no-matching-node',
   'container-cannot-start',
+  'invalid-command',
   'pod-rejected',
   'unsafe-sysctl',
   'volume-multi-attach',

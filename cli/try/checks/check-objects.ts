@@ -5,8 +5,8 @@ import type { Problem } from '../rules.js';
 import {
   checkAdmission,
   checkContainers,
+  checkHandlers,
   checkMultiAttach,
-  checkProbePorts,
   checkSubPaths,
   checkSysctls,
 } from './pod-spec.js';
@@ -23,7 +23,7 @@ const checks: readonly Check[] = [
   checkPodSelectors,
   checkNodeSelector,
   checkContainers,
-  checkProbePorts,
+  checkHandlers,
   checkSubPaths,
   checkSysctls,
   checkMultiAttach,

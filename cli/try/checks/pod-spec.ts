@@ -18,6 +18,7 @@ import { environmentOf } from '../../../apiserver/simulated-nodes/behaviors/envi
 import type { Container } from '../../../apiserver/simulated-nodes/behaviors/container-plan.js';
 import { containersOf } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
 import {
+  checkCommand,
   checkConfig,
   checkImage,
   checkSandbox,
@@ -30,7 +31,7 @@ import { suggest } from './suggest.js';
 
 /** Restates the kubelet's errors with the wrong value, and without the name of a single Pod. */
 function explainStartErrors(pod: Pod, container: Container): (string | undefined)[] {
-  const { name, image = '', resources, command } = container;
+  const { name, image = '', resources, command, workingDir } = container;
   const memory = resources?.limits?.['memory'] ?? '';
   const unit = /^\d+m?$/.test(memory) ? `; did you mean ${parseInt(memory)}Mi?` : '';
   const tag = /:\d\.\d+e\+\d+$/.test(image) ? '; quote the tag, which was read as a number' : '';
@@ -42,10 +43,14 @@ function explainStartErrors(pod: Pod, container: Container): (string | undefined
     ),
     checkStart({ name, resources }) &&
       `the memory limit ${memory} is too small to start a process${unit}`,
-    checkStart({ name, command }) &&
-      `${JSON.stringify(command?.[0])} is not a program; make each argument an item of the list`,
+    checkStart({ name, workingDir }) && `workingDir "${workingDir ?? ''}" is not an absolute path`,
+    explainCommand(command),
   ];
 }
+
+const explainCommand = (command: readonly string[] = []): string | undefined =>
+  checkCommand(command) &&
+  `${JSON.stringify(command[0])} is not a program; make each argument an item of the list`;
 
 export function* checkContainers({ pod }: Subject): Iterable<Problem> {
   if (pod === undefined) return;
@@ -57,13 +62,16 @@ export function* checkContainers({ pod }: Subject): Iterable<Problem> {
       if (error !== undefined) yield { rule, message: `container ${container.name}: ${error}` };
 }
 
-export function* checkProbePorts({ pod }: Subject): Iterable<Problem> {
+export function* checkHandlers({ pod }: Subject): Iterable<Problem> {
   for (const [container] of pod === undefined ? [] : containersOf(pod)) {
     const { name, ports = [], startupProbe, livenessProbe, readinessProbe, lifecycle } = container;
     const names = ports.flatMap((port) => port.name ?? []);
     const { postStart, preStop } = lifecycle ?? {};
     const handlers = { startupProbe, livenessProbe, readinessProbe, postStart, preStop };
     for (const [field, handler] of Object.entries(handlers)) {
+      const error = explainCommand(handler?.exec?.command);
+      if (error !== undefined)
+        yield { rule: 'invalid-command', message: `${field} of container ${name}: ${error}` };
       const { port } = handler?.httpGet ?? handler?.tcpSocket ?? {};
       if (typeof port !== 'string' || names.includes(port)) continue;
       const advice = suggest(port, names, 'it has');

@@ -10,10 +10,11 @@ import {
   getOptionalString,
   getString,
 } from '../../../apiserver/kinds/validation/field-accessors.js';
+import { closestTo } from '../../../apiserver/flags/parser/suggest.js';
 import { requiredReferences } from '../../../apiserver/simulated-nodes/kubelet/references.js';
 import type { AnyObject } from '../history.js';
 import type { Problem, RuleName } from '../rules.js';
-import { findCreators, isNamedAfterCustomResource, mentions, producedNames } from './run-time.js';
+import { findCreators, isNamedAfterCustomResource, producedNames } from './run-time.js';
 import type { Subject } from './subject.js';
 import { closestName, suggest } from './suggest.js';
 
@@ -81,6 +82,8 @@ function* fromPod(pod: Pod, { object }: Subject): Iterable<Reference> {
   yield { kind: 'PriorityClass', name: spec.priorityClassName, from: 'priorityClassName' };
   yield { kind: 'RuntimeClass', name: spec.runtimeClassName, from: 'runtimeClassName' };
 }
+
+const pullSecretTypes = ['kubernetes.io/dockerconfigjson', 'kubernetes.io/dockercfg'];
 
 const fromPullSecrets = (parent: JsonObject): Reference[] =>
   getObjects(parent, 'imagePullSecrets').map((secret) => ({
@@ -228,6 +231,11 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
       yield { rule, target, message };
       continue;
     }
+    if (from === 'imagePullSecrets' && !pullSecretTypes.includes(getString(found, 'type'))) {
+      const advice = `so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
+      const message = `${label} has type ${getString(found, 'type')} (${from}), ${advice}`;
+      yield { rule, target, message };
+    }
     const present = keysOf(found);
     for (const key of keys.filter((each) => !present.includes(each))) {
       const advice = suggest(key, present, 'it has');
@@ -297,7 +305,7 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
         .some((each) => each['name'] === name && each['namespace'] === namespace);
     case 'Secret':
     case 'ConfigMap':
-      if (findCreators(subject, kind).some(({ pod }) => mentions(pod, name))) return true;
+      if (findCreators(subject, target).some(({ words }) => words.includes(name))) return true;
       break;
     case 'Service':
       break;
@@ -305,7 +313,7 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
       return false;
   }
   return (
-    isNamedAfterCustomResource(subject, namespace, name) &&
+    isNamedAfterCustomResource(subject, target) &&
     history.named(kind, namespace, name).length === 0 &&
     closestName(name, namesIn(subject, target)) === undefined
   );
@@ -331,7 +339,10 @@ function explainAbsence(subject: Subject, target: Target): string {
   if (twin && subject.find(twin, twin === 'ClusterRole' ? undefined : subject.namespace, name))
     return `; there is a ${twin} of that name`;
   const names = [...namesIn(subject, target), ...producedNames(subject, kind, namespace)];
-  const elsewhere = name === 'default' ? undefined : subject.find(kind, undefined, name);
+  const elsewhere =
+    name === 'default'
+      ? undefined
+      : (subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name));
   if (elsewhere !== undefined) return `; it is in namespace ${elsewhere.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
@@ -339,10 +350,16 @@ function explainAbsence(subject: Subject, target: Target): string {
     const advice = closestName(name, names) === undefined ? '' : suggest(name, names);
     return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
   }
-  const [creator] = kind === 'Secret' || kind === 'ConfigMap' ? findCreators(subject, kind) : [];
-  const hint =
-    creator && `; ${creator.kind} ${creator.pod.metadata.name} may create it at run time`;
-  return suggest(name, names) || (hint ?? '');
+  const advice = suggest(name, names);
+  if (advice !== '' || (kind !== 'Secret' && kind !== 'ConfigMap')) return advice;
+  const creators = findCreators(subject, target);
+  const meant = closestTo(
+    name,
+    creators.flatMap(({ words }) => words),
+  );
+  if (meant !== undefined) return `; did you mean "${meant}"?`;
+  const [creator] = creators;
+  return creator ? `; ${creator.label} may create it at run time` : '';
 }
 
 const scalableKinds: Readonly<Record<string, string>> = {

@@ -7,9 +7,13 @@ import {
   getString,
   getStringMap,
 } from '../../../apiserver/kinds/validation/field-accessors.js';
-import { containersOf } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
+import { containersOf, type Container } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
+import { requiredReferences } from '../../../apiserver/simulated-nodes/kubelet/references.js';
 import type { AnyObject } from '../history.js';
+import type { Problem } from '../rules.js';
 import { podOf, type Subject } from './subject.js';
+
+type Target = NonNullable<Problem['target']>;
 
 /** Whether a role that the user has bound allows the Pod's ServiceAccount a verb on core objects. */
 export function mayDo(
@@ -49,10 +53,16 @@ export function mayDo(
     .some((rule) => ruleAllows(rule, { verb, resource: target, path: '' }));
 }
 
-/** Returns the user's workloads that may create objects of a kind in the subject's namespace. */
-export function findCreators(subject: Subject, kind: 'Secret' | 'ConfigMap') {
+interface Creator {
+  readonly label: string;
+  /** The words in the commands, arguments and literal variables of its containers. */
+  readonly words: readonly string[];
+}
+
+/** Returns the user's workloads that may create a Secret or ConfigMap in the subject's namespace. */
+export function findCreators(subject: Subject, target: Target): Creator[] {
   const { history, namespace = '' } = subject;
-  const request = { verb: 'create', resource: `${kind.toLowerCase()}s`, namespace };
+  const request = { verb: 'create', resource: `${target.kind.toLowerCase()}s`, namespace };
   return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet']
     .flatMap((type) => history.list(type, namespace))
     .flatMap((entry) => {
@@ -60,21 +70,32 @@ export function findCreators(subject: Subject, kind: 'Secret' | 'ConfigMap') {
       // A post-install hook can create what the release's workloads wait for, but not the reverse.
       const isEligible =
         entry.isOwn && (!subject.entry.isHook || entry.createdAtMs <= subject.entry.createdAtMs);
-      return pod && isEligible && mayDo(subject, pod, request) ? [{ kind: entry.type, pod }] : [];
+      if (pod === undefined || !isEligible || !mayDo(subject, pod, request)) return [];
+      const containers = containersStartingWithout(pod, target);
+      const words = containers
+        .flatMap(({ command = [], args = [], env = [] }) => [
+          ...command,
+          ...args,
+          ...env.map(({ value = '' }) => value),
+        ])
+        .flatMap((text) => text.split(/[^\w.-]+/));
+      return containers.length > 0 ? { label: `${entry.type} ${pod.metadata.name}`, words } : [];
     });
 }
 
-/** Whether the name is a word in a container's command, arguments or literal variables. */
-export const mentions = (pod: Pod, name: string): boolean =>
-  containersOf(pod)
-    .flatMap(([{ command = [], args = [], env = [] }]) => [
-      ...command,
-      ...args,
-      ...env.map(({ value = '' }) => value),
-    ])
-    .some((text) => text.split(/[^\w.-]+/).includes(name));
+/** A container that waits for an object cannot create it. A missing volume blocks the whole Pod. */
+function containersStartingWithout(pod: Pod, target: Target): Container[] {
+  const uses = requiredReferences(pod).filter(
+    ({ kind, name }) => kind === target.kind && name === target.name,
+  );
+  return containersOf(pod)
+    .map(([container]) => container)
+    .filter(({ name }) => uses.every((use) => use.volume === undefined && use.container !== name));
+}
 
 const annotationsOf = (object: AnyObject) => getStringMap(object, 'metadata', 'annotations');
+
+const vaultDestination = (object: AnyObject) => [getString(object, 'spec', 'destination', 'name')];
 
 /** For each kind of object, the names of the objects that a well-known controller makes from it. */
 const producers: Readonly<Record<string, Record<string, (object: AnyObject) => string[]>>> = {
@@ -86,9 +107,9 @@ const producers: Readonly<Record<string, Record<string, (object: AnyObject) => s
     'SealedSecret.bitnami.com': ({ metadata }) => [metadata.name],
     'SecretProviderClass.secrets-store.csi.x-k8s.io': (object) =>
       getObjects(object, 'spec', 'secretObjects').map((each) => getString(each, 'secretName')),
-    'VaultStaticSecret.secrets.hashicorp.com': (object) => [
-      getString(object, 'spec', 'destination', 'name'),
-    ],
+    'VaultDynamicSecret.secrets.hashicorp.com': vaultDestination,
+    'VaultPKISecret.secrets.hashicorp.com': vaultDestination,
+    'VaultStaticSecret.secrets.hashicorp.com': vaultDestination,
     Ingress: (object) => {
       const annotations = annotationsOf(object);
       const isManaged =
@@ -113,19 +134,29 @@ export const producedNames = (subject: Subject, kind: string, namespace?: string
       .flatMap(namesOf),
   );
 
-/** Custom resources of these kinds only configure something, and get no objects of their own. */
-const configurationKinds =
-  /(Monitor|Route|Rule|Policy|Certificate|Issuer|Secret|Store|Class|ScaledObject|Autoscaler|VirtualService|Middleware|Rollout)$/;
+/** Custom resources whose kind has such a suffix get no objects, or only those of `producers`. */
+const configurationKinds = new RegExp(
+  `(${[
+    '(Alertmanager|Backend|Frontend|Scrape)Config|(External|Push|Sealed|Vault\\w+)Secret',
+    'Authentication|Autoscaler|Certificate|Class|Dashboard|EnvoyFilter|HTTPProxy|Issuer|KafkaTopic',
+    'Mapping|Middleware|Monitor|Policy|Probe|ReferenceGrant|Rollout|Route|Rules?|ScaledObject',
+    'ServiceEntry|Store|TargetGroupBinding|VirtualService',
+  ].join('|')})$`,
+);
 
 /** Operators name what they create after their custom resource, as in `db-app` for `db`. */
-export const isNamedAfterCustomResource = (
+export function isNamedAfterCustomResource(
   subject: Subject,
-  namespace: string | undefined,
-  name: string,
-): boolean =>
-  subject
-    .customResources(namespace)
-    .some(
-      ({ object: { kind, metadata } }) =>
-        !configurationKinds.test(kind) && `-${name}-`.includes(`-${metadata.name}-`),
-    );
+  { kind, namespace, name }: Target,
+): boolean {
+  const delimit = (text: string): string => `-${text.replaceAll('.', '-')}-`;
+  return (
+    subject
+      .customResources(namespace)
+      .map(({ object }) => object)
+      .filter((owner) => !configurationKinds.test(owner.kind))
+      // A Gateway can get a proxy, but nothing that the user's Pods would read.
+      .filter((owner) => owner.kind !== 'Gateway' || kind === 'Pod' || kind === 'Service')
+      .some(({ metadata }) => delimit(name).includes(delimit(metadata.name)))
+  );
+}

@@ -104,10 +104,11 @@ function explainNoMatch(
   const miss = closest !== undefined && closest.distance > 0 ? closest : undefined;
   const owner = miss && history.rootOf(history.get(miss.object.metadata.uid))?.object;
   const hint = owner && `; ${owner.kind} ${owner.metadata.name} has ${describeMiss(miss)}`;
-  const isForOperator = Object.values(wanted).some(
-    (value) =>
-      isNamedAfterCustomResource(subject, namespace, value) &&
-      !pods.some(({ metadata }) => metadata.name === value),
+  // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
+  const isForOperator = Object.entries(wanted).some(
+    ([key, name]) =>
+      isNamedAfterCustomResource(subject, { kind: 'Pod', namespace, name }) &&
+      !pods.some(({ metadata }) => metadata.name === name || metadata.labels?.[key] === name),
   );
   // The Pods of the control plane and of cluster DNS are not simulated, and have these labels.
   const isForSystem = namespace === 'kube-system' && ('k8s-app' in wanted || 'component' in wanted);
@@ -117,10 +118,10 @@ function explainNoMatch(
     if (Object.keys(actual).length > 0 || absent.length === 0) return false;
     const isUnstarted = pod.status.phase === undefined && !subject.hasPods(pod.metadata.uid);
     if (isUnstarted && absent.every((key) => generatedLabel.test(key))) return true;
-    // A database, for example, labels the Pod that is its current leader.
-    return ['patch', 'update'].some((verb) =>
-      mayDo(subject, pod, { verb, resource: 'pods', namespace }),
-    );
+    // A database labels the Pod that is its leader. Wholly different labels belong to other Pods,
+    // which a controller may create.
+    const verbs = absent.length < Object.keys(wanted).length ? ['patch', 'update'] : ['create'];
+    return verbs.some((verb) => mayDo(subject, pod, { verb, resource: 'pods', namespace }));
   });
   if (getsLabelsLater && miss?.isTypo !== true) return undefined;
   const matcher = labelSelectorFrom(selector);

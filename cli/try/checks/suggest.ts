@@ -14,9 +14,13 @@ export const closestName = (name: string, names: readonly string[]): string | un
 
 /** Returns a message suffix with the closest name. With `intro`, the fallback lists the names. */
 export function suggest(name: string, names: readonly string[], intro?: string): string {
-  const closest = closestName(name, names);
-  if (closest !== undefined) return `; did you mean "${closest}"?`;
   const unique = [...new Set(names)];
+  // A name with the same start is a weaker sign, so it counts only if there is just one.
+  const related = unique.filter(
+    (other) => other.startsWith(`${name}-`) || name.startsWith(`${other}-`),
+  );
+  const closest = closestName(name, names) ?? (related.length === 1 ? related[0] : undefined);
+  if (closest !== undefined) return `; did you mean "${closest}"?`;
   if (intro === undefined || unique.length === 0) return '';
   const more = unique.length > maxListed ? ` and ${unique.length - maxListed} more` : '';
   return `; ${intro} ${unique.slice(0, maxListed).join(', ')}${more}`;

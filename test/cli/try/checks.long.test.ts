@@ -324,10 +324,82 @@ describe('the checks of frontdesk try', () => {
         accountWith('patroni', 'patch', 'pods'),
         app('db', {}, { serviceAccountName: 'patroni' }),
         service('leader', { selector: { app: 'db', role: 'primary' } }),
+        accountWith('manager', 'create', 'pods'),
+        app('manager', {}, { serviceAccountName: 'manager' }),
+        service('engine', { selector: { component: 'engine' } }),
       ),
     ).toEqual([
       'missing-secret Deployment/typo: secret "serving-crt" not found (environment of container app); did you mean "serving-cert"?',
       'missing-secret Deployment/unknown: secret "token" not found (environment of container app); Job certgen may create it at run time',
+    ]);
+  });
+
+  it('find mistakes that resemble what would be added at run time', async () => {
+    const release = (name) => ({ instance: 'shop', app: name });
+    const labeled = template('api');
+    labeled.metadata.labels = release('api');
+    const creates = (name) => ({ args: [`--secret=${name}`] });
+    const privileged = { serviceAccountName: 'operator' };
+    expect(
+      await findingsOf(
+        custom('cloud.google.com', 'BackendConfig', 'web'),
+        custom('networking.istio.io', 'Gateway', 'web'),
+        app('web', usesSecret('web-db')),
+        custom('acid.zalan.do', 'Postgresql', 'shop'),
+        app('client', usesSecret('owner.shop.credentials')),
+        custom('ricoberger.de', 'VaultSecret', 'token'),
+        app('reader', usesSecret('token')),
+        deployment('api', { template: labeled }),
+        service('backend', { selector: release('backend') }),
+        accountWith('operator', 'create', 'secrets'),
+        accountWith('labeler', 'patch', 'pods'),
+        app('labeler', {}, { serviceAccountName: 'labeler' }),
+        app(
+          'mounts',
+          { ...creates('serving'), volumeMounts: [{ name: 'v', mountPath: '/tls' }] },
+          { ...privileged, volumes: [{ name: 'v', secret: { secretName: 'serving' } }] },
+        ),
+        app('prepared', usesSecret('admission'), {
+          ...privileged,
+          initContainers: [{ name: 'init', image: 'certgen', ...creates('admission') }],
+        }),
+        app('typo', usesSecret('admision')),
+        service('manager', { selector: { 'control-plane': 'manager' } }),
+      ),
+    ).toEqual([
+      expect.stringMatching(/^missing-secret Deployment\/web: secret "web-db" not found/),
+      expect.stringMatching(/^selector-matches-nothing Service\/backend: .* api has app=api$/),
+      'missing-secret Deployment/mounts: secret "serving" not found (volume v); Deployment prepared may create it at run time',
+      expect.stringMatching(/^missing-secret Deployment\/typo: .*did you mean "admission"\?$/),
+      expect.stringMatching(/^selector-matches-nothing Service\/manager: /),
+    ]);
+  });
+
+  it('find unusable pull Secrets and commands, and name the likely cause', async () => {
+    const subject = { kind: 'ServiceAccount', name: 'robot', namespace: 'kube-node-lease' };
+    expect(
+      await findingsOf(
+        deployment('paused', { paused: true }),
+        secret('plain'),
+        secret('docker', {
+          type: 'kubernetes.io/dockerconfigjson',
+          stringData: { '.dockerconfigjson': '{}' },
+        }),
+        account('robot', { imagePullSecrets: [{ name: 'plain' }, { name: 'docker' }] }),
+        account('robot', {}, { namespace: 'kube-public' }),
+        binding('view', 'ClusterRole', 'view', subject),
+        app('probe', { livenessProbe: { exec: { command: ['cat /tmp/ok'] } } }),
+        nightly('directory', { workingDir: 'app' }),
+        service('db-headless', { selector: { app: 'db' }, clusterIP: 'None' }),
+        statefulSet('db', { serviceName: 'db' }),
+      ),
+    ).toEqual([
+      'workload-not-ready Deployment/paused: 0/1 ready; the rollout is paused (spec.paused)',
+      'missing-secret ServiceAccount/robot: secret "plain" has type Opaque (imagePullSecrets), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson',
+      expect.stringMatching(/^missing-service-account .*; it is in namespace default$/),
+      'invalid-command Deployment/probe: livenessProbe of container app: "cat /tmp/ok" is not a program; make each argument an item of the list',
+      'container-cannot-start CronJob/directory: container app: workingDir "app" is not an absolute path',
+      'missing-service StatefulSet/db: service "db" not found (serviceName); did you mean "db-headless"?',
     ]);
   });
 
