@@ -96,7 +96,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       command: fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir }),
       controllerEnv: {
         ...isolatedEnvironment(kubeconfig),
-        ...(scenario.webhooks && { TMPDIR: directory }),
+        // A killed controller cannot remove its temporary files, such as the binary of `go run`.
+        TMPDIR: directory,
         // Python would buffer its output, which a kill then loses.
         PYTHONUNBUFFERED: '1',
       },

@@ -222,7 +222,7 @@ describe('frontdesk test-controller', () => {
         '--',
         'sh',
         '-c',
-        `trap '' INT TERM; sleep 600 & echo $! > "$0"; wait`,
+        `touch "$TMPDIR/frontdesk-controller"; trap '' INT TERM; sleep 600 & echo $! > "$0"; wait`,
         pidFile,
       ];
       const args = [...withSample, '--parallel=1', '--timeout=1m', ...wrapper];
