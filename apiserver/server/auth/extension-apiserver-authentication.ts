@@ -9,7 +9,7 @@ import type { Credentials } from '../certs/credential-files.js';
  */
 export function buildAuthenticationInfo(
   { frontProxy }: Pick<Config, 'frontProxy'>,
-  { clientAuthorities, proxyAuthorities, generatedProxyAuthorities: generated }: Credentials,
+  { clientAuthorities, proxyAuthorities, generatedProxyCas: generated }: Credentials,
   serverCas: readonly string[],
 ): Readonly<Record<string, string>> {
   const clients = [...[...serverCas].sort(), ...clientAuthorities].map(withFinalNewline).join('');

@@ -28,7 +28,7 @@ export interface Credentials {
   /** The key pair from --proxy-client-cert-file. */
   readonly proxyClient: KeyPair | undefined;
   /** The generated front-proxy CAs of all servers. Only extension API servers trust them. */
-  readonly generatedProxyAuthorities: readonly string[];
+  readonly generatedProxyCas: readonly string[];
 }
 
 export type MutableCredentials = { -readonly [Name in keyof Credentials]: Credentials[Name] };
@@ -56,7 +56,7 @@ export async function readCredentials(config: Config): Promise<MutableCredential
     clientAuthorities: clientCa === undefined ? [] : [clientCa],
     proxyAuthorities: proxyCa === undefined ? [] : [proxyCa],
     serving: certificate === undefined || key === undefined ? undefined : { certificate, key },
-    generatedProxyAuthorities: [],
+    generatedProxyCas: [],
     kubeletClient: kubelet.clientFiles && (await readKeyPair(kubelet.clientFiles)),
     kubeletCa:
       kubelet.caFile &&

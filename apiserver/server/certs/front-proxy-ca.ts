@@ -25,10 +25,10 @@ export async function openFrontProxyCa(
 ): Promise<() => Promise<KeyPair>> {
   const directory = inMemory ? undefined : dataDir && join(dataDir, 'pki');
   const ca = await openCa(directory, 'front-proxy-ca', frontProxyCaName, systemTimeMs());
-  credentials.generatedProxyAuthorities = inMemory
+  credentials.generatedProxyCas = inMemory
     ? [ca.certificate]
     : await publishAndWatch({
-        shared: { ...caCertificates, keyPrefix: '.front-proxy-authorities' },
+        shared: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
         store,
         clock,
         signal: lifetime.signal,
@@ -37,7 +37,7 @@ export async function openFrontProxyCa(
         dataDir,
         own: () => ca.certificate,
         changed: (all) => {
-          credentials.generatedProxyAuthorities = all;
+          credentials.generatedProxyCas = all;
           onChange();
         },
       });

@@ -18,3 +18,15 @@ it.each([
     'not implemented',
   );
 });
+
+it('--proxy-client-cert-file turns on aggregation', () => {
+  const etcdServers = '--etcd-servers=http://127.0.0.1:2379';
+  const files = ['--proxy-client-cert-file=proxy.crt', '--proxy-client-key-file=proxy.key'];
+  expect(readConfig([etcdServers]).aggregation).toBeUndefined();
+  expect(readConfig([etcdServers, ...files]).aggregation).toMatchObject({
+    clientFiles: { certificate: { path: 'proxy.crt' } },
+  });
+  expect(() => readConfig([etcdServers, ...files, '--enable-aggregation=false'])).toThrow(
+    '--proxy-client-cert-file requires --enable-aggregation',
+  );
+});
