@@ -42,7 +42,11 @@ it('each flag that a page mentions exists', () => {
 it('each metric that a page mentions exists', () => {
   const pattern = /`((?:apiserver|etcd|frontdesk)_\w+)`/g;
   const known = matches(readPage('docs/metrics.md'), pattern);
-  expect(mentions(pattern).filter((metric) => !known.includes(metric))).toEqual([]);
+  // The names of the pytest plugin also start with `frontdesk_`.
+  const mentioned = handwrittenPages
+    .filter((page) => page !== 'docs/python.md')
+    .flatMap((page) => matches(readPage(page), pattern));
+  expect(mentioned.filter((metric) => !known.includes(metric))).toEqual([]);
 });
 
 it('each source path that a page mentions exists', () => {
