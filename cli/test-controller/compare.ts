@@ -30,7 +30,7 @@ export function compare(cleanStates: readonly State[], state: State): Difference
   const touched = [...cleanStates, state].flatMap((each) =>
     [...each].filter(([, { isTouched }]) => isTouched).map(([key]) => key),
   );
-  return [...new Set(touched)].sort().flatMap((key) => {
+  const differences = [...new Set(touched)].sort().flatMap((key) => {
     const clean = cleanStates.map((each) => each.get(key) ?? absent);
     const actual = state.get(key) ?? absent;
     const counts = clean.map(({ uids }) => uids.length);
@@ -41,6 +41,9 @@ export function compare(cleanStates: readonly State[], state: State): Difference
       ...(isComparable ? compareFields(key, clean, actual) : []),
     ];
   });
+  // A report shows only the first differences, and a missing object says more than a field.
+  const rankOf = ({ field }: Difference): number => Number(field !== undefined);
+  return differences.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 const formatRange = (values: readonly number[]): string =>

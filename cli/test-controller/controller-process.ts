@@ -8,7 +8,7 @@ export interface ControllerDeps {
   readonly prepare: () => Promise<void>;
 }
 
-const maxLogLines = 30;
+const maxLogLines = 1000;
 const minBackOffMs = 200;
 const maxBackOffMs = 10_000;
 

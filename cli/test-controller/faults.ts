@@ -1,8 +1,16 @@
 // Performs a step under each kind of fault.
-import type { FaultAction, FaultHandle, FaultRule } from '../../apiserver/test-controls/types.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { admin } from '../../apiserver/server/serving/test-controls.js';
+import type {
+  FaultAction,
+  FaultHandle,
+  FaultRule,
+  RequestRecord,
+} from '../../apiserver/test-controls/types.js';
 import type { FaultType } from './flags.js';
 import { watchLagMs, type PlannedRun } from './plan.js';
 import type { Run } from './run.js';
+import { InconclusiveError } from './settings.js';
 
 export interface FaultContext {
   readonly run: Run;
@@ -48,6 +56,7 @@ const failWrite =
 async function crash(context: FaultContext): Promise<ActiveFault> {
   const { run, planned } = context;
   const handle = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
+  run.crashRuleId = handle.id;
   let hasCrashed = false;
   run.onTick = async (): Promise<void> => {
     if (hasCrashed || handle.count === 0) return;
@@ -56,6 +65,48 @@ async function crash(context: FaultContext): Promise<ActiveFault> {
   };
   await run.perform(planned.step);
   return { hasFired: () => hasCrashed, quietMs: shortQuietMs(context) };
+}
+
+/**
+ * Another client writes the object first. An injected 409 would come without a watch event, for
+ * which a correct controller may wait, and a JSON patch that tests the resourceVersion gets a 422.
+ */
+async function conflict(context: FaultContext): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const handle = injectAtWrite(context, { type: 'hold', at: 'before-commit' });
+  let hasWritten = false;
+  run.onTick = async (): Promise<void> => {
+    if (hasWritten || handle.count === 0) return;
+    hasWritten = true;
+    const held = run.requests().find(({ fault }) => fault?.id === handle.id);
+    if (held !== undefined) await changeResourceVersion(run, held);
+    handle.release();
+  };
+  await run.perform(planned.step);
+  return { hasFired: () => hasWritten, quietMs: run.settings.quietMs };
+}
+
+/** Changes only `managedFields`, because controllers copy labels and annotations to other objects. */
+async function changeResourceVersion({ environment }: Run, record: RequestRecord): Promise<void> {
+  const { path, kind, namespace, name } = record;
+  const apiVersion = /^\/apis\/([^/]+\/[^/]+)/.exec(path)?.[1] ?? 'v1';
+  const entry = {
+    manager: 'frontdesk-conflict',
+    operation: 'Update',
+    apiVersion,
+    fieldsType: 'FieldsV1',
+    fieldsV1: { 'f:metadata': { 'f:annotations': { 'f:conflict': {} } } },
+  } as const;
+  try {
+    await environment.server
+      .client(admin)
+      .change({ apiVersion, kind, namespace, name }, ({ metadata }) => {
+        metadata.managedFields = [...(metadata.managedFields ?? []), entry];
+      });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    throw new InconclusiveError(`the conflicting write failed: ${error.message}`);
+  }
 }
 
 /** Performs the step and lets the built-in controllers react, and then calls `resume` once. */
@@ -86,7 +137,7 @@ const endWatches =
 export const applyFault: Record<FaultType, (context: FaultContext) => Promise<ActiveFault>> = {
   crash,
   'lost-response': failWrite({ type: 'lost-response' }),
-  conflict: failWrite({ type: 'error', code: 409 }),
+  conflict,
   'server-error': failWrite({ type: 'error', code: 500 }),
   'watch-close': endWatches('watch-close'),
   'watch-expiry': endWatches('watch-expiry'),

@@ -73,6 +73,7 @@ const replacements: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d)?/g, '<time>'],
   [/\b10(?:\.\d{1,3}){3}\b/g, '<address>'],
   [/(?<![\w-])node-\d+(?![\w-])/g, '<node>'],
+  [/(?<![\w-])zone-[abc](?![\w-])/g, '<zone>'],
   [/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*'],
 ];
 

@@ -26,7 +26,7 @@ export const watchLagMs = 500;
 const descriptions: Record<FaultType, string> = {
   crash: 'crash after',
   'lost-response': 'lost response to',
-  conflict: '409 Conflict for',
+  conflict: 'another client writes just before',
   'server-error': '500 for',
   'watch-lag': `watch events arrive ${watchLagMs} ms late`,
   'watch-close': 'watches are closed',

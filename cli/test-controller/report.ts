@@ -1,7 +1,7 @@
 // The result of a sweep, which is also its JSON output, and its text and JUnit forms.
 import { formatJUnit, type JUnitCase } from '../output/junit.js';
 import { printable } from '../output/sanitize.js';
-import type { Evidence } from './evidence.js';
+import { excerptLog, type Evidence } from './evidence.js';
 import type { Problem } from './fault-run.js';
 import { seconds } from './run.js';
 
@@ -40,7 +40,7 @@ export interface Report {
 }
 
 const maxDifferences = 10;
-const maxFindingLogLines = 8;
+const maxFindingLogLines = 5;
 
 const count = (number: number, noun: string): string =>
   `${number} ${noun}${number === 1 ? '' : 's'}`;
@@ -59,7 +59,7 @@ const findingLines = (finding: Finding, otherRuns: readonly string[] = []): stri
   ...labelled('Fault', [finding.fault]),
   ...labelled('Difference', limited(finding.differences)),
   ...labelled('Requests', finding.requests),
-  ...labelled('Log', finding.log.slice(-maxFindingLogLines)),
+  ...labelled('Log', excerptLog(finding.log, maxFindingLogLines)),
   ...labelled('Replay', [finding.replay]),
   ...labelled('Also in', otherRuns),
 ];

@@ -30,6 +30,8 @@ export class Run {
   quietMs = 0;
   /** If true, the cluster outlives the run, and the caller must close its environment. */
   isKept = false;
+  /** The fault rule that holds the write after which the controller is killed. */
+  crashRuleId: number | undefined;
   onTick: (() => Promise<void>) | undefined;
   /** The number of the controller's requests that were rejected, and that it should retry. */
   #rejectionCount = 0;

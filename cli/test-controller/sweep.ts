@@ -148,11 +148,15 @@ export class Sweep {
   /** Checks the end of a clean run. */
   async #inspect(run: Run, checkpoints: readonly Checkpoint[]): Promise<void> {
     const { scenario, serviceAccount } = this.#settings;
-    if (run.environment.journal.controllerChangeCount === 0)
+    if (run.environment.journal.controllerChangeCount === 0) {
+      const rejections = summarizeWrites(run, 0);
       throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
-        ...summarizeWrites(run, 0),
-        'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
+        ...rejections,
+        rejections.length > 0
+          ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
+          : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
       ]);
+    }
     if (serviceAccount) await this.#permissions.readGrants(run.environment.client, serviceAccount);
     const [first, last] = [checkpoints[0]?.snapshot, checkpoints.at(-1)?.snapshot];
     if (!first || !last || scenario.steps.at(-1)?.action.type !== 'delete') return;

@@ -46,6 +46,25 @@ describe('the comparison with clean runs', () => {
     expect(differences(build)).toEqual([]);
   });
 
+  it('does not depend on the zone in a copy of the labels of a Pod', () => {
+    const build = (run) => {
+      const labels = { 'topology.kubernetes.io/zone': run === 3 ? 'zone-b' : 'zone-a' };
+      const annotations = { handled: JSON.stringify({ labels }) };
+      return [object('Pod', { name: 'runner', labels, annotations })];
+    };
+    expect(differences(build)).toEqual([]);
+  });
+
+  it('lists missing objects before fields', () => {
+    const secret = (user) => object('Secret', { name: 's' }, { type: user });
+    expect(
+      differences(
+        () => [secret('a'), widget({})],
+        () => [secret('b')],
+      ),
+    ).toEqual(['Widget default/w: is missing', 'Secret default/s: type is "b", expected "a"']);
+  });
+
   it('reports one annotation and one condition next to masked ones', () => {
     const build = (run, value = 'a') => [
       widget(

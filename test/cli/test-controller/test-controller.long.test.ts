@@ -171,6 +171,28 @@ describe('frontdesk test-controller', () => {
   );
 
   it.concurrent(
+    'passes a controller that waits for the next event after a conflict',
+    async () => {
+      const args = [...withSample, '--replay=1/conflict/patch/widgets/default/demo/status'];
+      const report = await sweepReport([...args, ...widgets('awaits-event')]);
+      expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }] });
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
+    'names the rejected request of a controller that cannot acquire its Lease',
+    async () => {
+      const { diagnosis } = await sweepReport([...withSample, ...widgets('lease-elsewhere')]);
+      expect(diagnosis.details).toEqual([
+        '1 x create Lease system/lock: 404 namespaces "system" not found',
+        'If it needs a namespace, a CRD or a role, add the manifest with -f.',
+      ]);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
     'has no finding if a fault only brings forward a late write',
     async () => {
       const args = [...withSample, '--replay=1/downtime', '--timeout=3s', ...widgets('late')];

@@ -106,7 +106,9 @@ function schedule() {
       console.error(`reconcile failed: ${error.message}`);
       if (has('panics')) process.exit(2);
       hasFailed = true;
-      setTimeout(schedule, 50);
+      // This is correct, because the write that caused a conflict also causes an event.
+      if (!has('awaits-event') || !/has been modified/.test(error.message))
+        setTimeout(schedule, 50);
     }
     isFirstPass = false;
   });
@@ -126,5 +128,9 @@ if (has('webhook')) {
 }
 
 setInterval(() => {}, 60_000);
+if (has('lease-elsewhere')) {
+  const leases = '/apis/coordination.k8s.io/v1/namespaces/system/leases';
+  await call('POST', leases, { metadata: { name: 'lock' } }).catch(() => delay(600_000));
+}
 void follow(widgets, widgetCache, schedule);
 if (has('trusts-cache')) void follow(parts, partCache, schedule);
