@@ -12,7 +12,9 @@ const hopByHop =
   /^(?::|proxy-|(?:connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings)$)/;
 const identity = /^(?:authorization$|impersonate-|x-remote-)/;
 /** The proxy sets or has answered these. */
-const replaced = /^(?:host|expect|content-length|audit-id|sec-websocket-protocol)$/;
+const replaced = /^(?:host|expect|content-length|audit-id|cookie|sec-websocket-protocol)$/;
+/** A browser sends the console's session cookie to every port of the host. */
+const consoleCookie = /^frontdesk-console-\d+=/;
 
 function isEndToEnd(name: string, { connection = '' }: IncomingHttpHeaders): boolean {
   const named = connection.toLowerCase().split(',');
@@ -40,6 +42,8 @@ export function requestHeaders(
   result['audit-id'] = context.auditId;
   const hops = [result['x-forwarded-for'] ?? [], socket.remoteAddress ?? []];
   result['x-forwarded-for'] = hops.flat().join(', ');
+  const cookies = (headers.cookie ?? '').split(/; */).filter((each) => !consoleCookie.test(each));
+  if (cookies.join('') !== '') result['cookie'] = cookies.join('; ');
   // A WebSocket subprotocol can hold a bearer token.
   const protocols = offeredProtocols(headers['sec-websocket-protocol']).others;
   if (protocols.length > 0) result['sec-websocket-protocol'] = protocols.join(', ');

@@ -206,6 +206,7 @@ describe('the proxy subresources', () => {
       'Impersonate-Group': 'system:masters',
       'X-Remote-User': 'secret',
       'X-Who': 'secret',
+      Cookie: 'a=1; frontdesk-console-8080=secret; b=2',
       'Sec-WebSocket-Protocol': 'chat, base64url.bearer.authorization.k8s.io.secret',
       'Transfer-Encoding': 'chunked',
     };
@@ -218,6 +219,7 @@ describe('the proxy subresources', () => {
     });
     expect(app.requests).toMatchObject([{ method: 'DELETE', url: '/a%20b%3F/?q=%2f&x' }]);
     expect(JSON.stringify(app.requests)).not.toMatch(/secret|masters/);
+    expect(app.requests[0]!.headers.cookie).toEqual(['a=1; b=2']);
     expect(dialed).toEqual([podIp]);
     expect((await api.get(`${prefix}?a`)).headers.location).toBe(`${prefix}/?a`);
 
