@@ -45,7 +45,11 @@ export function apiServiceCache(rest: RestDeps): WatchCache | undefined {
   return resource && cacheOf(rest, resource);
 }
 
-const groupVersionPath = /^(?:\/openapi\/v3)?\/apis\/([^/?]+)\/([^/?.]+)(?:[/?]|$)/;
+const groupVersionPath = /^\/apis\/([^/?]+)\/([^/?.]+)(?:[/?]|$)/;
+/** Every user may read /openapi, so only the document itself is forwarded. */
+const openApiPath = /^\/openapi\/v3\/apis\/([^/]+)\/([^/.]+)$/;
+/** A backend that resolves `..` would serve another path than the one that was authorized. */
+const dotSegment = /\/\.\.?(?:\/|$)/;
 const simulatedMetrics = 'v1beta1.metrics.k8s.io';
 
 export class Aggregator implements AggregatedApis {
@@ -175,8 +179,9 @@ export class Aggregator implements AggregatedApis {
   }
 
   #findByPath(path: string): ExtensionServer | undefined {
-    if (this.#servers.size === 0) return undefined;
-    const [, group = '', version = ''] = groupVersionPath.exec(path) ?? [];
+    if (this.#servers.size === 0 || dotSegment.test(path)) return undefined;
+    const [, group = '', version = ''] =
+      groupVersionPath.exec(path) ?? openApiPath.exec(path) ?? [];
     return this.#find(`${version}.${group}`);
   }
 

@@ -35,7 +35,11 @@ async function deleteAll(
   resource: AggregatedResource,
   namespace: string,
 ): Promise<RemainingObject[]> {
-  const { items } = await client.list(resource, namespace);
+  const { items } = await client.list(resource, namespace).catch((error: unknown) => {
+    // Discovery can announce a verb that the backend does not serve.
+    if (error instanceof ApiError && [404, 405].includes(error.code)) return { items: [] };
+    throw error;
+  });
   const live = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   await inParallel(live, async ({ metadata: { name = '' } }) => {
     const ref = { resource, namespace, name };

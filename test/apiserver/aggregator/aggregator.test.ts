@@ -208,6 +208,43 @@ describe('a backend', () => {
     expect((await hasReason('FailedDiscoveryCheck')).message).toContain('certificate');
   });
 
+  it('gets no path that leads out of the one that was authorized', async () => {
+    const { api, register, hasReason } = await setUp();
+    const { backend } = await startFake();
+    await register(backend.port);
+    await hasReason('Passed');
+    for (const path of [
+      `/openapi/v3${prefix}/hidden`,
+      `/openapi/v3${prefix}/../../../../..${prefix}/hidden`,
+      `${prefix}/namespaces/a/widgets/w/../../../b/hidden`,
+      `${prefix}/namespaces/a/%2e%2e%2fb/hidden`,
+    ]) {
+      const socket = await api.socket();
+      socket.write(`GET ${path} HTTP/1.1\r\nHost: h\r\n\r\n`);
+      expect(String((await once(socket, 'data'))[0])).toMatch(/^HTTP\/1.1 404 /);
+      socket.destroy();
+    }
+    expect(backend.requests.filter(({ url }) => url.includes('hidden'))).toEqual([]);
+  });
+
+  it.each([404, 405])(
+    'that responds to a list with %i lets a namespace be deleted',
+    async (code) => {
+      const { client, exists, register, hasReason } = await setUp();
+      const fake = await startFake();
+      const resources = [{ name: 'widgets', namespaced: true, verbs: ['list', 'delete'] }];
+      fake.discovery = JSON.stringify({ resources });
+      fake.handle = (_, response) => response.writeHead(code).end('{"kind":"Status"}');
+      await register(fake.backend.port);
+      await hasReason('Passed');
+      await client.delete(await client.create(namespace('team')));
+      await until(async () => !(await exists(namespace('team'))));
+      expect(fake.backend.requests.map(({ url }) => url)).toContain(
+        `${prefix}/namespaces/team/widgets?limit=500`,
+      );
+    },
+  );
+
   it('can switch protocols, and holds no APF seat while it is slow', async () => {
     const seats = { maxRequestsInflight: 1, enablePriorityAndFairness: false };
     const { api, cluster, client, register, hasReason } = await setUp(seats);
