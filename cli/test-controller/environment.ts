@@ -121,7 +121,9 @@ async function startCluster(settings: Settings, services: readonly string[], web
       webhookServiceUrl: services.map((service) => `${service}=https://127.0.0.1:${webhookPort}`),
     }),
   });
-  return startServer(config, undefined, { alwaysHasTestControls: true }).catch((error: unknown) => {
+  // No real Node can join, so an address in a scenario is made up or belongs to another cluster.
+  const deps = { alwaysHasTestControls: true, neverProxies: true };
+  return startServer(config, undefined, deps).catch((error: unknown) => {
     const { line } = describeFailure(error);
     throw new UsageError(line.replace(/^--controllers:/, 'disableControllers:'));
   });
