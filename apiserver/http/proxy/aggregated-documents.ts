@@ -1,4 +1,4 @@
-// What extension API servers add to discovery and OpenAPI.
+// The types through which extension API servers contribute to discovery and OpenAPI.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { SwaggerNode, SwaggerPath } from '../openapi/swagger-document.js';
 
