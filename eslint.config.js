@@ -297,7 +297,7 @@ const packageImporters = {
   'lru-cache': ['runtime/ttl-cache'],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],
-  protobufjs: [],
+  protobufjs: ['scripts/kubernetes-release'],
   bcryptjs: ['store/auth/'],
   '@noble/ciphers/salsa.js': ['apiserver/encryption/ciphers'],
   jose: [
