@@ -18,6 +18,7 @@ import type { RecorderSource } from '../../console/recorder.js';
 import type { Config } from '../flags/config.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
+import type { Resource } from '../kinds/resource.js';
 import { firstAddress, servingSans } from '../pki/serving-sans.js';
 import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
@@ -83,6 +84,8 @@ export interface RunningServer extends TestSupport, ConsoleHost {
   observeWrites(observer: WriteObserver): void;
   /** Calls `observer` for each get, list and watch from now on. */
   observeReads(observer: WriteObserver): void;
+  /** Returns the built-in and custom resources that are served now. */
+  resources(): readonly Resource[];
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /**
@@ -180,11 +183,12 @@ async function withDetectedLayout(config: Config, context: ServerContext): Promi
 const activityOf = (
   deps: RestDeps,
   simulation: Simulation | undefined,
-): Pick<RunningServer, 'settled' | 'idle' | 'observeWrites' | 'observeReads'> => ({
+): Pick<RunningServer, 'settled' | 'idle' | 'observeWrites' | 'observeReads' | 'resources'> => ({
   settled: (choice) => settle(deps, simulation, choice),
   idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
   observeWrites: (observer) => deps.writeObservers?.add(observer),
   observeReads: (observer) => deps.readObservers?.add(observer),
+  resources: () => deps.catalog.all(),
 });
 
 async function serve(

@@ -76,6 +76,8 @@ export class History {
   /** The times at which the user checked the readiness of something. */
   readonly waitTimesMs: number[] = [];
   onCreate: ((entry: Entry) => void) | undefined;
+  /** Returns the other names that kubectl accepts for a kind. */
+  readonly aliasesOf: (kind: string) => string[];
   readonly #byUid = new Map<string, Entry>();
   /** The keys are `type` and `namespace/type`. Each list is in the order of creation. */
   readonly #byType = new Map<string, Entry[]>();
@@ -84,6 +86,16 @@ export class History {
   );
 
   constructor(server: RunningServer) {
+    this.aliasesOf = (kind) =>
+      server
+        .resources()
+        .filter((resource) => resource.kind === kind)
+        .flatMap(({ singular, plural, shortNames, group }) => [
+          plural,
+          ...shortNames,
+          `${singular}.${group}`,
+          `${plural}.${group}`,
+        ]);
     server.observeWrites((call, pending) => {
       const isUser = this.#countIfUser(call);
       const { resource, namespace, name, verb } = call;

@@ -26,7 +26,7 @@ export function providePlaceholders(
       if (kind === 'PersistentVolumeClaim') continue;
       const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
       const problem = { rule, object: nameOf(root), target: { kind, namespace, name } } as const;
-      if (!patterns.some((pattern) => pattern.matches(problem))) continue;
+      if (!patterns.some((pattern) => pattern.matches(problem, history.aliasesOf))) continue;
       const data = Object.fromEntries(keys.map((key) => [key, '']));
       const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
       const placeholder = { apiVersion: 'v1', kind, metadata, data };

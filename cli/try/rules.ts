@@ -22,6 +22,7 @@ export const ruleNames = [
   'selector-matches-nothing',
   'no-matching-node',
   'container-cannot-start',
+  'container-always-fails',
   'invalid-command',
   'pod-rejected',
   'unsafe-sysctl',
@@ -57,7 +58,8 @@ export interface Problem {
 
 export interface IgnorePattern {
   readonly text: string;
-  matches(problem: Omit<Problem, 'message'>): boolean;
+  /** `aliasesOf` returns the other names of a kind, such as `deploy`. */
+  matches(problem: Omit<Problem, 'message'>, aliasesOf: (kind: string) => string[]): boolean;
 }
 
 /** Parses a comma-separated list of `RULE`, `RULE:KIND/NAME` and `RULE:KIND/NAMESPACE/NAME`. */
@@ -73,9 +75,16 @@ export const parseIgnorePatterns = (list: string): IgnorePattern[] =>
       throw new Error('expected RULE, RULE:KIND/NAME or RULE:KIND/NAMESPACE/NAME');
     const source = path.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
     const pattern = new RegExp(`^${source}$`, 'i');
-    const isNamed = (it: Problem['target']): boolean =>
-      it !== undefined &&
-      (pattern.test(`${it.kind}/${it.name}`) ||
-        pattern.test(`${it.kind}/${it.namespace ?? ''}/${it.name}`));
-    return { text, matches: (it) => it.rule === rule && [it.object, it.target].some(isNamed) };
+    const matches: IgnorePattern['matches'] = (problem, aliasesOf) =>
+      problem.rule === rule &&
+      [problem.object, problem.target].some(
+        (it) =>
+          it !== undefined &&
+          [it.kind, ...aliasesOf(it.kind)].some(
+            (kind) =>
+              pattern.test(`${kind}/${it.name}`) ||
+              pattern.test(`${kind}/${it.namespace ?? ''}/${it.name}`),
+          ),
+      );
+    return { text, matches };
   });

@@ -25,6 +25,7 @@ import { Applier } from '../commands/apply.js';
 import { describeFailure } from '../output/error-message.js';
 import { printable } from '../output/sanitize.js';
 import { checkObjects } from './checks/check-objects.js';
+import { checkExits } from './checks/exits.js';
 import {
   checkBehaviorRules,
   checkManifests,
@@ -163,12 +164,14 @@ async function run(context: TryContext): Promise<Report> {
   if (waited.hasAdvanced) await history.refresh(client);
   if (flags.filename !== undefined && flags.recursive !== true)
     problems.push(...(await checkSubdirectories(flags.filename, history)));
+  const behaviors = server.simulation?.settings.behaviors ?? { rules: [] };
   problems.push(
     ...checkWorkloads(history, waited.results),
+    ...checkExits(history, waited.results, behaviors),
     ...(await checkObjects(history, client)),
-    ...checkBehaviorRules(server.simulation?.settings.behaviors.rules ?? [], history),
+    ...checkBehaviorRules(behaviors.rules, history),
   );
-  const findings = toFindings(problems, flags.ignore ?? []);
+  const findings = toFindings(problems, flags.ignore ?? [], history);
   const workloads = [...waited.results].map(([entry, readiness]) => {
     const name = nameOf(entry);
     const warnings = findings
@@ -212,14 +215,18 @@ async function execute(context: TryContext, problems: Problem[]): Promise<Comman
 }
 
 /** Applies --ignore, and merges the equal findings of an object that was created repeatedly. */
-function toFindings(problems: readonly Problem[], patterns: readonly IgnorePattern[]): Finding[] {
+function toFindings(
+  problems: readonly Problem[],
+  patterns: readonly IgnorePattern[],
+  { aliasesOf }: History,
+): Finding[] {
   for (const pattern of patterns)
-    if (!problems.some((problem) => pattern.matches(problem)))
+    if (!problems.some((problem) => pattern.matches(problem, aliasesOf)))
       process.stderr.write(`frontdesk: --ignore ${printable(pattern.text)} matches no finding\n`);
   const unique = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
   return [...unique.values()].map((problem) => {
     const { rule, severity = 'warning', object, target, message } = problem;
-    const ignored = patterns.some((pattern) => pattern.matches(problem));
+    const ignored = patterns.some((pattern) => pattern.matches(problem, aliasesOf));
     return { rule, severity, object, target, message, ignored };
   });
 }

@@ -26,7 +26,7 @@ import {
 const initialBackOffMs = 10_000;
 const maxBackOffMs = 300_000;
 /** After a run of this length, the back-off starts again from zero. */
-const stableRunMs = 600_000;
+export const stableRunMs = 600_000;
 
 const backOffMs = (failures: number): number =>
   failures <= 0 ? 0 : Math.min(initialBackOffMs * 2 ** (failures - 1), maxBackOffMs);

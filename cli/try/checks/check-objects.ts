@@ -14,6 +14,12 @@ import { checkReferences, checkScaleTarget } from './references.js';
 import { checkNodeSelector, checkPodSelectors } from './selectors.js';
 import { checkCrd, checkEvents } from './statuses.js';
 import { Subject, type Check } from './subject.js';
+import {
+  checkDataSources,
+  checkNamespaceSelectors,
+  checkSubdomain,
+  checkTopologyKeys,
+} from './typos.js';
 import { checkWebhooks } from './webhooks.js';
 
 const checks: readonly Check[] = [
@@ -22,6 +28,10 @@ const checks: readonly Check[] = [
   checkScaleTarget,
   checkPodSelectors,
   checkNodeSelector,
+  checkTopologyKeys,
+  checkNamespaceSelectors,
+  checkSubdomain,
+  checkDataSources,
   checkContainers,
   checkHandlers,
   checkSubPaths,

@@ -5,6 +5,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import {
   isPodFinished,
+  type Node,
   type Pod,
 } from '../../../apiserver/controllers/framework/reconcile/objects.js';
 import {
@@ -24,8 +25,10 @@ import {
   checkSandbox,
   checkStart,
 } from '../../../apiserver/simulated-nodes/behaviors/spec-rules.js';
+import { allocatableOf, desiredRequestsOf } from '../../../apiserver/simulated-nodes/resources.js';
 import type { Problem } from '../rules.js';
 import { keysOf } from './references.js';
+import { certificateKeys } from './run-time.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
@@ -97,8 +100,10 @@ function filesOf(subject: Subject, volume: Volume): string[] | undefined {
     }
     const name = getString(from, 'name') || getString(from, 'secretName');
     const object = subject.find(kind, subject.namespace, name);
-    if (object === undefined || getBool(from, 'optional')) return undefined;
-    files.push(...keysOf(object));
+    const issued = source.secret ? certificateKeys(subject, subject.namespace, name) : [];
+    if ((object === undefined && issued.length === 0) || getBool(from, 'optional'))
+      return undefined;
+    files.push(...keysOf(object), ...issued);
   }
   return files;
 }
@@ -153,6 +158,20 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   yield { rule: 'volume-multi-attach', message };
 }
 
+/** A resource that no Node has, such as a GPU, is left to the target cluster. */
+function* checkRequests(subject: Subject, pod: Pod): Iterable<Problem> {
+  // Safe because the list holds Nodes.
+  const nodes = subject.list('Node') as Node[];
+  for (const [name, amount] of desiredRequestsOf(pod)) {
+    const most = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(name) ?? 0));
+    if (most === 0 || amount <= most) continue;
+    const format = (value: number): string =>
+      name === 'cpu' ? `${value / 1000}` : `${Number((value / 2 ** 30).toFixed(2))}Gi`;
+    const message = `its Pods request ${name} ${format(amount)}, but no Node has more than ${format(most)}`;
+    yield { rule: 'no-matching-node', message };
+  }
+}
+
 /** Sends a CronJob's Pod through admission in a dry run, because its schedule may be far away. */
 export async function checkAdmission(subject: Subject, client: LocalClient): Promise<Problem[]> {
   const { pod, entry, namespace } = subject;
@@ -160,8 +179,9 @@ export async function checkAdmission(subject: Subject, client: LocalClient): Pro
   const { name, labels, annotations } = pod.metadata;
   const metadata = { generateName: `${name}-`, namespace, labels, annotations };
   try {
-    await client.create({ ...pod, metadata }, { dryRun: true });
-    return [];
+    // Safe because the response is the Pod, with the requests that default from its limits.
+    const admitted = (await client.create({ ...pod, metadata }, { dryRun: true })) as Pod;
+    return [...checkRequests(subject, admitted)];
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     // Other checks report missing references, and the quota may be free at the scheduled time.

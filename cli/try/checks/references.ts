@@ -14,7 +14,12 @@ import { closestTo } from '../../../apiserver/flags/parser/suggest.js';
 import { requiredReferences } from '../../../apiserver/simulated-nodes/kubelet/references.js';
 import type { AnyObject } from '../history.js';
 import type { Problem, RuleName } from '../rules.js';
-import { findCreators, isNamedAfterCustomResource, producedNames } from './run-time.js';
+import {
+  certificateKeys,
+  findCreators,
+  isNamedAfterCustomResource,
+  producedNames,
+} from './run-time.js';
 import type { Subject } from './subject.js';
 import { closestName, suggest } from './suggest.js';
 
@@ -205,7 +210,7 @@ const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<
   ValidatingWebhookConfiguration: fromWebhooks,
 };
 
-export const keysOf = (object: AnyObject): string[] =>
+export const keysOf = (object: AnyObject | undefined): string[] =>
   Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'binaryData') });
 
 export function* checkReferences(subject: Subject): Iterable<Problem> {
@@ -225,7 +230,8 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
         ? ''
         : ` in namespace ${namespace}`;
     const label = `${kind.toLowerCase()} "${name}"`;
-    if (found === undefined) {
+    const issued = kind === 'Secret' ? certificateKeys(subject, namespace, name) : [];
+    if (found === undefined && issued.length === 0) {
       if (isProvidedElsewhere(subject, target)) continue;
       const message = `${label} not found${place} (${from})${explainAbsence(subject, target)}`;
       yield { rule, target, message };
@@ -236,7 +242,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
       const message = `${label} has type ${getString(found, 'type')} (${from}), ${advice}`;
       yield { rule, target, message };
     }
-    const present = keysOf(found);
+    const present = [...keysOf(found), ...issued];
     for (const key of keys.filter((each) => !present.includes(each))) {
       const advice = suggest(key, present, 'it has');
       yield {
@@ -263,7 +269,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
 
 type Target = NonNullable<Problem['target']> & Pick<Reference, 'kind'>;
 
-const namesIn = (subject: Subject, { kind, namespace }: Target): string[] =>
+export const namesIn = (subject: Subject, { kind, namespace }: Target): string[] =>
   subject
     .list(kind, namespace)
     // Only a Service that selects its Pods can be the one that a StatefulSet means.
@@ -339,15 +345,17 @@ function explainAbsence(subject: Subject, target: Target): string {
   if (twin && subject.find(twin, twin === 'ClusterRole' ? undefined : subject.namespace, name))
     return `; there is a ${twin} of that name`;
   const names = [...namesIn(subject, target), ...producedNames(subject, kind, namespace)];
+  // A close name in the right namespace is a better hint than the same name in another one.
+  const isTypo = closestName(name, names) !== undefined;
   const elsewhere =
-    name === 'default'
+    name === 'default' || isTypo
       ? undefined
       : (subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name));
   if (elsewhere !== undefined) return `; it is in namespace ${elsewhere.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
   if (targets[kind].rule === 'missing-class') {
-    const advice = closestName(name, names) === undefined ? '' : suggest(name, names);
+    const advice = isTypo ? suggest(name, names) : '';
     return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
   }
   const advice = suggest(name, names);

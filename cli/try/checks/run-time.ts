@@ -3,6 +3,7 @@
 import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { Pod } from '../../../apiserver/controllers/framework/reconcile/objects.js';
 import {
+  getObject,
   getObjects,
   getString,
   getStringMap,
@@ -133,6 +134,31 @@ export const producedNames = (subject: Subject, kind: string, namespace?: string
       .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
       .flatMap(namesOf),
   );
+
+/** Returns the keys that cert-manager may write to a Secret, or none if it does not manage it. */
+export function certificateKeys(
+  subject: Subject,
+  namespace: string | undefined,
+  name: string,
+): string[] {
+  return ['Certificate.cert-manager.io', 'Ingress'].flatMap((type) =>
+    subject
+      .list(type, namespace)
+      .filter((owner) => producers['Secret']?.[type]?.(owner).includes(name))
+      .flatMap((owner) => [
+        'tls.crt',
+        'tls.key',
+        'ca.crt',
+        ...(getObject(owner, 'spec', 'keystores', 'jks') ? ['keystore.jks', 'truststore.jks'] : []),
+        ...(getObject(owner, 'spec', 'keystores', 'pkcs12')
+          ? ['keystore.p12', 'truststore.p12']
+          : []),
+        ...getObjects(owner, 'spec', 'additionalOutputFormats').map(({ type: format }) =>
+          format === 'DER' ? 'key.der' : 'tls-combined.pem',
+        ),
+      ]),
+  );
+}
 
 /** Custom resources whose kind has such a suffix get no objects, or only those of `producers`. */
 const configurationKinds = new RegExp(

@@ -32,6 +32,19 @@ interface PodSelector {
   readonly ports?: readonly JsonObject[];
 }
 
+export const peersOf = (policy: JsonObject): JsonObject[] => [
+  ...getObjects(policy, 'spec', 'ingress').flatMap((rule) => getObjects(rule, 'from')),
+  ...getObjects(policy, 'spec', 'egress').flatMap((rule) => getObjects(rule, 'to')),
+];
+
+export const affinityTermsOf = (pod: Pod | undefined) =>
+  [pod?.spec.affinity?.podAffinity, pod?.spec.affinity?.podAntiAffinity].flatMap((affinity) => [
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      (each) => each.podAffinityTerm,
+    ),
+  ]);
+
 function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<PodSelector> {
   if (type === 'Service' && getString(object, 'spec', 'type') !== 'ExternalName')
     yield {
@@ -41,31 +54,23 @@ function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Po
     };
   if (type === 'PodDisruptionBudget') yield { selector: selectorOf(object), from: 'selector' };
   if (type === 'NetworkPolicy') {
-    const [ingress, egress] = [
-      getObjects(object, 'spec', 'ingress'),
-      getObjects(object, 'spec', 'egress'),
-    ];
-    const ports = ingress.flatMap((rule) => getObjects(rule, 'ports'));
+    const ports = getObjects(object, 'spec', 'ingress').flatMap((rule) =>
+      getObjects(rule, 'ports'),
+    );
     yield { selector: getObject(object, 'spec', 'podSelector'), from: 'podSelector', ports };
-    for (const rule of [...ingress, ...egress])
-      for (const peer of [...getObjects(rule, 'from'), ...getObjects(rule, 'to')])
-        if (peer['namespaceSelector'] === undefined)
-          yield {
-            selector: getObject(peer, 'podSelector'),
-            from: 'peer selector',
-            mayBeExternal: true,
-          };
+    for (const peer of peersOf(object))
+      if (peer['namespaceSelector'] === undefined)
+        yield {
+          selector: getObject(peer, 'podSelector'),
+          from: 'peer selector',
+          mayBeExternal: true,
+        };
   }
   for (const { labelSelector } of pod?.spec.topologySpreadConstraints ?? [])
     yield { selector: labelSelector, from: 'topology spread selector' };
-  const { podAffinity, podAntiAffinity } = pod?.spec.affinity ?? {};
-  for (const affinity of [podAffinity, podAntiAffinity]) {
-    const preferred = affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-    const required = affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-    for (const term of [...required, ...preferred.map((each) => each.podAffinityTerm)])
-      if ((term.namespaces ?? term.namespaceSelector) === undefined)
-        yield { selector: term.labelSelector, from: 'Pod affinity selector', mayBeExternal: true };
-  }
+  for (const term of affinityTermsOf(pod))
+    if ((term.namespaces ?? term.namespaceSelector) === undefined)
+      yield { selector: term.labelSelector, from: 'Pod affinity selector', mayBeExternal: true };
 }
 
 export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
@@ -126,7 +131,7 @@ function explainNoMatch(
   if (getsLabelsLater && miss?.isTypo !== true) return undefined;
   const matcher = labelSelectorFrom(selector);
   const outside = subject.pods(undefined).find(({ metadata }) => matcher.matches(metadata.labels));
-  return outside
+  return outside && miss?.isTypo !== true
     ? `; it matches Pods in namespace ${outside.metadata.namespace ?? ''}`
     : (hint ?? '');
 }

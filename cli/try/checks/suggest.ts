@@ -12,6 +12,25 @@ export const closestName = (name: string, names: readonly string[]): string | un
   closestTo(name, names) ??
   names.find((other) => other.endsWith(`-${name}`) || name.endsWith(`-${other}`));
 
+const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z]+|\d/g) ?? [];
+
+/**
+ * Returns the name that `value` misspells. Each word must be close, because a name with another word
+ * or number, such as `team-b` beside `team-a`, is probably that of another object.
+ */
+export function correctSpelling(value: string, names: readonly string[]): string | undefined {
+  if (names.includes(value)) return undefined;
+  const words = wordsOf(value);
+  const isClose = (others: string[]): boolean =>
+    others.join('') === words.join('') ||
+    (others.length === words.length &&
+      words.every((word, at) => closestTo(word, others.slice(at, at + 1)) !== undefined));
+  return closestTo(
+    value,
+    names.filter((name) => isClose(wordsOf(name))),
+  );
+}
+
 /** Returns a message suffix with the closest name. With `intro`, the fallback lists the names. */
 export function suggest(name: string, names: readonly string[], intro?: string): string {
   const unique = [...new Set(names)];

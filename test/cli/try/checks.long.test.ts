@@ -463,6 +463,148 @@ describe('the checks of frontdesk try', () => {
     ]);
   });
 
+  it('find containers that certainly fail later, and CronJobs that fit no Node', async () => {
+    const sh = (script) => ({ command: ['sh', '-c', script] });
+    const probe = (program) => ({ livenessProbe: { exec: { command: [program] } } });
+    const limits = (amounts) => ({ resources: { limits: amounts } });
+    const overridden = template('overridden', sh('sleep 5; exit 1'), { behavior: 'ready' });
+    expect(
+      await findingsOf(
+        app('dies', sh('sleep 5; exit 1')),
+        app('ends', sh('sleep 60')),
+        app('sleeps', sh('sleep 3600')),
+        app('unknown', sh('./serve || exit 1')),
+        app(
+          'prepared',
+          {},
+          { initContainers: [{ name: 'init', image: 'busybox', ...sh('true') }] },
+        ),
+        deployment('overridden', { template: overridden }),
+        app('killed', probe('false')),
+        app('alive', probe('true')),
+        nightly('fails', sh('echo start; exit 2')),
+        nightly('recovers', sh('false || echo done')),
+        nightly('huge', limits({ cpu: '500' })),
+        nightly('small', limits({ cpu: '500m', 'nvidia.com/gpu': '1' })),
+      ),
+    ).toEqual([
+      'container-always-fails Deployment/dies: container app always exits with code 1 after 5 s, so it keeps restarting',
+      'container-always-fails Deployment/ends: container app always exits with code 0 after 60 s, so it keeps restarting',
+      'container-always-fails Deployment/killed: container app is always killed (Liveness probe failed), so it keeps restarting',
+      'container-always-fails CronJob/fails: container app always exits with code 2 after 0 s',
+      'no-matching-node CronJob/huge: its Pods request cpu 500, but no Node has more than 32',
+    ]);
+  });
+
+  it('find misspellings of values that the target cluster could also provide', async () => {
+    const spread = (topologyKey) => ({
+      topologyKey,
+      maxSkew: 1,
+      whenUnsatisfiable: 'ScheduleAnyway',
+    });
+    const apart = (...keys) => ({
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: keys.map((topologyKey) => ({
+          topologyKey,
+        })),
+      },
+    });
+    const key = 'kubernetes.io/metadata.name';
+    const from = [
+      ...['kube-sytem', 'kube-system', 'monitoring', 'team-b'].map((name) => ({
+        matchLabels: { [key]: name },
+      })),
+      { matchExpressions: [{ key: 'kubernetes.io/metadata.nmae', operator: 'In', values: ['a'] }] },
+    ].map((namespaceSelector) => ({ namespaceSelector }));
+    const clone = (name, source) =>
+      claim(name, { dataSource: { kind: 'PersistentVolumeClaim', name: source } });
+    const zones = [
+      'topology.kubernetes.io/zone',
+      'topology.kubernetes.io/row',
+      'kubernetes.io/zone',
+    ];
+    expect(
+      await findingsOf(
+        app(
+          'apart',
+          {},
+          { affinity: apart('kubernetes.io/hostnme', 'kubernetes.io/hostname', 'rack') },
+        ),
+        app('spread', {}, { topologySpreadConstraints: zones.map(spread) }),
+        object('v1', 'Namespace')('team-a'),
+        networkPolicy('peers', { spec: { podSelector: {}, ingress: [{ from }] } }),
+        service('peers', { clusterIP: 'None' }),
+        app('peers', {}, { subdomain: 'peres' }),
+        app('named', {}, { subdomain: 'peers' }),
+        app('external', {}, { subdomain: 'other' }),
+        claim('golden-1'),
+        clone('typo', 'goldne-1'),
+        clone('copy', 'golden-1'),
+        clone('restored', 'golden-2'),
+      ),
+    ).toEqual([
+      'no-matching-node Deployment/apart: no Node has the label "kubernetes.io/hostnme" (topologyKey); did you mean "kubernetes.io/hostname"?',
+      'no-matching-node Deployment/spread: no Node has the label "kubernetes.io/zone" (topologyKey); did you mean "topology.kubernetes.io/zone"?',
+      `selector-matches-nothing NetworkPolicy/peers: no Namespace has the label ${key}=kube-sytem (namespaceSelector); did you mean "kube-system"?`,
+      `selector-matches-nothing NetworkPolicy/peers: no Namespace has the label kubernetes.io/metadata.nmae=a (namespaceSelector); did you mean "${key}"?`,
+      'missing-service Deployment/peers: service "peres" not found (subdomain); did you mean "peers"?',
+      'missing-volume PersistentVolumeClaim/typo: persistentvolumeclaim "goldne-1" not found (dataSource); did you mean "golden-1"?',
+    ]);
+  });
+
+  it('find keys that cert-manager will not write', async () => {
+    const reads = (name, ...keys) =>
+      app(
+        name,
+        {},
+        {
+          containers: [
+            {
+              name: 'app',
+              image: 'nginx',
+              volumeMounts: keys.map((subPath) => ({
+                name: 'v',
+                mountPath: `/${subPath}`,
+                subPath,
+              })),
+            },
+          ],
+          volumes: [{ name: 'v', secret: { secretName: 'tls' } }],
+        },
+      );
+    const env = ['tls.cert', 'ca.crt', 'keystore.p12'].map((key) => ({
+      name: key,
+      valueFrom: { secretKeyRef: { name: 'tls', key } },
+    }));
+    const keystores = { pkcs12: { create: true } };
+    expect(
+      await findingsOf(
+        custom('cert-manager.io', 'Certificate', 'web', { secretName: 'tls', keystores }),
+        app('env', { env }),
+        reads('files', 'tls.key', 'keystore.jks'),
+      ),
+    ).toEqual([
+      'missing-key Deployment/env: secret "tls" has no key "tls.cert" (environment of container app); did you mean "tls.crt"?',
+      expect.stringMatching(/^missing-key Deployment\/files: volume v has no key "keystore.jks"/),
+    ]);
+  });
+
+  it('prefer a close value in the same namespace to an equal one in another', async () => {
+    const namespace = 'kube-public';
+    expect(
+      await findingsOf(
+        secret('token', {}, { namespace }),
+        secret('tokens'),
+        deployment('shop', {}, { namespace }),
+        app('shops', usesSecret('token')),
+        service('shop'),
+      ),
+    ).toEqual([
+      expect.stringMatching(/^missing-secret Deployment\/shops: .*; did you mean "tokens"\?$/),
+      expect.stringMatching(/^selector-matches-nothing Service\/shop: .* shops has app=shops$/),
+    ]);
+  });
+
   it('find problems with the files and the behavior rules', async () => {
     const rules = [
       { image: 'nginx*', behavior: 'ready' },

@@ -104,6 +104,27 @@ describe('frontdesk try', () => {
     expect(code).toBe(0);
   });
 
+  it('accepts the short and plural names of kinds in --ignore', async () => {
+    const configured = pod('c', container({ envFrom: [{ configMapRef: { name: 'conf' } }] }));
+    const file = write(
+      withTemplate('crash', { behavior: 'crash-loop' }),
+      configured,
+      secretUser('a'),
+      secretUser('b'),
+    );
+    const patterns =
+      'workload-not-ready:deploy/crash,missing-configmap:cm/conf,missing-secret:pods/a,missing-secret:deploy/b';
+    const { stdout } = await runCli(['try', '-f', file, '--ignore', patterns, '-o', 'json']);
+    expect(
+      JSON.parse(stdout).findings.map(({ object, ignored }) => [object.name, ignored]),
+    ).toEqual([
+      ['crash', true],
+      ['c', true],
+      ['a', true],
+      ['b', false],
+    ]);
+  });
+
   it('has each rule in the table of its manual page', () => {
     const rows = readPage('docs/try.md').matchAll(/^\| `([a-z-]+)` +\| (?:Error|Warning)/gm);
     expect([...rows].map(([, name]) => name)).toEqual(ruleNames);
