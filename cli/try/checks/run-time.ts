@@ -8,7 +8,8 @@ import {
   getString,
   getStringMap,
 } from '../../../apiserver/kinds/validation/field-accessors.js';
-import { containersOf, type Container } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
+import type { Container } from '../../../apiserver/simulated-nodes/behaviors/container-plan.js';
+import { containersOf } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
 import { requiredReferences } from '../../../apiserver/simulated-nodes/kubelet/references.js';
 import type { AnyObject } from '../history.js';
 import type { Problem } from '../rules.js';
