@@ -8,6 +8,7 @@ import type { AggregatedVersion } from '../http/proxy/aggregated-documents.js';
 import { authorityOf, readText, send, type Backend } from '../http/proxy/backend-request.js';
 import { identityHeaders } from '../http/proxy/headers.js';
 import { toRequestTarget } from '../http/proxy/reverse-proxy.js';
+import { validateCaBundle } from '../kinds/validation/certificate-data.js';
 import { getInt, getString } from '../kinds/validation/field-accessors.js';
 import type { KeyPair } from '../pki/certificates.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
@@ -170,6 +171,8 @@ export class ExtensionServer {
   ): Promise<Failure | { endpoint: Endpoint; documents: Documents }> {
     const resolved = await resolveService(this.#spec, this.#deps.services);
     if ('reason' in resolved) return resolved;
+    const problem = validateCaBundle(getString(this.#spec, 'caBundle'));
+    if (problem !== undefined) throw new Error(`spec.caBundle: ${problem}`);
     const caller = await this.#deps.clientCertificate();
     signal.throwIfAborted();
     const shared = {

@@ -208,6 +208,15 @@ describe('a backend', () => {
     expect((await hasReason('FailedDiscoveryCheck')).message).toContain('certificate');
   });
 
+  it('is unavailable with a message that names a caBundle without a certificate', async () => {
+    const { register, hasReason } = await setUp();
+    const { backend } = await startFake();
+    await register(backend.port, { caBundle: btoa(btoa(root.certificate)) });
+    expect((await hasReason('FailedDiscoveryCheck')).message).toBe(
+      'spec.caBundle: unable to load root certificates: unable to parse bytes as PEM block',
+    );
+  });
+
   it('gets no path that leads out of the one that was authorized', async () => {
     const { api, register, hasReason } = await setUp();
     const { backend } = await startFake();
