@@ -151,7 +151,10 @@ export class FaultRun {
       });
       if (isRestless) return report(this.#describeRestless(permanent), () => true);
       if (permanent !== undefined) return report(permanent, () => judge() !== undefined);
-      if (isOnTarget && this.#isReady()) return this.#noteWarnings(index, state);
+      if (isOnTarget && this.#isReady()) {
+        this.#noteWarnings(index, state);
+        return undefined;
+      }
       if (!hasTimedOut) continue;
       if (isOnTarget && !watch.isCrashLooping)
         throw new InconclusiveError('the controller did not start its watches again');
@@ -215,7 +218,7 @@ export class FaultRun {
     return isGeneratedKey(object) || now.length === 0 || before.every((uid) => now.includes(uid));
   }
 
-  #noteWarnings(index: number, state: State): undefined {
+  #noteWarnings(index: number, state: State): void {
     const { planned, baseline } = this.#options;
     if (index !== planned.index) return;
     for (const { message } of baseline.compare(index, state))
