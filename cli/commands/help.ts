@@ -11,7 +11,6 @@ const examples: readonly (readonly [string, string])[] = [
   ['frontdesk', 'Start a server with its data in ./frontdesk-data.'],
   ['frontdesk serve --in-memory --secure-port=0', 'Start an in-memory test server on a free port.'],
   ['frontdesk apply -f FILE', 'Create or update objects (kubectl works too).'],
-  ['frontdesk get pods -A', 'List objects, and watch them with -w.'],
 ];
 
 function outputWidth(): number {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { until } from '../../../apiserver/testing/wait-for.js';
+import { until } from '../../support/until-object.js';
 import { itSlow } from '../../support/slow.js';
 
 let cluster: Cluster;

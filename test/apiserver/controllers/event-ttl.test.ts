@@ -1,7 +1,7 @@
 // Tests the expiry of Events that are no longer updated.
 import { expect, it } from '@jest/globals';
 import { eventTtlMs, eventScanIntervalMs } from '../../../apiserver/controllers/event-ttl.js';
-import { untilGone } from '../../../apiserver/testing/wait-for.js';
+import { untilGone } from '../../support/until-object.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { start } from '../../support/cluster-in-process.js';
 

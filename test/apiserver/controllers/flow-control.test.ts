@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../../apiserver/index.js';
 import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
-import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
+import { until, untilGone } from '../../support/until-object.js';
 import { start } from '../../support/cluster-in-process.js';
 import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 

@@ -1,7 +1,7 @@
 // Tests the creation and deletion of ServiceCIDRs.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/index.js';
-import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
+import { until, untilGone } from '../../support/until-object.js';
 import { start } from '../../support/cluster-in-process.js';
 
 const range = (name: string, ...cidrs: string[]) => ({

@@ -2,7 +2,7 @@
 // StorageVersionMigration rewrites them.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../apiserver/index.js';
-import { until } from '../../../apiserver/testing/wait-for.js';
+import { until } from '../../support/until-object.js';
 import { host, hostCrd, hostVersions, startConverter } from '../../support/converted-hosts.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
 
