@@ -13,9 +13,6 @@ export function buildCommonJs() {
   );
   const metafile = writeBundle({
     ...nodeOptions,
-    // jose is only an ES module, which Jest cannot require(). Its version is pinned, so the
-    // installed copy that `npm audit` sees is the same as this one.
-    external: (nodeOptions.external ?? []).filter((name) => name !== 'jose'),
     stdin: { contents: `module.exports = {${getters.join()}};`, resolveDir: root },
     outfile: `${outdir}/all.js`,
     format: 'cjs',
