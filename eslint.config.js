@@ -389,7 +389,15 @@ const clockGlobals = [
 
 export default tseslint.config(
   // The examples are separate projects.
-  { ignores: ['dist*/**', 'node_modules/**', 'frontdesk-data/**', 'docs/examples/**'] },
+  {
+    ignores: [
+      'dist*/**',
+      'coverage/**',
+      'node_modules/**',
+      'frontdesk-data/**',
+      'docs/examples/**',
+    ],
+  },
   {
     files: ['**/*.{ts,tsx}', 'scripts/*.mjs'],
     extends: [tseslint.configs.strictTypeChecked],
