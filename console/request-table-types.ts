@@ -56,7 +56,7 @@ export interface RequestPage {
   readonly codes: readonly string[];
 }
 
-/** What a request did to one key. */
+/** The change that a request made to one key. */
 export interface RequestChange {
   readonly key: string;
   readonly revision: number;

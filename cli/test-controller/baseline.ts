@@ -1,4 +1,4 @@
-// What the clean runs have shown, step by step.
+// The results of the clean runs, for each step.
 import { isRejected } from '../../apiserver/test-controls/match.js';
 import type { Checkpoint } from './clean-run.js';
 import { compare, writesBetween, type Difference } from './compare.js';

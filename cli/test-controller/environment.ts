@@ -1,4 +1,4 @@
-// What each run gets for itself: a new cluster with the set-up manifests, credentials, ports and
+// The environment of one run: a new cluster with the set-up manifests, credentials, ports and
 // serving certificates.
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';

@@ -29,7 +29,7 @@ export interface Deviation extends Problem, Evidence {
   readonly index: number;
   /** Whether the controller has had the whole timeout to correct it. */
   readonly hasTimedOut: boolean;
-  /** Whether it still is a deviation, now that there may be more clean runs. */
+  /** Compares again, including the clean runs that have been added since. */
   persists(): boolean;
 }
 

@@ -1,4 +1,4 @@
-// What stays the same for all runs of a sweep.
+// The settings that all runs of a sweep share.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Scenario } from './scenario.js';
 

@@ -142,7 +142,7 @@ const frame = (at: number): void => {
   requestAnimationFrame(frame);
 };
 requestAnimationFrame(frame);
-// The server replays its buffered events on each connection, so the timeline is built anew.
+// The server replays its buffered events on each connection, so the timeline is rebuilt.
 effect(() => {
   app.showsBackground.valueOf();
   return connectEventSource(app, lessons);
