@@ -233,8 +233,6 @@ export const mayImport = {
     'store/index',
   ],
   'apiserver/tracing': [...apiBase, 'apiserver/flags', 'console', 'apiserver/http'],
-  // These import the clock from `runtime` directly, because the published type declarations must
-  // include everything that a file imports, transitively.
   'apiserver/server': ['apiserver', 'console', 'store/index', 'runtime'],
   'apiserver/index': ['apiserver', 'store/index', 'runtime'],
   // The test helpers reach the cluster only through the public API.

@@ -43,7 +43,7 @@ import {
   formatOptionValue,
   strings,
   findInvalidOption,
-} from '../store/index.js';
+} from '../runtime/option-validation.js';
 
 export { ClusterError };
 export { ApiError } from './apimachinery/api-error.js';

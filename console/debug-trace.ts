@@ -11,11 +11,11 @@ const maxSeconds = 300;
 const defaultLimits = { bytesMax: 256 << 20, unreadBytesMax: 8 << 20 };
 
 export function debugTrace(
-  call: RequestContext,
+  context: RequestContext,
   source: RecorderSource,
   limits = defaultLimits,
 ): Reply {
-  const text = call.query.get('seconds') ?? String(defaultSeconds);
+  const text = context.query.get('seconds') ?? String(defaultSeconds);
   const seconds = /^\d{1,3}$/.test(text) ? Number(text) : 0;
   if (seconds < 1 || seconds > maxSeconds)
     throw badRequest(`seconds must be a whole number from 1 to ${maxSeconds}, not ${text}`);

@@ -1,5 +1,6 @@
 // Polls a member's Raft status ten times per second and emits a `status` event whenever it changes.
-import type { Clock, MemberRaftStatus, MemberApi } from '../store/index.js';
+import type { Clock } from '../runtime/clock.js';
+import type { MemberRaftStatus, MemberApi } from '../store/index.js';
 import type { ConsoleEvent } from './events.js';
 
 export type MemberStatusEvent = Omit<Extract<ConsoleEvent, { type: 'status' }>, 'at' | 'member'>;

@@ -2,7 +2,8 @@
 // that a viewer can follow. Trace exporters supply their own filter instead.
 import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
 import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
-import type { Clock, TraceMark, FaultInjector, MemberApi, Trace } from '../store/index.js';
+import type { Clock } from '../runtime/clock.js';
+import type { TraceMark, FaultInjector, MemberApi, Trace } from '../store/index.js';
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';

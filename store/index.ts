@@ -1,25 +1,15 @@
 // The store's entry point for the rest of frontdesk.
-export { enableTcpKeepalive } from '../runtime/net/tcp-keepalive.js';
-export * from '../runtime/clock.js';
 export * from './errors.js';
-export * from '../runtime/option-validation.js';
-export { monitorEventLoopStalls } from '../runtime/event-loop-monitor.js';
-export { HandshakeQueue } from '../runtime/net/handshake-queue.js';
-export { activeResponse, withPipelining } from '../runtime/net/http1-pipelining.js';
 export * from './kv.js';
-export * from '../runtime/metrics.js';
 export type * from './member-api.js';
 export * from './fault-injection.js';
-export * from '../runtime/net/tls-options.js';
 export * from './trace.js';
-export { RequestGate } from '../runtime/scheduler/request-gate.js';
 export { DataDirError, ensureDirectory } from './data-dir.js';
 export { BackupDamagedError, BackupRejectedError } from './backup/errors.js';
 export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export { saveSnapshot, saveStream } from './backup/save.js';
 export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
-export type { ListenerTls, TlsRules } from '../runtime/net/listen.js';
 export type { ResetRow } from './state/command.js';
 export type { AutoCompactionPolicy } from './member/leader/auto-compaction.js';
 export type { EtcdClientOptions, EtcdClientTls } from './etcd-client/connect.js';

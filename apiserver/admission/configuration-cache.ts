@@ -12,7 +12,7 @@ import { runIncrementally } from '../../runtime/scheduler/yield.js';
 const none: readonly never[] = [];
 
 export class ConfigurationCache<T> {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #caches: WatchCaches;
   readonly #plural: string;
   readonly #read: (object: KubeObject) => Incremental<T>;
@@ -20,12 +20,12 @@ export class ConfigurationCache<T> {
 
   /** @param plural a resource in admissionregistration.k8s.io/v1 */
   constructor(
-    catalog: ResourceRegistry,
+    resources: ResourceRegistry,
     caches: WatchCaches,
     plural: string,
     read: (object: KubeObject) => Incremental<T>,
   ) {
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#caches = caches;
     this.#plural = plural;
     this.#read = read;
@@ -33,7 +33,7 @@ export class ConfigurationCache<T> {
 
   /** Returns all compiled objects, sorted by name. */
   all(): readonly T[] | Promise<readonly T[]> {
-    const resource = this.#catalog.find('admissionregistration.k8s.io', 'v1', this.#plural);
+    const resource = this.#resources.find('admissionregistration.k8s.io', 'v1', this.#plural);
     assert(resource !== undefined, `${this.#plural} are served`);
     const cache = this.#caches.for(resource);
     const loading = cache.ready({ type: 'any' });

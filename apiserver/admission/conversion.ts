@@ -13,9 +13,9 @@ import type { Resource } from '../kinds/resource.js';
  * path. It includes versions that are no longer served, because a webhook rule may still name one.
  */
 export const equivalentResourceMapper =
-  (catalog: ResourceRegistry) =>
+  (resources: ResourceRegistry) =>
   (resource: Resource): readonly Resource[] => [
-    ...catalog
+    ...resources
       .all()
       .filter(
         (other) =>

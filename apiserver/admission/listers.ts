@@ -39,16 +39,16 @@ export type EntryLister = (
 ) => ListerSnapshot | Promise<ListerSnapshot>;
 
 export const createEntryGetter =
-  (catalog: ResourceRegistry, caches: WatchCaches): EntryGetter =>
+  (resources: ResourceRegistry, caches: WatchCaches): EntryGetter =>
   (kind, path) => {
-    const cache = cacheOf(kind, catalog, caches);
+    const cache = cacheOf(kind, resources, caches);
     return cache.at(path) ?? cache.get(path, { type: 'fresh' });
   };
 
 export const createEntryLister =
-  (catalog: ResourceRegistry, caches: WatchCaches): EntryLister =>
+  (resources: ResourceRegistry, caches: WatchCaches): EntryLister =>
   (kind, namespace) =>
-    snapshotCache(cacheOf(kind, catalog, caches), namespace);
+    snapshotCache(cacheOf(kind, resources, caches), namespace);
 
 export function snapshotCache(
   cache: WatchCache,
@@ -76,11 +76,11 @@ export type NamespaceIterator = (
 const maxIteratedObjects = 3_000;
 
 export const createNamespaceIterator = (
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   caches: WatchCaches,
 ): NamespaceIterator =>
   async function* (kind, namespace) {
-    const cache = cacheOf(kind, catalog, caches);
+    const cache = cacheOf(kind, resources, caches);
     await cache.ready({ type: 'any' });
     for (const entry of cache.all(namespace).slice(0, maxIteratedObjects)) {
       await yieldBeforeItem(entry.sizeBytes);
@@ -90,10 +90,10 @@ export const createNamespaceIterator = (
 
 function cacheOf(
   { group, version, plural }: ListerResource,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   caches: WatchCaches,
 ): WatchCache {
-  const resource = catalog.find(group, version, plural);
+  const resource = resources.find(group, version, plural);
   assert(resource !== undefined, `${plural} are served`);
   return caches.for(resource);
 }

@@ -30,7 +30,7 @@ export interface AggregatorDeps extends Pick<
   ExtensionServerDeps,
   'services' | 'clientCertificate'
 > {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly signal: AbortSignal;
   readonly frontProxy: FrontProxyOptions;
   readonly rejectsRedirects: boolean;
@@ -40,9 +40,9 @@ export interface Availability extends Failure {
   readonly status: 'True' | 'False';
 }
 
-export function apiServiceCache(rest: RestDeps): WatchCache | undefined {
-  const resource = rest.catalog.find('apiregistration.k8s.io', 'v1', 'apiservices');
-  return resource && cacheOf(rest, resource);
+export function apiServiceCache(deps: RestDeps): WatchCache | undefined {
+  const resource = deps.resources.find('apiregistration.k8s.io', 'v1', 'apiservices');
+  return resource && cacheOf(deps, resource);
 }
 
 const groupVersionPath = /^\/apis\/([^/?]+)\/([^/?.]+)(?:[/?]|$)/;
@@ -64,18 +64,18 @@ export class Aggregator implements AggregatedApis {
 
   constructor(deps: AggregatorDeps) {
     this.#deps = deps;
-    const builtIn = deps.rest.catalog.all().filter(({ isCustom }) => isCustom !== true);
+    const builtIn = deps.deps.resources.all().filter(({ isCustom }) => isCustom !== true);
     this.#builtIn = new Set(builtIn.map(({ group, version }) => `${version}.${group}`));
   }
 
   /** Resolves when all APIServices are known. Their backends may not have been checked yet. */
   async start(): Promise<void> {
-    const { rest, signal } = this.#deps;
-    const addressSources = rest.catalog
+    const { deps, signal } = this.#deps;
+    const addressSources = deps.resources
       .all()
       .filter(({ plural }) => ['services', 'endpoints', 'endpointslices'].includes(plural))
-      .map((resource) => rest.layout.path(resource));
-    const unobserve = rest.caches.observe((storagePath, path) => {
+      .map((resource) => deps.layout.path(resource));
+    const unobserve = deps.caches.observe((storagePath, path) => {
       if (!addressSources.includes(storagePath)) return;
       for (const server of this.#servers.values())
         // The caches receive the change after this observer.
@@ -89,9 +89,9 @@ export class Aggregator implements AggregatedApis {
       for (const server of this.#servers.values()) server.stop();
     });
     await startInformer({
-      clock: rest.clock,
+      clock: deps.clock,
       signal,
-      cache: () => apiServiceCache(rest),
+      cache: () => apiServiceCache(deps),
       onChange: ({ path, after }) => {
         this.#register(path, getObject(after?.read(), 'spec'));
       },
@@ -104,7 +104,7 @@ export class Aggregator implements AggregatedApis {
       server?.stop();
       if (this.#servers.delete(name)) this.#refresh();
     } else if (server === undefined) {
-      const deps = { ...this.#deps, clock: this.#deps.rest.clock, onChange: this.#refresh };
+      const deps = { ...this.#deps, clock: this.#deps.deps.clock, onChange: this.#refresh };
       this.#servers.set(name, new ExtensionServer(spec, deps));
     } else server.update(spec);
   }

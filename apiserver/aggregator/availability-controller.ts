@@ -17,8 +17,8 @@ export const availabilityController = (aggregator: Aggregator): Controller => ({
 });
 
 async function start(aggregator: Aggregator, context: ControllerContext): Promise<void> {
-  const { rest, signal } = context;
-  const client = loopbackClient(rest, 'kube-apiserver');
+  const { deps, signal } = context;
+  const client = loopbackClient(deps, 'kube-apiserver');
   const setCondition = (object: KubeObject): boolean => {
     const wanted = isSet(object, 'spec', 'service')
       ? aggregator.availability(object.metadata.name ?? '')
@@ -28,7 +28,7 @@ async function start(aggregator: Aggregator, context: ControllerContext): Promis
     if (!wanted || Object.entries(wanted).every(([key, value]) => old?.[key] === value))
       return false;
     const since = old?.['status'] === wanted.status ? old['lastTransitionTime'] : undefined;
-    const lastTransitionTime = since ?? formatTime(objectTimeMs(rest));
+    const lastTransitionTime = since ?? formatTime(objectTimeMs(deps));
     const others = conditions.filter((condition) => condition !== old);
     object['status'] = {
       conditions: [...others, { type: 'Available', ...wanted, lastTransitionTime }],
@@ -46,7 +46,7 @@ async function start(aggregator: Aggregator, context: ControllerContext): Promis
   stopOnAbort(signal, aggregator.onChange(enqueueRemote));
   await startInformer({
     ...context,
-    cache: () => apiServiceCache(rest),
+    cache: () => apiServiceCache(deps),
     onChange: ({ path, after }) => {
       if (isSet(after?.read(), 'spec', 'service')) remote.add(path);
       else remote.delete(path);

@@ -13,7 +13,7 @@ import { getInt, getString } from '../kinds/validation/field-accessors.js';
 import type { KeyPair } from '../pki/certificates.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import { tlsOptionsFor, type WebhookTlsConfig } from '../webhook-client/webhook-agent.js';
-import { sleep, systemClock, type Clock } from '../../store/index.js';
+import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
 import { resolveService, simulatedReason, type Failure } from './resolve-service.js';
 

@@ -14,13 +14,13 @@ let commonObjects: readonly KubeObject[] | undefined;
 
 /** Seeds the cluster. `extraObjects` are those that controllers would otherwise create at once. */
 export async function bootstrap(
-  rest: RestDeps,
+  deps: RestDeps,
   extraObjects: readonly KubeObject[] = [],
 ): Promise<void> {
   commonObjects ??= buildCommonObjects().map(asSeedTemplate);
-  const now = formatTime(rest.clock.now());
-  const services = localApiServices(rest.catalog, now);
-  await seed(rest, [
+  const now = formatTime(deps.clock.now());
+  const services = localApiServices(deps.resources, now);
+  await seed(deps, [
     ...commonObjects,
     ...services,
     legacyTokenTrackingConfigMap(now),

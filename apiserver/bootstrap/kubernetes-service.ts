@@ -23,29 +23,29 @@ const service = 'kubernetes';
  * Creates the Service if it is missing, and points its Endpoints and EndpointSlice at the current
  * address.
  */
-export async function publishAddress(rest: RestDeps, address: ServerAddress): Promise<void> {
+export async function publishAddress(deps: RestDeps, address: ServerAddress): Promise<void> {
   const endpoints = [buildEndpoints(address), buildEndpointSlice(address)];
   const ranges = address.serviceRanges;
-  const now = formatTime(rest.clock.now());
-  await seedMissing(rest, [
+  const now = formatTime(deps.clock.now());
+  await seedMissing(deps, [
     ...(ranges === undefined ? [] : [serviceCidr(ranges, now)]),
     buildService(address),
     ...endpoints,
   ]);
-  for (const desired of endpoints) await refresh(rest, desired);
+  for (const desired of endpoints) await refresh(deps, desired);
 }
 
 /**
  * Updates an endpoints object, because the address can change between starts. Writes to storage
  * directly, because API validation rejects loopback endpoints.
  */
-async function refresh(rest: RestDeps, desired: KubeObject): Promise<void> {
+async function refresh(deps: RestDeps, desired: KubeObject): Promise<void> {
   const group = desired.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
-  const resource = rest.catalog.findKind(group, 'v1', desired.kind);
+  const resource = deps.resources.findKind(group, 'v1', desired.kind);
   if (resource === undefined) return;
   const { metadata, ...content } = desired;
-  const target = storageTarget(rest, resource, metadata.namespace, metadata.name ?? '');
-  await rest.objects.update(
+  const target = storageTarget(deps, resource, metadata.namespace, metadata.name ?? '');
+  await deps.objects.update(
     target,
     (current) => {
       if (current === undefined) return { type: 'unchanged', object: desired };

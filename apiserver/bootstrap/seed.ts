@@ -28,45 +28,45 @@ export function asSeedTemplate(object: KubeObject): KubeObject {
 /** The number of objects per transaction. etcd's default limit is 128 operations. */
 const maxObjectsPerTxn = 120;
 
-export async function seed(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
-  const now = formatTime(rest.clock.now());
-  const ops = objects.flatMap((object) => createOp(rest, object, now) ?? []);
+export async function seed(deps: RestDeps, objects: readonly KubeObject[]): Promise<void> {
+  const now = formatTime(deps.clock.now());
+  const ops = objects.flatMap((object) => createOp(deps, object, now) ?? []);
   for (let from = 0; from < ops.length; from += maxObjectsPerTxn) {
     const success = ops.slice(from, from + maxObjectsPerTxn);
-    await mapStoreErrors(rest.store.txn({ compare: [], success, failure: [] }));
+    await mapStoreErrors(deps.store.txn({ compare: [], success, failure: [] }));
   }
 }
 
 /** Like `seed`, but reads first, so that nothing is written to the log if the objects exist. */
-export async function seedMissing(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
+export async function seedMissing(deps: RestDeps, objects: readonly KubeObject[]): Promise<void> {
   const lookups = objects.map(async (object) => {
-    const key = keyOf(rest, object);
+    const key = keyOf(deps, object);
     if (key === undefined) return [];
-    const { kvs } = await mapStoreErrors(rest.store.range({ key, keysOnly: true }));
+    const { kvs } = await mapStoreErrors(deps.store.range({ key, keysOnly: true }));
     return kvs.length === 0 ? [object] : [];
   });
   const missing = (await Promise.all(lookups)).flat();
-  if (missing.length > 0) await seed(rest, missing);
+  if (missing.length > 0) await seed(deps, missing);
 }
 
-function keyOf(rest: RestDeps, { apiVersion, kind, metadata }: KubeObject): Uint8Array | undefined {
+function keyOf(deps: RestDeps, { apiVersion, kind, metadata }: KubeObject): Uint8Array | undefined {
   const { group, version } = parseApiVersion(apiVersion);
-  const resource = rest.catalog.findKind(group, version, kind);
+  const resource = deps.resources.findKind(group, version, kind);
   const { namespace, name = '' } = metadata;
-  return resource && encodeKey(rest.layout.key(resource, namespace, name));
+  return resource && encodeKey(deps.layout.key(resource, namespace, name));
 }
 
 /**
  * Returns a nested transaction that creates the object and its allocations if they are absent.
  * Returns undefined if the kind is not served.
  */
-function createOp(rest: RestDeps, object: KubeObject, now: string): Op | undefined {
+function createOp(deps: RestDeps, object: KubeObject, now: string): Op | undefined {
   const { group, version } = parseApiVersion(object.apiVersion);
-  const resource = rest.catalog.findKind(group, version, object.kind);
+  const resource = deps.resources.findKind(group, version, object.kind);
   if (resource === undefined) return undefined;
   const { name = '', namespace } = object.metadata;
-  const target = storageTarget(rest, resource, namespace, name);
-  const uid = rest.newUid();
+  const target = storageTarget(deps, resource, namespace, name);
+  const uid = deps.newUid();
   const key = encodeKey(target.key);
   const compare: Compare[] = [{ key, target: 'create', result: 'equal', number: 0 }];
   const template = serializedTemplates.get(object);

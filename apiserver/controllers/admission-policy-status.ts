@@ -28,19 +28,19 @@ import { WorkQueue } from './framework/work-queue.js';
 const maxCheckedKinds = 10;
 
 export async function startAdmissionPolicyStatus(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const policies = rest.catalog.find(
+  const { deps } = context;
+  const policies = deps.resources.find(
     'admissionregistration.k8s.io',
     'v1',
     'validatingadmissionpolicies',
   );
   if (policies === undefined) return;
-  const client = controllerClient(rest, 'validatingadmissionpolicy-status-controller');
+  const client = controllerClient(deps, 'validatingadmissionpolicy-status-controller');
   const check = async (name: string): Promise<void> => {
-    const policy = (await cacheOf(rest, policies).get(name, { type: 'fresh' }))?.read();
+    const policy = (await cacheOf(deps, policies).get(name, { type: 'fresh' }))?.read();
     if (policy === undefined || isChecked(policy)) return;
     const generation = policy.metadata.generation;
-    const expressionWarnings = await computeWarnings(rest, getObject(policy, 'spec') ?? {});
+    const expressionWarnings = await computeWarnings(deps, getObject(policy, 'spec') ?? {});
     const updateStatus = (current: KubeObject): boolean => {
       if (current.metadata.generation !== generation || isChecked(current)) return false;
       const status = getOrCreateObject(current, 'status');
@@ -55,7 +55,7 @@ export async function startAdmissionPolicyStatus(context: ControllerContext): Pr
   const queue = new WorkQueue(check, context, 1);
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, policies),
+    cache: () => cacheOf(deps, policies),
     onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },
@@ -65,13 +65,13 @@ export async function startAdmissionPolicyStatus(context: ControllerContext): Pr
 const isChecked = ({ metadata, ...policy }: KubeObject): boolean =>
   (metadata.generation ?? 0) <= getInt(getObject(policy, 'status'), 'observedGeneration');
 
-async function computeWarnings(rest: RestDeps, spec: JsonObject): Promise<JsonObject[]> {
+async function computeWarnings(deps: RestDeps, spec: JsonObject): Promise<JsonObject[]> {
   const { apiVersion = '', kind = '' } = getStringMap(spec, 'paramKind');
   const { group, version } = parseApiVersion(apiVersion);
-  const params = typeOfKind(rest, rest.catalog.findKind(group, version, kind));
+  const params = typeOfKind(deps, deps.resources.findKind(group, version, kind));
   const kinds: { readonly kind: string; readonly declared: CelDeclarations }[] = [];
-  for (const resource of matchedResources(rest, spec)) {
-    const object = typeOfKind(rest, resource);
+  for (const resource of matchedResources(deps, spec)) {
+    const object = typeOfKind(deps, resource);
     const variables = { object, oldObject: object, params };
     const expressions = compilePolicyVariables(getObjects(spec, 'variables'), true, { variables });
     kinds.push({
@@ -110,13 +110,13 @@ function compileErrors(expression: string, declared: CelDeclarations): string | 
   }
 }
 
-const typeOfKind = (rest: RestDeps, resource: Resource | undefined): Type =>
+const typeOfKind = (deps: RestDeps, resource: Resource | undefined): Type =>
   resource === undefined
     ? types.dyn
-    : declaredTypeToCel(typeOf(resource.schema, rest.types), resource.kind);
+    : declaredTypeToCel(typeOf(resource.schema, deps.types), resource.kind);
 
 /** Returns the resources that the policy names explicitly. Wildcards are not type-checked. */
-function matchedResources({ catalog }: RestDeps, spec: JsonObject): readonly Resource[] {
+function matchedResources({ resources }: RestDeps, spec: JsonObject): readonly Resource[] {
   const found = new Set<Resource>();
   for (const rule of getObjects(spec, 'matchConstraints', 'resourceRules')) {
     const [groups, versions] = [getStrings(rule, 'apiGroups'), getStrings(rule, 'apiVersions')];
@@ -127,7 +127,7 @@ function matchedResources({ catalog }: RestDeps, spec: JsonObject): readonly Res
     );
     for (const { group, version } of groupVersions)
       for (const plural of plurals) {
-        const resource = catalog.find(group, version, plural);
+        const resource = resources.find(group, version, plural);
         if (resource !== undefined) found.add(resource);
         if (found.size === maxCheckedKinds) return sortResources(found);
       }

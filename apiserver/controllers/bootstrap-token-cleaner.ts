@@ -14,15 +14,15 @@ import { WorkQueue } from './framework/work-queue.js';
 const pathPrefix = 'kube-system/';
 
 export async function startBootstrapTokenCleaner(context: ControllerContext): Promise<void> {
-  const { rest, clock, signal } = context;
-  const secrets = rest.catalog.find('', 'v1', 'secrets');
+  const { deps, clock, signal } = context;
+  const secrets = deps.resources.find('', 'v1', 'secrets');
   if (secrets === undefined) return;
-  const client = controllerClient(rest, 'token-cleaner');
+  const client = controllerClient(deps, 'token-cleaner');
   const timers = new Map<string, () => void>();
   const reconcile = async (path: string): Promise<void> => {
     timers.get(path)?.();
     timers.delete(path);
-    const entry = await cacheOf(rest, secrets).get(path, { type: 'any' });
+    const entry = await cacheOf(deps, secrets).get(path, { type: 'any' });
     if (entry?.fields['type'] !== bootstrapTokenType) return;
     const secret = entry.read();
     const { name = '', namespace, uid = '' } = secret.metadata;
@@ -46,7 +46,7 @@ export async function startBootstrapTokenCleaner(context: ControllerContext): Pr
   });
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, secrets),
+    cache: () => cacheOf(deps, secrets),
     onChange: ({ path }) => {
       if (path.startsWith(pathPrefix)) queue.add(path, path);
     },

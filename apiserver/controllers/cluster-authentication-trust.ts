@@ -29,12 +29,12 @@ export const buildAuthenticationConfigMap = (data: Data): KubeObject => ({
 });
 
 export async function startClusterAuthenticationTrust(context: ControllerContext): Promise<void> {
-  const { rest, clock, signal, rootCa } = context;
-  const configMaps = rest.catalog.find('', 'v1', 'configmaps');
+  const { deps, clock, signal, rootCa } = context;
+  const configMaps = deps.resources.find('', 'v1', 'configmaps');
   if (rootCa === undefined || configMaps === undefined) return;
-  const client = loopbackClient(rest, 'kube-apiserver');
+  const client = loopbackClient(deps, 'kube-apiserver');
   const reconcile = async (): Promise<void> => {
-    const found = await cacheOf(rest, configMaps).get(path, { type: 'any' });
+    const found = await cacheOf(deps, configMaps).get(path, { type: 'any' });
     if (found === undefined) {
       await ignoreNotFoundOrConflict(
         client.create(buildAuthenticationConfigMap(rootCa.authenticationInfo)),
@@ -59,7 +59,7 @@ export async function startClusterAuthenticationTrust(context: ControllerContext
   stopOnAbort(signal, rootCa.onChange(enqueue));
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, configMaps),
+    cache: () => cacheOf(deps, configMaps),
     onChange: (change) => {
       if (change.path === path) enqueue();
     },

@@ -15,12 +15,12 @@ import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
 
 export async function startRoleAggregation(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const roles = rest.catalog.find(rbacGroup, 'v1', 'clusterroles');
+  const { deps } = context;
+  const roles = deps.resources.find(rbacGroup, 'v1', 'clusterroles');
   if (roles === undefined) return;
-  const client = controllerClient(rest, roleAggregationControllerName);
+  const client = controllerClient(deps, roleAggregationControllerName);
   const aggregate = async (name: string): Promise<void> => {
-    const cache = cacheOf(rest, roles);
+    const cache = cacheOf(deps, roles);
     const role = (await cache.get(name, { type: 'fresh' }))?.read();
     if (role === undefined) return;
     const selectors = selectorsOf(role).map(labelSelectorFrom);
@@ -44,7 +44,7 @@ export async function startRoleAggregation(context: ControllerContext): Promise<
   const aggregated = new Set<string>();
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, roles),
+    cache: () => cacheOf(deps, roles),
     onChange: ({ path, after }) => {
       if (after !== undefined && selectorsOf(after.read()).length > 0) aggregated.add(path);
       else aggregated.delete(path);

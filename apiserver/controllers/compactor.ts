@@ -2,7 +2,8 @@
 // revision of the previous round. Older watches and continue tokens then get 410 Gone. API servers
 // that share a store coordinate through `compact_rev_key`: the one that increments the key's
 // version performs the round.
-import { StoreError, type Clock, type KeyValueStore, type Revision } from '../../store/index.js';
+import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
+import type { Clock } from '../../runtime/clock.js';
 
 export const defaultCompactionIntervalMs = 5 * 60_000;
 

@@ -6,7 +6,7 @@ import { ApiError } from '../apimachinery/api-error.js';
 import { parseTime } from '../apimachinery/time.js';
 import { cacheOf } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import { sleep } from '../../store/index.js';
+import { sleep } from '../../runtime/clock.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
@@ -32,11 +32,11 @@ async function scanPeriodically(context: ControllerContext): Promise<void> {
 }
 
 async function deleteExpiredEvents(context: ControllerContext): Promise<void> {
-  const { rest, clock, signal, eventTtlMs: ttlMs = eventTtlMs } = context;
-  const events = rest.catalog.find('', 'v1', 'events');
+  const { deps, clock, signal, eventTtlMs: ttlMs = eventTtlMs } = context;
+  const events = deps.resources.find('', 'v1', 'events');
   if (events === undefined) return;
-  const client = loopbackClient(rest, eventCleanerName);
-  const cache = cacheOf(rest, events);
+  const client = loopbackClient(deps, eventCleanerName);
+  const cache = cacheOf(deps, events);
   await cache.ready({ type: 'any' });
   const now = clock.now();
   await inParallel(cache.all(), async (entry) => {

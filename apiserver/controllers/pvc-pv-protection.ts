@@ -64,16 +64,16 @@ export const protectionControllers: readonly Controller[] = protections.map((pro
 }));
 
 async function protect(context: ControllerContext, protection: Protection): Promise<void> {
-  const { rest } = context;
+  const { deps } = context;
   const { name: controller, group, plural, users, uses } = protection;
-  const resource = rest.catalog.find(group, 'v1', plural);
+  const resource = deps.resources.find(group, 'v1', plural);
   const finalizer = storageProtectionFinalizers[plural];
   if (resource === undefined || finalizer === undefined) return;
-  const client = controllerClient(rest, controller);
+  const client = controllerClient(deps, controller);
   /** The paths of terminating objects that are still in use. */
   const waiting = new Set<string>();
   const reconcile = async (path: string): Promise<void> => {
-    const object = (await cacheOf(rest, resource).get(path, { type: 'fresh' }))?.read();
+    const object = (await cacheOf(deps, resource).get(path, { type: 'fresh' }))?.read();
     if (object === undefined || !needsFinalizing(object, finalizer)) {
       waiting.delete(path);
       return;
@@ -81,7 +81,7 @@ async function protect(context: ControllerContext, protection: Protection): Prom
     waiting.add(path);
     const { namespace, name = '' } = object.metadata;
     if (getString(object, 'status', 'phase') === 'Bound' && plural === 'persistentvolumes') return;
-    for (const cache of cachesOf(rest, users)) if (await isUsed(cache, object, uses)) return;
+    for (const cache of cachesOf(deps, users)) if (await isUsed(cache, object, uses)) return;
     const removeFinalizer = (current: KubeObject): boolean => {
       if (!needsFinalizing(current, finalizer)) return false;
       const { finalizers = [] } = current.metadata;
@@ -97,7 +97,7 @@ async function protect(context: ControllerContext, protection: Protection): Prom
   const userInformers = users.map((user) =>
     startInformer({
       ...context,
-      cache: () => cachesOf(rest, [user])[0],
+      cache: () => cachesOf(deps, [user])[0],
       onChange: ({ before }) => {
         if (before !== undefined) for (const path of waiting) queue.add(path, path);
       },
@@ -105,7 +105,7 @@ async function protect(context: ControllerContext, protection: Protection): Prom
   );
   const informer = startInformer({
     ...context,
-    cache: () => cacheOf(rest, resource),
+    cache: () => cacheOf(deps, resource),
     onChange: ({ path, after }) => {
       if (after?.metadata.deletionTimestamp !== undefined) queue.add(path, path);
     },
@@ -116,9 +116,9 @@ async function protect(context: ControllerContext, protection: Protection): Prom
 const needsFinalizing = ({ metadata }: KubeObject, finalizer: string): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
 
-const cachesOf = ({ catalog, caches }: RestDeps, plurals: readonly string[]): WatchCache[] =>
+const cachesOf = ({ resources, caches }: RestDeps, plurals: readonly string[]): WatchCache[] =>
   plurals.flatMap((plural) => {
-    const resource = catalog.find('', 'v1', plural);
+    const resource = resources.find('', 'v1', plural);
     return resource === undefined ? [] : [caches.for(resource)];
   });
 

@@ -33,35 +33,35 @@ export function startRbacReconciler(context: ControllerContext): void {
  * Revokes the simulated kubelets' role if this server has no simulated nodes, and restores it if
  * another member has done so.
  */
-async function reconcileKubeletBinding({ rest }: ControllerContext): Promise<void> {
-  if (rest.simulation !== undefined) return seedMissing(rest, [kubeletRoleBinding]);
-  const resource = rest.catalog.findKind('rbac.authorization.k8s.io', 'v1', 'ClusterRoleBinding');
+async function reconcileKubeletBinding({ deps }: ControllerContext): Promise<void> {
+  if (deps.simulation !== undefined) return seedMissing(deps, [kubeletRoleBinding]);
+  const resource = deps.resources.findKind('rbac.authorization.k8s.io', 'v1', 'ClusterRoleBinding');
   if (resource === undefined) return;
-  const found = (await cacheOf(rest, resource).get(kubeletGroup, { type: 'fresh' }))?.read();
+  const found = (await cacheOf(deps, resource).get(kubeletGroup, { type: 'fresh' }))?.read();
   if (found === undefined) return;
-  const client = loopbackClient(rest, 'rbac-defaults');
+  const client = loopbackClient(deps, 'rbac-defaults');
   const subjects = asArray(found['subjects']).filter((each) => !equalJson(each, kubeletSubject));
   if (subjects.length > 0) await client.update({ ...found, subjects });
   else await client.delete(objectRef(resource, undefined, kubeletGroup));
 }
 
-async function reconcile({ rest }: ControllerContext, desired: KubeObject): Promise<void> {
+async function reconcile({ deps }: ControllerContext, desired: KubeObject): Promise<void> {
   const { group, version } = parseApiVersion(desired.apiVersion);
-  const resource = rest.catalog.findKind(group, version, desired.kind);
+  const resource = deps.resources.findKind(group, version, desired.kind);
   if (resource === undefined) return;
   const { name = '', namespace } = desired.metadata;
   const path = pathOf(resource, namespace, name);
-  const found = (await cacheOf(rest, resource).get(path, { type: 'any' }))?.read();
+  const found = (await cacheOf(deps, resource).get(path, { type: 'any' }))?.read();
   if (found === undefined || found.metadata.annotations?.[rbacAutoUpdateAnnotation] === 'false')
     return;
-  const client = loopbackClient(rest, 'rbac-defaults');
+  const client = loopbackClient(deps, 'rbac-defaults');
   const ref = objectRef(resource, namespace, name);
   if (desired['roleRef'] !== undefined && !equalJson(found['roleRef'], desired['roleRef'])) {
     // roleRef is immutable, so the binding is recreated.
     await ignoreNotFoundOrConflict(
       client.delete(ref, { preconditions: { uid: found.metadata.uid ?? '' } }),
     );
-    await seedMissing(rest, [desired]);
+    await seedMissing(deps, [desired]);
     return;
   }
   const updated = await mergeDefaults(found, desired);

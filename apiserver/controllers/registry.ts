@@ -98,8 +98,8 @@ const controllers: readonly Controller[] = [
   { name: eventCleanerName, start: startEventCleaner },
   {
     name: 'compactor',
-    start: ({ rest, clock, signal, compactEveryMs }) => {
-      startCompactor(rest.store, clock, signal, compactEveryMs);
+    start: ({ deps, clock, signal, compactEveryMs }) => {
+      startCompactor(deps.store, clock, signal, compactEveryMs);
     },
   },
 ];
@@ -109,7 +109,7 @@ export const coreControllers = controllers.filter(({ isCore }) => isCore === tru
 export const optionalControllers = controllers.filter(({ isCore }) => isCore !== true);
 
 export interface ControllersOptions extends ControllerSettings {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly signal: AbortSignal;
   readonly leadership?: Leadership;
   /**
@@ -125,8 +125,8 @@ export async function startControllers(
   options: ControllersOptions,
   selected: readonly Controller[] = optionalControllers,
 ): Promise<void> {
-  const { rest, signal, leadership = alwaysLeading, onError } = options;
-  const { clock } = rest;
+  const { deps, signal, leadership = alwaysLeading, onError } = options;
+  const { clock } = deps;
   const starting = selected.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
@@ -135,7 +135,7 @@ export async function startControllers(
     const begin = async (term: AbortSignal): Promise<void> =>
       start({
         ...options,
-        rest: fenceToCurrentTerm(rest, leadership),
+        deps: fenceToCurrentTerm(deps, leadership),
         clock,
         signal: term,
         report,

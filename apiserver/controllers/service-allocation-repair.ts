@@ -23,15 +23,15 @@ import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 /** Resolves when every Service's allocations exist. */
 export async function startServiceAllocationRepair(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const services = rest.catalog.find('', 'v1', 'services');
-  const addresses = rest.catalog.find('networking.k8s.io', 'v1', 'ipaddresses');
+  const { deps } = context;
+  const services = deps.resources.find('', 'v1', 'services');
+  const addresses = deps.resources.find('networking.k8s.io', 'v1', 'ipaddresses');
   if (services === undefined || addresses === undefined) return;
-  const restore = (path: string): Promise<void> => restoreAllocations(rest, services, path);
+  const restore = (path: string): Promise<void> => restoreAllocations(deps, services, path);
   const queue = new WorkQueue(restore, context);
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, addresses),
+    cache: () => cacheOf(deps, addresses),
     onChange: ({ before, after }) => {
       if (before === undefined || after !== undefined) return;
       const parent = getObject(getObject(before.parse(), 'spec'), 'parentRef');
@@ -40,68 +40,68 @@ export async function startServiceAllocationRepair(context: ControllerContext): 
       queue.add(path, path);
     },
   }).synced;
-  await inParallel(servicesMissingAllocations(rest, services), restore);
-  if (rest.layout.layout === 'kubernetes') await releaseStalePorts(rest, services);
+  await inParallel(servicesMissingAllocations(deps, services), restore);
+  if (deps.layout.layout === 'kubernetes') await releaseStalePorts(deps, services);
 }
 
 /**
  * Releases unused node port allocations. A kube-apiserver on the same store does not delete them
  * when it deletes a Service.
  */
-async function releaseStalePorts(rest: RestDeps, services: Resource): Promise<void> {
-  const prefix = encodeKey(rest.layout.root + nodePortKeyPrefix);
-  const { kvs } = await mapStoreErrors(rest.store.range({ key: prefix, end: prefixEnd(prefix) }));
-  const ports = await portsInBitmap(rest.store, rest.layout.root);
+async function releaseStalePorts(deps: RestDeps, services: Resource): Promise<void> {
+  const prefix = encodeKey(deps.layout.root + nodePortKeyPrefix);
+  const { kvs } = await mapStoreErrors(deps.store.range({ key: prefix, end: prefixEnd(prefix) }));
+  const ports = await portsInBitmap(deps.store, deps.layout.root);
   if (ports === undefined) return;
   // Services are read after the allocations, so every allocation in use has its Service here.
-  const cache = cacheOf(rest, services);
+  const cache = cacheOf(deps, services);
   await cache.ready({ type: 'fresh' });
-  const used = new Set(ports.map((port) => `${rest.layout.root}${nodePortKeyPrefix}${port}`));
+  const used = new Set(ports.map((port) => `${deps.layout.root}${nodePortKeyPrefix}${port}`));
   for (const entry of cache.all()) {
     await yieldBeforeItem(entry.sizeBytes);
-    for (const { key } of getAllocations(rest, services, entry)) used.add(key);
+    for (const { key } of getAllocations(deps, services, entry)) used.add(key);
   }
   for (const { key, modRevision } of kvs.filter((kv) => !used.has(decodeKey(kv.key)))) {
     const isUnchanged = { key, target: 'mod', result: 'equal', number: modRevision } as const;
     await mapStoreErrors(
-      rest.store.txn({ compare: [isUnchanged], success: [{ type: 'delete', key }], failure: [] }),
+      deps.store.txn({ compare: [isUnchanged], success: [{ type: 'delete', key }], failure: [] }),
     );
   }
 }
 
 /** Yields the paths of the Services that have a missing allocation. */
 async function* servicesMissingAllocations(
-  rest: RestDeps,
+  deps: RestDeps,
   services: Resource,
 ): AsyncGenerator<string> {
-  const cache = cacheOf(rest, services);
+  const cache = cacheOf(deps, services);
   await cache.ready({ type: 'fresh' });
   const all = cache.all();
   if (all.length === 0) return;
   // Allocations are read after the Services. The informer reports any later deletion.
   const allocated = new Set<string>();
   for (const prefix of [ipAddressKeyPrefix, nodePortKeyPrefix].map(
-    (suffix) => rest.layout.root + suffix,
+    (suffix) => deps.layout.root + suffix,
   ))
-    for (const name of await listKeySuffixes(rest.store, prefix)) allocated.add(prefix + name);
+    for (const name of await listKeySuffixes(deps.store, prefix)) allocated.add(prefix + name);
   for (const entry of all) {
     await yieldBeforeItem(entry.sizeBytes);
-    if (getAllocations(rest, services, entry).some(({ key }) => !allocated.has(key)))
+    if (getAllocations(deps, services, entry).some(({ key }) => !allocated.has(key)))
       yield entry.path;
   }
 }
 
-async function restoreAllocations(rest: RestDeps, services: Resource, path: string): Promise<void> {
+async function restoreAllocations(deps: RestDeps, services: Resource, path: string): Promise<void> {
   // Retries if the Service changes concurrently.
   for (let isDone = false; !isDone;) {
-    const service = await cacheOf(rest, services).get(path, { type: 'fresh' });
-    const allocations = service === undefined ? [] : getAllocations(rest, services, service);
+    const service = await cacheOf(deps, services).get(path, { type: 'fresh' });
+    const allocations = service === undefined ? [] : getAllocations(deps, services, service);
     if (service === undefined || allocations.length === 0) return;
     const key = encodeKey(service.key);
     const { succeeded } = await mapStoreErrors(
-      rest.store.txn({
+      deps.store.txn({
         compare: [{ key, target: 'mod', result: 'equal', number: service.revision }],
-        success: allocations.map((allocation) => putIfAbsent(rest, allocation)),
+        success: allocations.map((allocation) => putIfAbsent(deps, allocation)),
         failure: [],
       }),
     );
@@ -112,9 +112,9 @@ async function restoreAllocations(rest: RestDeps, services: Resource, path: stri
 /**
  * Writes an allocation unless it exists, so that another Service's allocation is not overwritten.
  */
-function putIfAbsent(rest: RestDeps, allocation: HeldClaim): Op {
+function putIfAbsent(deps: RestDeps, allocation: HeldClaim): Op {
   const key = encodeKey(allocation.key);
-  const value = new TextEncoder().encode(stringifyJson(withNewIdentity(rest, allocation.value)));
+  const value = new TextEncoder().encode(stringifyJson(withNewIdentity(deps, allocation.value)));
   const isAbsent = { key, target: 'create', result: 'equal', number: 0 } as const;
   return {
     type: 'txn',
@@ -123,19 +123,19 @@ function putIfAbsent(rest: RestDeps, allocation: HeldClaim): Op {
 }
 
 /** Gives a recreated IPAddress a new UID and creation time. */
-function withNewIdentity(rest: RestDeps, value: JsonObject): JsonObject {
+function withNewIdentity(deps: RestDeps, value: JsonObject): JsonObject {
   const metadata = getObject(value, 'metadata');
   if (metadata === undefined) return value;
-  const creationTimestamp = formatTime(rest.clock.now());
-  return { ...value, metadata: { ...metadata, uid: rest.newUid(), creationTimestamp } };
+  const creationTimestamp = formatTime(deps.clock.now());
+  return { ...value, metadata: { ...metadata, uid: deps.newUid(), creationTimestamp } };
 }
 
 function getAllocations(
-  rest: RestDeps,
+  deps: RestDeps,
   services: Resource,
   entry: StoredEntry,
 ): readonly HeldClaim[] {
-  const { claims } = storageTarget(rest, services, entry.namespace, entry.name);
+  const { claims } = storageTarget(deps, services, entry.namespace, entry.name);
   try {
     return claims?.(entry.parse()) ?? [];
   } catch {

@@ -42,14 +42,14 @@ const inUse: Condition = {
 };
 
 export function startServiceCidrs(context: ControllerContext): void {
-  const { rest } = context;
-  const ranges = rest.catalog.find('networking.k8s.io', 'v1', 'servicecidrs');
-  const addresses = rest.catalog.find('networking.k8s.io', 'v1', 'ipaddresses');
+  const { deps } = context;
+  const ranges = deps.resources.find('networking.k8s.io', 'v1', 'servicecidrs');
+  const addresses = deps.resources.find('networking.k8s.io', 'v1', 'ipaddresses');
   if (ranges === undefined || addresses === undefined) return;
   /** The names of the ServiceCIDRs that are being deleted. */
   const terminating = new Set<string>();
   const queue = new WorkQueue(
-    (name: string) => reconcile(rest, ranges, addresses, name),
+    (name: string) => reconcile(deps, ranges, addresses, name),
     context,
     1,
   );
@@ -58,7 +58,7 @@ export function startServiceCidrs(context: ControllerContext): void {
   };
   startInformer({
     ...context,
-    cache: () => cacheOf(rest, ranges),
+    cache: () => cacheOf(deps, ranges),
     onChange: ({ path, after }) => {
       if (after?.parse().metadata.deletionTimestamp === undefined) terminating.delete(path);
       else terminating.add(path);
@@ -69,7 +69,7 @@ export function startServiceCidrs(context: ControllerContext): void {
   });
   startInformer({
     ...context,
-    cache: () => cacheOf(rest, addresses),
+    cache: () => cacheOf(deps, addresses),
     onChange: ({ after }) => {
       if (after === undefined) requeueTerminating();
     },
@@ -77,18 +77,18 @@ export function startServiceCidrs(context: ControllerContext): void {
 }
 
 async function reconcile(
-  rest: RestDeps,
+  deps: RestDeps,
   ranges: Resource,
   addresses: Resource,
   name: string,
 ): Promise<void> {
-  const cache = cacheOf(rest, ranges);
+  const cache = cacheOf(deps, ranges);
   const found = (await cache.get(name, { type: 'fresh' }))?.read();
   if (found === undefined) return;
   const ref = objectRef(ranges, undefined, name);
-  const client = controllerClient(rest, serviceAccountName);
+  const client = controllerClient(deps, serviceAccountName);
   const updateCondition = async (state: Condition): Promise<void> => {
-    const now = formatTime(rest.clock.now());
+    const now = formatTime(deps.clock.now());
     if (!setCondition(structuredClone(found), now, state)) return;
     const change = (object: KubeObject): boolean => setCondition(object, now, state);
     await ignoreNotFoundOrConflict(client.change(ref, change, { subresource: 'status' }));
@@ -100,13 +100,13 @@ async function reconcile(
     return;
   }
   const others = cache.all().filter((entry) => entry.name !== name && !isTerminating(entry));
-  if (await isNeeded(rest, addresses, found, others)) {
+  if (await isNeeded(deps, addresses, found, others)) {
     await updateCondition(inUse);
     return;
   }
   const preconditions = () => others.map((entry) => whileUnchanged(ranges, entry.name, entry));
   await ignoreNotFoundOrConflict(
-    controllerClient(rest, serviceAccountName, preconditions).change(ref, removeFinalizer),
+    controllerClient(deps, serviceAccountName, preconditions).change(ref, removeFinalizer),
   );
 }
 
@@ -115,14 +115,14 @@ const isTerminating = (entry: StoredEntry): boolean =>
 
 /** Returns true if a Service's IP address is in this ServiceCIDR and in none of the others. */
 async function isNeeded(
-  rest: RestDeps,
+  deps: RestDeps,
   addresses: Resource,
   range: KubeObject,
   others: readonly StoredEntry[],
 ): Promise<boolean> {
   const own = rangesOf(range);
   const otherRanges = others.flatMap((entry) => rangesOf(entry.parse()));
-  const cache = cacheOf(rest, addresses);
+  const cache = cacheOf(deps, addresses);
   await cache.ready({ type: 'fresh' });
   for (const { name, labels } of cache.all()) {
     await yieldBeforeItem();

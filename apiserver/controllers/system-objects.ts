@@ -3,7 +3,7 @@
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { publishAddress } from '../bootstrap/kubernetes-service.js';
 import { seedMissing } from '../bootstrap/seed.js';
-import { sleep } from '../../store/index.js';
+import { sleep } from '../../runtime/clock.js';
 import type { ControllerContext } from './framework/types.js';
 
 const serviceIntervalMs = 10_000;
@@ -11,15 +11,15 @@ const namespacesIntervalMs = 60_000;
 
 /** Resolves when the address is published. */
 export async function startKubernetesService(context: ControllerContext): Promise<void> {
-  const { rest, address } = context;
+  const { deps, address } = context;
   if (address === undefined) return;
-  await publishAddress(rest, address);
-  void repeat(context, serviceIntervalMs, () => publishAddress(rest, address));
+  await publishAddress(deps, address);
+  void repeat(context, serviceIntervalMs, () => publishAddress(deps, address));
 }
 
 /** Starts with a delay, because bootstrap has just created the namespaces. */
 export function startSystemNamespaces(context: ControllerContext): void {
-  void repeat(context, namespacesIntervalMs, () => seedMissing(context.rest, systemNamespaces));
+  void repeat(context, namespacesIntervalMs, () => seedMissing(context.deps, systemNamespaces));
 }
 
 async function repeat(

@@ -2,7 +2,7 @@
 // 0`. The table supplies the help and validation; this file maps names and value types.
 import { buildConfig, type Config } from './config.js';
 import { didYouMean } from './parser/suggest.js';
-import { formatOptionValue } from '../../store/index.js';
+import { formatOptionValue } from '../../runtime/option-validation.js';
 import { UsageError, valuesOf, type Flag } from './parser/parse.js';
 import { processFlags } from './process-flags.js';
 import { flags } from './server-flags.js';

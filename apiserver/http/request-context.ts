@@ -7,7 +7,7 @@ import type { TokenNotes } from '../auth/authentication/bearer-token.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { anonymous, type UserInfo } from '../apimachinery/user-info.js';
-import type { Clock } from '../../store/index.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { HttpRequest, HttpResponse } from './transport/types.js';
 import type { Ticket } from './flow-control/priority-level.js';
 import type { Rest, RestReply, RestRequest } from '../rest/rest-request.js';
@@ -129,7 +129,7 @@ export class RequestContext {
   /** Undefined if the request is not audited. */
   record: AuditRecorder | undefined;
   /** Runs a resource request in place of `rest.handle`. It is set while the request log is on. */
-  intercept: ((call: RestRequest, rest: Rest) => Promise<RestReply>) | undefined;
+  intercept: ((request: RestRequest, rest: Rest) => Promise<RestReply>) | undefined;
   /** The HTTP status code, or 0 until the reply is known. */
   code = 0;
   /** True if the path matches a served route, so that its segments are safe as metric labels. */

@@ -31,24 +31,24 @@ import type { RestDeps } from './rest-deps.js';
 const group = 'authorization.k8s.io';
 
 export async function reviewAccess(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   spec: JsonObject,
   metadata: JsonObject,
 ): Promise<JsonObject> {
-  const { plural } = call.resource;
+  const { plural } = request.resource;
   const isSelf = plural === 'selfsubjectaccessreviews';
   const isLocal = plural === 'localsubjectaccessreviews';
   const errors = [
     ...specErrors(spec, isSelf),
     ...metadataErrors(metadata, isLocal),
-    ...(isLocal ? localErrors(call, spec) : []),
+    ...(isLocal ? localErrors(request, spec) : []),
   ];
   if (errors.length > 0) throw invalidObject({ group, kind: '' }, '', errors);
-  const { attributes, parseErrors } = parseReview(spec, isSelf ? call.user : subjectOf(spec));
+  const { attributes, parseErrors } = parseReview(spec, isSelf ? request.user : subjectOf(spec));
   // Queue under the requester, so that many reviews of a user do not delay that user's requests.
-  const asker = fairnessKey(call.user);
-  const decision = await rest.authorizer.authorize({ ...attributes, asker, waiter: call });
+  const asker = fairnessKey(request.user);
+  const decision = await deps.authorizer.authorize({ ...attributes, asker, waiter: request });
   const error = [decision.error ?? '', ...parseErrors].filter((each) => each !== '').join('; ');
   return {
     allowed: decision.allowed,

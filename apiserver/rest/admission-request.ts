@@ -32,33 +32,33 @@ export class WriteAdmissionRequest implements AdmissionRequest {
 
   /** `oldObject` is undefined for a create. */
   constructor(write: WriteContext, object: KubeObject, oldObject: KubeObject | undefined) {
-    const { call } = write;
+    const { request } = write;
     const isCreate = oldObject === undefined;
     this.operation = isCreate ? 'CREATE' : 'UPDATE';
-    this.verb = isCreate ? undefined : call.verb;
+    this.verb = isCreate ? undefined : request.verb;
     this.resource = write.resource;
-    this.subresource = isCreate ? undefined : call.subresource;
+    this.subresource = isCreate ? undefined : request.subresource;
     this.namespace = object.metadata.namespace;
     this.name = object.metadata.name ?? '';
-    this.nameInPath = isCreate ? call.name : undefined;
+    this.nameInPath = isCreate ? request.name : undefined;
     this.object = object;
     this.oldObject = oldObject;
-    this.user = call.user;
+    this.user = request.user;
     this.isDryRun = write.parameters.isDryRun;
-    this.warn = call.warn;
-    this.annotate = call.annotate;
-    this.id = call.id;
+    this.warn = request.warn;
+    this.annotate = request.annotate;
+    this.id = request.id;
     this.#write = write;
   }
 
   get signal(): AbortSignal {
-    return this.#write.call.signal;
+    return this.#write.request.signal;
   }
 
   readonly options = (): JsonObject =>
     toAdmissionOptions(
       this.operation === 'CREATE' ? 'CreateOptions' : 'UpdateOptions',
-      this.#write.call.query,
+      this.#write.request.query,
     );
 
   readonly expectGrowth = (bytes: number): void => {

@@ -9,11 +9,11 @@ export class CrdChangedError extends Error {}
 
 /** Returns the precondition that the CRD is unchanged. Throws CrdChangedError if it has changed. */
 export function crdPreconditions(
-  { catalog }: RestDeps,
+  { resources }: RestDeps,
   resource: Resource,
 ): readonly WritePrecondition[] {
   if (resource.definition === undefined) return [];
-  if (catalog.find(resource.group, resource.version, resource.plural) !== resource)
+  if (resources.find(resource.group, resource.version, resource.plural) !== resource)
     throw new CrdChangedError();
   const state = resource.definition();
   return state === undefined ? [] : [requireUnchanged(state)];

@@ -25,9 +25,9 @@ export interface DeleteOptions {
 
 const propagations = ['Foreground', 'Background', 'Orphan'];
 
-export async function deleteOptions(call: RestRequest): Promise<DeleteOptions> {
-  const isBodySent = call.body.length > 0 || call.value !== undefined;
-  const raw = isBodySent ? await fromBody(call) : fromQuery(call.query);
+export async function deleteOptions(request: RestRequest): Promise<DeleteOptions> {
+  const isBodySent = request.body.length > 0 || request.value !== undefined;
+  const raw = isBodySent ? await fromBody(request) : fromQuery(request.query);
   const errors: FieldError[] = [];
   const { propagationPolicy, orphanDependents } = raw;
   if (orphanDependents !== undefined && propagationPolicy !== undefined) {
@@ -100,8 +100,8 @@ function fromQuery(query: URLSearchParams): RawOptions {
   };
 }
 
-async function fromBody(call: RestRequest): Promise<RawOptions> {
-  const { value } = await decodeCall(call, 'DeleteOptions');
+async function fromBody(request: RestRequest): Promise<RawOptions> {
+  const { value } = await decodeCall(request, 'DeleteOptions');
   const { kind } = value;
   if (typeof kind === 'string' && kind !== '' && kind !== 'DeleteOptions') {
     throw badRequest(
@@ -109,7 +109,7 @@ async function fromBody(call: RestRequest): Promise<RawOptions> {
     );
   }
   // Use kube-apiserver's kind and apiVersion, by which audit log consumers recognize the options.
-  call.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
+  request.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
   const grace = readField(value, 'gracePeriodSeconds', isInteger, 'int64');
   const preconditions = readField(value, 'preconditions', isJsonObject, 'object');
   return {

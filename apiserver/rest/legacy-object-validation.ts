@@ -26,10 +26,10 @@ export function* validateAgainstNormalizedOld(
 
 /** Returns undefined if the stored object no longer fits its type. */
 function* normalize(
-  { rest, resource }: WriteContext,
+  { deps, resource }: WriteContext,
   old: KubeObject,
 ): Incremental<KubeObject | undefined> {
-  const { types, validator } = rest;
+  const { types, validator } = deps;
   const how = { fieldValidation: 'Ignore', warn: () => undefined } as const;
   const options = { ...ownKind(resource), ...how, types, validator };
   const copy = cloneJson(old);

@@ -17,8 +17,8 @@ export interface Target {
 type Named = { readonly [Field in keyof KindRef]?: KindRef[Field] | undefined };
 
 /** Resolves a single object, which may not have a name yet. */
-export function resolveObjectTarget(catalog: ResourceRegistry, ref: ObjectRef): Target {
-  const target = resolveCollectionTarget(catalog, ref);
+export function resolveObjectTarget(resources: ResourceRegistry, ref: ObjectRef): Target {
+  const target = resolveCollectionTarget(resources, ref);
   const { name, namespace = 'default' } = isNamed(ref) ? ref : (ref.metadata ?? {});
   return {
     ...target,
@@ -29,7 +29,7 @@ export function resolveObjectTarget(catalog: ResourceRegistry, ref: ObjectRef): 
 
 /** Resolves a collection. Without a namespace or `defaultNamespace`, it spans all namespaces. */
 export function resolveCollectionTarget(
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   ref: Named,
   defaultNamespace?: string,
 ): Target {
@@ -39,7 +39,7 @@ export function resolveCollectionTarget(
   if (!isNonEmptyString(apiVersion) || !isNonEmptyString(kind))
     throw invalidRefError({ apiVersion, kind });
   const { group, version } = parseApiVersion(apiVersion);
-  const resource = catalog.findKind(group, version, kind);
+  const resource = resources.findKind(group, version, kind);
   if (resource === undefined) {
     const what = `no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`;
     throw new ApiError(404, 'NotFound', what);

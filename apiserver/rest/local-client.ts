@@ -58,16 +58,16 @@ export interface ClientOptions {
   readonly guards?: RestRequest['guards'];
   /** Receives every warning, in addition to the call's own `onWarning`. */
   readonly onAnyWarning?: (text: string) => void;
-  readonly onRejectedWrite?: (call: RestRequest, error: unknown) => void;
+  readonly onRejectedWrite?: (request: RestRequest, error: unknown) => void;
   /** Returns only the `metadata` of single objects, for a caller that would discard the rest. */
   readonly returnsOnlyMetadata?: boolean;
 }
 
 export const localClient = (
-  rest: RestDeps,
+  deps: RestDeps,
   user: UserInfo,
   options: ClientOptions = {},
-): LocalClient => new Client(rest, user, options);
+): LocalClient => new Client(deps, user, options);
 
 interface RequestInput {
   readonly options: CallOptions;
@@ -85,7 +85,7 @@ const selectorsOf = ({ options, parameters }: RequestInput): Selectors =>
   ({ ...options, ...parameters }) as Selectors;
 
 class Client implements LocalClient {
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
   readonly #manager: string;
@@ -95,7 +95,7 @@ class Client implements LocalClient {
   readonly #onAnyWarning: ((text: string) => void) | undefined;
 
   constructor(
-    rest: RestDeps,
+    deps: RestDeps,
     user: UserInfo,
     {
       manager = user.name,
@@ -105,8 +105,8 @@ class Client implements LocalClient {
       returnsOnlyMetadata = false,
     }: ClientOptions,
   ) {
-    this.#rest = rest;
-    this.#handler = new RestHandler(rest);
+    this.#deps = deps;
+    this.#handler = new RestHandler(deps);
     this.#user = user;
     this.#manager = manager;
     this.#guards = guards;
@@ -168,8 +168,8 @@ class Client implements LocalClient {
     const location = this.#objectTarget(ref, options);
     // The scale subresource reads and writes a Scale. The others take the whole object.
     const target = location.subresource === 'scale' ? location : this.#objectTarget(ref);
-    const { key } = storageTarget(this.#rest, target.resource, target.namespace, target.name ?? '');
-    return this.#rest.objects.withLock(async (turn) => {
+    const { key } = storageTarget(this.#deps, target.resource, target.namespace, target.name ?? '');
+    return this.#deps.objects.withLock(async (turn) => {
       await turn.acquireIfContended(key);
       for (let tries = 1; ; tries++) {
         const entry = entryOf('get', await this.#request('get', target, { options: { signal } }));
@@ -202,7 +202,7 @@ class Client implements LocalClient {
    */
   async #awaitCallback(changing: unknown, turn: LockHandle): Promise<unknown> {
     if (!isThenable(changing)) return changing;
-    const cancel = this.#rest.clock.after(maxLockHoldMs, () => {
+    const cancel = this.#deps.clock.after(maxLockHoldMs, () => {
       turn.release();
     });
     try {
@@ -294,19 +294,19 @@ class Client implements LocalClient {
       subresource,
       selection: createLazySelectors(verb, fieldSelector, labelSelector),
     };
-    const { authorizer, auditHook } = this.#rest;
+    const { authorizer, auditHook } = this.#deps;
     const about = { group, version, plural, ...location };
-    const work = async (call: RestRequest): Promise<RestReply> => {
+    const work = async (request: RestRequest): Promise<RestReply> => {
       await assertAuthorized(authorizer, { user: this.#user, verb, resource: about, path: '' });
-      return this.#handler.handle(call);
+      return this.#handler.handle(request);
     };
-    const call = this.#buildRequest(verb, target, input);
-    if (reads.has(verb)) return work(call);
-    const reply = auditHook === undefined ? work(call) : auditHook(call, work);
+    const request = this.#buildRequest(verb, target, input);
+    if (reads.has(verb)) return work(request);
+    const reply = auditHook === undefined ? work(request) : auditHook(request, work);
     const onRejected = this.#onRejectedWrite;
     if (onRejected !== undefined)
       reply.catch((error: unknown) => {
-        onRejected(call, error);
+        onRejected(request, error);
       });
     return reply;
   }
@@ -337,12 +337,12 @@ class Client implements LocalClient {
   }
 
   #objectTarget(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
-    const target = resolveObjectTarget(this.#rest.catalog, ref);
+    const target = resolveObjectTarget(this.#deps.resources, ref);
     return subresource === '' ? target : { ...target, subresource };
   }
 
   #collectionTarget(kind: KindRef, defaultNamespace?: string): Target {
-    return resolveCollectionTarget(this.#rest.catalog, kind, defaultNamespace);
+    return resolveCollectionTarget(this.#deps.resources, kind, defaultNamespace);
   }
 }
 

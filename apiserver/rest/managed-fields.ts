@@ -12,29 +12,32 @@ export function recordWrite(
   live: KubeObject | undefined,
   updated: KubeObject,
 ): Incremental<void> {
-  const { rest, call, resource, manager, now } = write;
+  const { deps, request, resource, manager, now } = write;
   return recordUpdate({
     live,
     updated,
-    type: typeOf(resource.schema, rest.types),
+    type: typeOf(resource.schema, deps.types),
     manager,
-    now: call.subresource === 'scale' ? undefined : now, // Scale writes record no time.
+    now: request.subresource === 'scale' ? undefined : now, // Scale writes record no time.
     apiVersions: resource.apiVersions,
     ...ownableFields(write),
   });
 }
 
 /** The API versions that managers may use. The managers of a Scale use the Scale's version. */
-export const managerApiVersions = ({ call, resource }: WriteContext): UpdateInput['apiVersions'] =>
-  call.subresource === 'scale' ? undefined : resource.apiVersions;
+export const managerApiVersions = ({
+  request,
+  resource,
+}: WriteContext): UpdateInput['apiVersions'] =>
+  request.subresource === 'scale' ? undefined : resource.apiVersions;
 
 const statusOnly: readonly string[] = ['status'];
 const specAndStatus: readonly string[] = ['spec', 'status'];
 
 /** Returns the fields that a write to this endpoint may own. */
 export function ownableFields({
-  rest,
-  call: { subresource },
+  deps,
+  request: { subresource },
   resource,
 }: WriteContext): Pick<UpdateInput, 'subresource' | 'ignoreFields' | 'onlyFields'> {
   if (subresource === undefined) {
@@ -42,7 +45,7 @@ export function ownableFields({
     return resource.subresources['status'] === undefined ? {} : { ignoreFields: statusOnly };
   }
   if (subresource !== 'status') return { subresource };
-  return rest.types.isBuiltIn(resource.schema)
+  return deps.types.isBuiltIn(resource.schema)
     ? { subresource, ignoreFields: fieldsIgnoredByStatus(resource.plural) }
     : { subresource, onlyFields: statusOnly };
 }

@@ -33,13 +33,13 @@ export class Ratcheting {
 
   /** Returns the errors that are not ratcheted. */
   *filter(errors: readonly FieldError[]): Incremental<readonly FieldError[]> {
-    const { resource, call } = this.#write;
+    const { resource, request } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;
     // The list was truncated, so further errors may be unreported.
     if (errors.length >= maxFieldErrors) return errors;
     // Subresource errors, such as resizing a static Pod, also apply to terminating objects.
     const isTerminating =
-      call.subresource === undefined && this.#old.metadata.deletionTimestamp !== undefined;
+      request.subresource === undefined && this.#old.metadata.deletionTimestamp !== undefined;
     const ratchets = [
       ...ratchetsForKind(resource.kind),
       ...(isTerminating ? [terminatingRatchet] : []),
@@ -62,10 +62,10 @@ export class Ratcheting {
 
   /** The main endpoint cannot change the status, and /status cannot change the spec. */
   #isOutsideEndpoint({ field }: FieldError): boolean {
-    const { call, resource } = this.#write;
+    const { request, resource } = this.#write;
     const isInStatus = /^status\b/.test(field);
-    if (call.subresource === 'status') return !isInStatus && !field.startsWith('metadata');
-    if (call.subresource !== undefined || resource.subresources['status'] === undefined)
+    if (request.subresource === 'status') return !isInStatus && !field.startsWith('metadata');
+    if (request.subresource !== undefined || resource.subresources['status'] === undefined)
       return false;
     return isInStatus && !specDependentStatus.test(field);
   }

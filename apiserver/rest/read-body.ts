@@ -34,46 +34,46 @@ export const ownKind = ({ group, version, kind, schema }: Resource): BodyKind =>
 });
 
 export function readBody(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   kind: BodyKind,
   fieldValidation: FieldValidation,
 ): MaybePromise<KubeObject> {
-  const yielder = new WriteYielder(sizeOf(call), call);
+  const yielder = new WriteYielder(sizeOf(request), request);
   const decoded = andThen(yielder.next(), () => {
-    rejectOversizedBody(call.body, call.contentType);
-    return decodeCall(call, kind.gvk.kind);
+    rejectOversizedBody(request.body, request.contentType);
+    return decodeCall(request, kind.gvk.kind);
   });
   return andThen(decoded, (body) =>
-    yielder.run(convertBody(rest, call, kind, body, fieldValidation)),
+    yielder.run(convertBody(deps, request, kind, body, fieldValidation)),
   );
 }
 
 function* convertBody(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   kind: BodyKind,
   { value, duplicates, wholeFloats }: Decoded<JsonObject>,
   fieldValidation: FieldValidation,
 ): Incremental<KubeObject> {
   yield;
-  rejectOversizedObject(value, call.body.length);
-  const object = yield* toTypedObject(rest, call, kind, {
+  rejectOversizedObject(value, request.body.length);
+  const object = yield* toTypedObject(deps, request, kind, {
     value,
     duplicates,
     wholeFloats,
     fieldValidation,
   });
   yield;
-  call.noteBody?.(object);
+  request.noteBody?.(object);
   return object;
 }
 
 /** Decodes the body into an object that the caller may mutate. */
-export function decodeCall(call: RestRequest, kind: string): MaybePromise<Decoded<JsonObject>> {
-  const { value, body, contentType } = call;
+export function decodeCall(request: RestRequest, kind: string): MaybePromise<Decoded<JsonObject>> {
+  const { value, body, contentType } = request;
   if (isJsonObject(value)) return { value: cloneJson(value), duplicates: [] };
-  const large = contentType === 'application/yaml' ? parseLargeYaml(call, kind) : undefined;
+  const large = contentType === 'application/yaml' ? parseLargeYaml(request, kind) : undefined;
   return (
     large?.then((read) => requireObjectBody(read, body, kind)) ??
     decodeBody(body, contentType, kind)

@@ -23,7 +23,8 @@ import type { WritePrecondition } from '../storage/preconditions.js';
 import type { StorageTarget, ObjectStore } from '../storage/object-store.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
-import { prefixEnd, type Clock, type KeyValueStore } from '../../store/index.js';
+import { prefixEnd, type KeyValueStore } from '../../store/index.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { WebhookConverter } from '../webhook-client/conversion-review.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { WriteParameters } from './query-options.js';
@@ -35,7 +36,7 @@ export interface RestDeps {
   readonly objects: ObjectStore;
   readonly caches: WatchCaches;
   readonly layout: KeyLayout;
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly types: TypeRegistry;
   readonly validator: Validator;
   /** For custom resources whose versions a webhook converts. */
@@ -84,7 +85,7 @@ export interface ProxyDeps {
 }
 
 /** Is called at the start of each write request. It must handle a rejection of `reply`. */
-export type WriteObserver = (call: RestRequest, reply: Promise<RestReply>) => void;
+export type WriteObserver = (request: RestRequest, reply: Promise<RestReply>) => void;
 
 /** The operations that the API server calls on simulated nodes. */
 export interface SimulationHooks {
@@ -94,9 +95,13 @@ export interface SimulationHooks {
    * Answers a request for a Pod's log, exec, attach, portforward or proxy subresource. Resolves to
    * undefined if the Pod's Node is not simulated.
    */
-  connectToPod(rest: RestDeps, call: RestRequest, pod: KubeObject): Promise<RestReply | undefined>;
+  connectToPod(
+    deps: RestDeps,
+    request: RestRequest,
+    pod: KubeObject,
+  ): Promise<RestReply | undefined>;
   /** Answers a get or a list in the group metrics.k8s.io. */
-  readMetrics(rest: RestDeps, call: RestRequest): Promise<RestReply>;
+  readMetrics(deps: RestDeps, request: RestRequest): Promise<RestReply>;
 }
 
 /** Returns the time for the timestamps of objects. Credentials always use the server's clock. */
@@ -105,14 +110,14 @@ export const objectTimeMs = ({ simulation, clock }: RestDeps): number =>
 
 /** Runs `work` with the request, or with a copy that collects audit data. */
 export type AuditHook = (
-  call: RestRequest,
-  work: (call: RestRequest) => Promise<RestReply>,
+  request: RestRequest,
+  work: (request: RestRequest) => Promise<RestReply>,
 ) => Promise<RestReply>;
 
 /** The state of one write, shared by the stages of create, update and patch. */
 export interface WriteContext {
-  readonly rest: RestDeps;
-  readonly call: RestRequest;
+  readonly deps: RestDeps;
+  readonly request: RestRequest;
   readonly resource: Resource;
   readonly parameters: WriteParameters;
   /** The field manager: the `fieldManager` parameter, or else derived from the user agent. */
@@ -125,55 +130,55 @@ export interface WriteContext {
 const maxManagerLength = 128;
 
 export function createWriteContext(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   parameters: WriteParameters,
-  resource: Resource = call.resource,
+  resource: Resource = request.resource,
 ): WriteContext {
-  const now = formatTime(objectTimeMs(rest));
+  const now = formatTime(objectTimeMs(deps));
   const manager =
     parameters.fieldManager === ''
-      ? call.userAgent.slice(0, maxManagerLength)
+      ? request.userAgent.slice(0, maxManagerLength)
       : parameters.fieldManager;
   const context: StrategyContext = {
     now,
-    random: rest.random,
-    user: call.user.name,
-    requester: call.user,
-    warn: call.warn,
-    listAllocated: (keyPrefix) => allocated(rest, keyPrefix),
+    random: deps.random,
+    user: request.user.name,
+    requester: request.user,
+    warn: request.warn,
+    listAllocated: (keyPrefix) => allocated(deps, keyPrefix),
   };
-  const yielder = new WriteYielder(sizeOf(call), call);
-  return { rest, call, resource, parameters, manager, now, context, yielder };
+  const yielder = new WriteYielder(sizeOf(request), request);
+  return { deps, request, resource, parameters, manager, now, context, yielder };
 }
 
 /**
  * The context for allocating cluster IPs and node ports. `guards` are the write's preconditions.
  */
 export const allocationContext = (
-  { rest, context }: WriteContext,
+  { deps, context }: WriteContext,
   guards: WritePrecondition[],
 ): AllocationContext => ({
   ...context,
   guards,
   stored: async (group, plural) => {
-    const resource = rest.catalog.find(group, 'v1', plural);
+    const resource = deps.resources.find(group, 'v1', plural);
     if (resource === undefined) return [];
-    const cache = cacheOf(rest, resource);
+    const cache = cacheOf(deps, resource);
     await cache.ready({ type: 'fresh' });
     return cache.all();
   },
 });
 
-export const cacheOf = (rest: RestDeps, resource: Resource): WatchCache =>
-  rest.caches.for(resource);
+export const cacheOf = (deps: RestDeps, resource: Resource): WatchCache =>
+  deps.caches.for(resource);
 
 /** Returns the object's watch cache key: `namespace/name` or `name`. */
 export const pathOf = (resource: Resource, namespace: string | undefined, name: string): string =>
   resource.scope === 'Namespaced' ? `${namespace ?? ''}/${name}` : name;
 
 export function storageTarget(
-  rest: RestDeps,
+  deps: RestDeps,
   resource: Resource,
   namespace: string | undefined,
   name: string,
@@ -181,9 +186,9 @@ export function storageTarget(
 ): StorageTarget {
   const { claims } = resource.strategy;
   const { converter } = resource;
-  const { root } = rest.layout;
-  const key = rest.layout.key(resource, namespace, name);
-  const cache = cacheOf(rest, resource);
+  const { root } = deps.layout;
+  const key = deps.layout.key(resource, namespace, name);
+  const cache = cacheOf(deps, resource);
   return {
     key,
     codec: cache.kind.codec,
@@ -195,14 +200,14 @@ export function storageTarget(
     plural: resource.plural,
     kind: resource.kind,
     name,
-    conversion: converter && conversionOf(rest, resource, converter, user),
+    conversion: converter && conversionOf(deps, resource, converter, user),
     claims:
       claims && ((object) => claims(object).map((claim) => ({ ...claim, key: root + claim.key }))),
     protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
     mirrorClaims:
-      claims && rest.layout.layout === 'kubernetes' ? bitmapMirror(rest, claims) : undefined,
-    trackUsage: createUsageTracker(rest, resource, namespace, key),
-    line: quotaLockKey(rest, resource, namespace),
+      claims && deps.layout.layout === 'kubernetes' ? bitmapMirror(deps, claims) : undefined,
+    trackUsage: createUsageTracker(deps, resource, namespace, key),
+    line: quotaLockKey(deps, resource, namespace),
   };
 }
 
@@ -232,7 +237,7 @@ function bitmapMirror(
 }
 
 function conversionOf(
-  rest: RestDeps,
+  deps: RestDeps,
   { group, version }: Resource,
   { stored, convert }: Converter,
   user: UserInfo | undefined,
@@ -243,7 +248,7 @@ function conversionOf(
     return converted;
   };
   return {
-    codec: cacheOf(rest, stored).kind.codec,
+    codec: cacheOf(deps, stored).kind.codec,
     toStored: to(apiVersionOf(stored.group, stored.version)),
     fromStored: to(apiVersionOf(group, version)),
   };

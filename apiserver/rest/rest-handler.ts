@@ -35,26 +35,26 @@ export class RestHandler implements Rest {
     this.deps = deps;
   }
 
-  async handle(call: RestRequest): Promise<RestReply> {
+  async handle(request: RestRequest): Promise<RestReply> {
     const { findConversionWarning, readObservers, writeObservers } = this.deps;
-    const { converter } = call.resource;
+    const { converter } = request.resource;
     try {
-      if (findConversionWarning && converter && converter.stored !== call.resource) {
+      if (findConversionWarning && converter && converter.stored !== request.resource) {
         const warning = await findConversionWarning(converter.client);
-        if (warning !== undefined) call.warn(warning);
+        if (warning !== undefined) request.warn(warning);
       }
-      const reply = this.dispatch(call);
-      const observers = readVerbs.has(call.verb) ? readObservers : writeObservers;
+      const reply = this.dispatch(request);
+      const observers = readVerbs.has(request.verb) ? readObservers : writeObservers;
       if (observers !== undefined && observers.size > 0)
-        for (const observer of observers) observer(call, reply);
+        for (const observer of observers) observer(request, reply);
       return await reply;
     } catch (error) {
-      const { group, version, plural } = call.resource;
-      const now = this.deps.catalog.find(group, version, plural);
+      const { group, version, plural } = request.resource;
+      const now = this.deps.resources.find(group, version, plural);
       // Retry for as long as the CRD keeps changing and the request has not timed out.
-      if (error instanceof CrdChangedError && now !== undefined && !call.signal.aborted)
-        return this.handle(withRequestChanges(call, { resource: now }));
-      const isGone = error instanceof CrdChangedError || this.isGone(call.resource);
+      if (error instanceof CrdChangedError && now !== undefined && !request.signal.aborted)
+        return this.handle(withRequestChanges(request, { resource: now }));
+      const isGone = error instanceof CrdChangedError || this.isGone(request.resource);
       throw isGone ? noSuchResource() : toApiError(error);
     }
   }
@@ -64,35 +64,35 @@ export class RestHandler implements Rest {
     return isCustom === true && !this.deps.types.has(schema);
   }
 
-  private dispatch(call: RestRequest): Promise<RestReply> {
+  private dispatch(request: RestRequest): Promise<RestReply> {
     const { deps } = this;
-    const { converter, deprecationWarning } = call.resource;
-    if (deprecationWarning !== undefined) call.warn(deprecationWarning);
-    const isConverted = isRead(call) && call.isAsStored !== true;
+    const { converter, deprecationWarning } = request.resource;
+    if (deprecationWarning !== undefined) request.warn(deprecationWarning);
+    const isConverted = isRead(request) && request.isAsStored !== true;
     if (converter !== undefined && isConverted)
-      return handleConvertedRead(deps, this, call, converter);
-    if (call.subresource !== undefined) return handleSubresource(deps, call);
-    if (!call.resource.verbs.includes(call.verb)) {
-      throw methodNotSupported(call.resource, call.verb);
+      return handleConvertedRead(deps, this, request, converter);
+    if (request.subresource !== undefined) return handleSubresource(deps, request);
+    if (!request.resource.verbs.includes(request.verb)) {
+      throw methodNotSupported(request.resource, request.verb);
     }
-    if (call.resource.virtual) return review(deps, call);
-    switch (call.verb) {
+    if (request.resource.virtual) return review(deps, request);
+    switch (request.verb) {
       case 'get':
-        return get(deps, call);
+        return get(deps, request);
       case 'list':
-        return list(deps, call);
+        return list(deps, request);
       case 'watch':
-        return watch(deps, call);
+        return watch(deps, request);
       case 'create':
-        return create(deps, call);
+        return create(deps, request);
       case 'update':
-        return update(deps, call);
+        return update(deps, request);
       case 'patch':
-        return patch(deps, call);
+        return patch(deps, request);
       case 'delete':
-        return remove(deps, call);
+        return remove(deps, request);
       case 'deletecollection':
-        return removeCollection(deps, this, call);
+        return removeCollection(deps, this, request);
     }
   }
 }

@@ -57,31 +57,31 @@ export interface RestRequest {
  * lazily with accessors.
  */
 export const withRequestChanges = (
-  call: RestRequest,
+  request: RestRequest,
   changes: Partial<RestRequest>,
 ): RestRequest => ({
-  verb: call.verb,
-  resource: call.resource,
-  id: call.id,
-  subresource: call.subresource,
-  namespace: call.namespace,
-  name: call.name,
-  query: call.query,
-  subpath: call.subpath,
-  search: call.search,
-  user: call.user,
-  userAgent: call.userAgent,
-  contentType: call.contentType,
-  body: call.body,
-  value: call.value,
-  valueBytes: call.valueBytes,
-  guards: call.guards,
-  isInTurn: call.isInTurn,
-  isAsStored: call.isAsStored,
-  signal: call.signal,
-  warn: call.warn,
-  annotate: call.annotate,
-  noteBody: call.noteBody,
+  verb: request.verb,
+  resource: request.resource,
+  id: request.id,
+  subresource: request.subresource,
+  namespace: request.namespace,
+  name: request.name,
+  query: request.query,
+  subpath: request.subpath,
+  search: request.search,
+  user: request.user,
+  userAgent: request.userAgent,
+  contentType: request.contentType,
+  body: request.body,
+  value: request.value,
+  valueBytes: request.valueBytes,
+  guards: request.guards,
+  isInTurn: request.isInTurn,
+  isAsStored: request.isAsStored,
+  signal: request.signal,
+  warn: request.warn,
+  annotate: request.annotate,
+  noteBody: request.noteBody,
   ...changes,
 });
 
@@ -89,8 +89,8 @@ export const withRequestChanges = (
 export const sizeOf = ({ body, valueBytes, resource }: RestRequest): number =>
   (valueBytes ?? body.length) + (resource.storage.addedBytes?.() ?? 0);
 
-export function throwIfAborted(call: RestRequest): void {
-  if (call.isAborted !== false) call.signal.throwIfAborted();
+export function throwIfAborted(request: RestRequest): void {
+  if (request.isAborted !== false) request.signal.throwIfAborted();
 }
 
 export type RestReply =
@@ -156,5 +156,5 @@ export type ReplyEntry = Pick<ListedEntry, 'bytes' | 'decoded'>;
 
 export interface Rest {
   /** Throws ApiError. */
-  handle(call: RestRequest): Promise<RestReply>;
+  handle(request: RestRequest): Promise<RestReply>;
 }

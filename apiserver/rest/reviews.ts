@@ -23,14 +23,14 @@ import { cacheOf, type RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
 
 type ReviewHandler = (
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   spec: JsonObject,
   metadata: JsonObject,
 ) => Promise<JsonObject>;
 
 const reviewHandlers: Readonly<Record<string, ReviewHandler>> = {
-  selfsubjectreviews: (_rest, call) => Promise.resolve({ userInfo: userJson(call.user) }),
+  selfsubjectreviews: (_rest, request) => Promise.resolve({ userInfo: userJson(request.user) }),
   tokenreviews: reviewToken,
   selfsubjectaccessreviews: reviewAccess,
   subjectaccessreviews: reviewAccess,
@@ -38,29 +38,29 @@ const reviewHandlers: Readonly<Record<string, ReviewHandler>> = {
   selfsubjectrulesreviews: reviewRules,
 };
 
-export async function review(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, verb } = call;
-  if (resource.plural === 'componentstatuses') return noComponents(rest, call);
-  if (resource.group === 'metrics.k8s.io' && rest.simulation !== undefined)
-    return rest.simulation.readMetrics(rest, call);
+export async function review(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, verb } = request;
+  if (resource.plural === 'componentstatuses') return noComponents(deps, request);
+  if (resource.group === 'metrics.k8s.io' && deps.simulation !== undefined)
+    return deps.simulation.readMetrics(deps, request);
   if (verb !== 'create') throw methodNotSupported(resource, verb);
   if (resource.plural === 'bindings') {
-    const pods = rest.catalog.find('', 'v1', 'pods');
+    const pods = deps.resources.find('', 'v1', 'pods');
     if (pods === undefined) throw methodNotSupported(resource, verb);
-    return bindByBody(rest, call, pods);
+    return bindByBody(deps, request, pods);
   }
   const handler = reviewHandlers[resource.plural];
   if (handler === undefined) throw methodNotSupported(resource, verb);
-  const { fieldValidation } = writeParameters(call.query, 'CreateOptions');
-  const object = await readBody(rest, call, ownKind(resource), fieldValidation);
+  const { fieldValidation } = writeParameters(request.query, 'CreateOptions');
+  const object = await readBody(deps, request, ownKind(resource), fieldValidation);
   wipeMetadata(object);
-  ensureNamespaceMatches(call, object);
+  ensureNamespaceMatches(request, object);
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   const metadata: JsonObject = { ...object.metadata };
-  const status = await handler(rest, call, spec, metadata);
-  const statusType = typeOf(resource.schema, rest.types).map?.fields.get('status')?.type;
+  const status = await handler(deps, request, spec, metadata);
+  const statusType = typeOf(resource.schema, deps.types).map?.fields.get('status')?.type;
   if (statusType !== undefined) fillZeros(status, statusType);
-  return reply({ ...object, ...responseOverrides(rest, resource.plural) }, status);
+  return reply({ ...object, ...responseOverrides(deps, resource.plural) }, status);
 }
 
 /** Returns overrides for the kinds whose response does not echo the request. */
@@ -78,11 +78,11 @@ function reply({ kind, apiVersion, metadata, ...rest }: KubeObject, status: Json
 
 /** ComponentStatus is deprecated upstream, and there are no components to report. */
 async function noComponents(
-  rest: RestDeps,
+  deps: RestDeps,
   { verb, resource, name = '' }: RestRequest,
 ): Promise<RestReply> {
   if (verb === 'get') throw notFound(resource, name);
-  const cache = cacheOf(rest, resource);
+  const cache = cacheOf(deps, resource);
   await cache.ready({ type: 'any' });
   return { type: 'list', page: { revision: cache.revision, entries: [] } };
 }
@@ -101,17 +101,17 @@ function userJson({ name, uid, groups, extra }: UserInfo): JsonObject {
 }
 
 async function reviewToken(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   spec: JsonObject,
 ): Promise<JsonObject> {
   const token = text(spec['token']);
   if (token === '') throw badRequest('token is required for TokenReview in authentication');
   const requested = Array.isArray(spec['audiences']) ? spec['audiences'].map(text) : [];
-  const { user, audiences, errors } = await rest.reviewToken(
+  const { user, audiences, errors } = await deps.reviewToken(
     token,
     requested.length > 0 ? requested : undefined,
-    fairnessKey(call.user),
+    fairnessKey(request.user),
   );
   if (user === undefined) {
     const all = ['invalid bearer token', ...errors];
@@ -127,13 +127,17 @@ async function reviewToken(
 }
 
 async function reviewRules(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   spec: JsonObject,
 ): Promise<JsonObject> {
   const namespace = text(spec['namespace']);
   if (namespace === '') throw badRequest('no namespace on request');
-  const { rules, missing, hasMore = false } = await rest.ruleResolver.rulesOf(call.user, namespace);
+  const {
+    rules,
+    missing,
+    hasMore = false,
+  } = await deps.ruleResolver.rulesOf(request.user, namespace);
   const { shown: listed, length } = truncateRules(rules);
   const isTruncated = listed.length < rules.length;
   const error = [

@@ -4,8 +4,8 @@ import { fillZeros } from '../schema/zero-values.js';
 import type { WriteContext } from './rest-deps.js';
 
 /** Decoding adds the zero values, but a strategy may then reset the status or add to it. */
-export function restoreStatusZeros({ rest, resource }: WriteContext, object: KubeObject): void {
+export function restoreStatusZeros({ deps, resource }: WriteContext, object: KubeObject): void {
   if (resource.isCustom === true) return;
-  const field = typeOf(resource.schema, rest.types).map?.fields.get('status');
+  const field = typeOf(resource.schema, deps.types).map?.fields.get('status');
   if (field !== undefined) fillZeros(object['status'], field.type);
 }

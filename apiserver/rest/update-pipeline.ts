@@ -95,7 +95,7 @@ const stages: readonly Stage<UpdateAttempt>[] = [
   },
   ({ write, object, old, admission }) =>
     withResourceVersion(object, old.metadata.resourceVersion, () =>
-      write.rest.admission.validate(admission),
+      write.deps.admission.validate(admission),
     ),
   (attempt) => (attempt.rules.isMain ? allocate(attempt) : undefined),
 ];
@@ -133,7 +133,7 @@ function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
   const { write, object, old, rules, admission, sentVersion } = attempt;
   attempt.view = rules.viewOf?.(object, old);
   if (attempt.view !== undefined) Object.assign(admission, attempt.view.request);
-  return withResourceVersion(object, sentVersion, () => write.rest.admission.mutate(admission));
+  return withResourceVersion(object, sentVersion, () => write.deps.admission.mutate(admission));
 }
 
 /** Sets resourceVersion while admission runs. The stored object must not contain it. */
@@ -159,8 +159,8 @@ function prepare({ write, object, old, rules, view }: UpdateAttempt): void {
 }
 
 const findStructuralErrors = ({ write, old }: UpdateAttempt, object: KubeObject): FieldError[] =>
-  structuralErrors(write.rest, write.resource, object, {
-    subresource: write.call.subresource,
+  structuralErrors(write.deps, write.resource, object, {
+    subresource: write.request.subresource,
     old,
   });
 
@@ -248,14 +248,14 @@ export function namespaceFinalizers(object: KubeObject): readonly unknown[] {
 }
 
 function checkPreconditions(
-  { call, resource }: WriteContext,
+  { request, resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
 ): void {
   const { name = '' } = old.metadata;
   const { uid = '' } = next.metadata;
   // A patch with a different UID fails validation instead, and controllers rely on that error.
-  if (call.verb === 'update' && uid !== '' && uid !== old.metadata.uid) {
+  if (request.verb === 'update' && uid !== '' && uid !== old.metadata.uid) {
     throw conflict(resource, name, uidMismatch(uid, old.metadata.uid ?? ''));
   }
   const version = next.metadata.resourceVersion ?? '';

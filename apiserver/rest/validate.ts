@@ -21,7 +21,7 @@ interface Updated {
 }
 
 export function structuralErrors(
-  rest: RestDeps,
+  deps: RestDeps,
   resource: Resource,
   object: KubeObject,
   update?: Updated,
@@ -31,9 +31,9 @@ export function structuralErrors(
     namespaced: resource.scope === 'Namespaced',
     nameKind: resource.strategy.name ?? 'dns-subdomain',
     field: 'metadata',
-    anyFinalizer: !rest.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
+    anyFinalizer: !deps.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
   });
-  return metadataErrors.concat(contentErrors(rest, resource, object, update));
+  return metadataErrors.concat(contentErrors(deps, resource, object, update));
 }
 
 function contentErrors(
@@ -64,7 +64,7 @@ const notChecked =
 
 /** Runs the kind's expensive rules incrementally, yielding to the event loop. */
 export function ruleErrors(
-  { resource, call }: WriteContext,
+  { resource, request }: WriteContext,
   object: KubeObject,
   old: KubeObject | undefined,
   found: readonly FieldError[],
@@ -76,9 +76,9 @@ export function ruleErrors(
     return isCustom ? [invalid('<nil>', null, notChecked)] : [];
   return runIncrementally(
     rules(object, old, (text) => {
-      call.warn(text);
+      request.warn(text);
     }),
-    call.signal,
+    request.signal,
   );
 }
 

@@ -21,10 +21,10 @@ export interface WriteAttempt {
 
 /** Adds the caller's and the CRD's preconditions. Admission and allocation append to them. */
 export function addPreconditions({ write, old, admission }: WriteAttempt): MaybePromise<void> {
-  const { rest, call, resource } = write;
-  if (call.guards === undefined && resource.definition === undefined) return undefined;
-  return andThen(call.guards?.(old) ?? [], (guards) => {
-    admission.guards.push(...guards, ...crdPreconditions(rest, resource));
+  const { deps, request, resource } = write;
+  if (request.guards === undefined && resource.definition === undefined) return undefined;
+  return andThen(request.guards?.(old) ?? [], (guards) => {
+    admission.guards.push(...guards, ...crdPreconditions(deps, resource));
   });
 }
 
@@ -34,7 +34,8 @@ export function rejectIfInvalid({ write, object, errors }: WriteAttempt): void {
 
 /** Emits the kind's warnings, even if the request is later rejected. */
 export function emitWarnings({ write, object, old }: WriteAttempt): void {
-  for (const text of write.resource.strategy.warnings?.(object, old) ?? []) write.call.warn(text);
+  for (const text of write.resource.strategy.warnings?.(object, old) ?? [])
+    write.request.warn(text);
 }
 
 /** Allocates cluster IPs and node ports. */

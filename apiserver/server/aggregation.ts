@@ -19,18 +19,18 @@ export interface Aggregation {
 export async function startAggregation(
   config: Config,
   context: ServerContext,
-  rest: RestDeps,
+  deps: RestDeps,
   onCasChanged: () => void,
 ): Promise<Aggregation> {
   const { credentials, clock, starting, lifetime } = context;
   const { aggregation, frontProxy } = config;
-  assert(aggregation !== undefined && rest.proxy !== undefined);
+  assert(aggregation !== undefined && deps.proxy !== undefined);
   const { proxyClient } = credentials;
-  const openCa = () => openFrontProxyCa(config, context, rest.layout.root, onCasChanged);
+  const openCa = () => openFrontProxyCa(config, context, deps.layout.root, onCasChanged);
   const aggregator = new Aggregator({
-    rest,
+    deps,
     signal: lifetime.signal,
-    services: rest.proxy.services,
+    services: deps.proxy.services,
     frontProxy,
     rejectsRedirects: aggregation.rejectsRedirects,
     clientCertificate: proxyClient

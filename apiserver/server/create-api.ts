@@ -50,17 +50,17 @@ export function createApi(
 ): RestDeps {
   const { encrypted, clock, random, trace, lifetime, faultInjector, timeline } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
-  const catalog = createResourceRegistry(config);
+  const resources = createResourceRegistry(config);
   const types = loadBuiltInTypes();
-  context.simulation?.registerMetricsApi({ catalog, types });
-  const store = encrypted?.(context.store, createKeyToResource(catalog, layout)) ?? context.store;
+  context.simulation?.registerMetricsApi({ resources, types });
+  const store = encrypted?.(context.store, createKeyToResource(resources, layout)) ?? context.store;
   const caches = new WatchCaches(store, layout, clock, trace);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
-  const webhookClients = createWebhookClients(config, { lifetime }, catalog, caches);
-  const client = (): LocalClient => localClient(rest, apiServer);
+  const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
+  const client = (): LocalClient => localClient(deps, apiServer);
   const admissionDeps = {
-    catalog,
+    resources,
     caches,
     types,
     validator,
@@ -69,12 +69,12 @@ export function createApi(
     webhookClients,
     client,
   };
-  const rest: RestDeps = {
+  const deps: RestDeps = {
     store,
     objects: new ObjectStore(tracedStore(store, trace, faultInjector), caches, timeline, trace),
     caches,
     layout,
-    catalog,
+    resources,
     types,
     validator,
     admission: createAdmission(config, context, admissionDeps),
@@ -99,7 +99,7 @@ export function createApi(
     readObservers: new Set(),
     auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
   };
-  return rest;
+  return deps;
 }
 
 /** The addresses in a backup or an earlier revision may now belong to other hosts. */

@@ -1,5 +1,6 @@
 // Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
-import type { Clock, ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
+import type { Clock } from '../../runtime/clock.js';
+import type { ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../simulated-nodes/behaviors/types.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import type { Timeline } from '../storage/revision-timeline.js';

@@ -27,7 +27,8 @@ import type { Simulation } from '../simulated-nodes/simulation.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
 import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
-import { systemClock, Trace } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
+import { Trace } from '../../store/index.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import type { Aggregation } from './aggregation.js';
 import { createApi } from './create-api.js';
@@ -188,7 +189,7 @@ const activityOf = (
   idle: async (choice) => simulation && waitUntilIdle(deps, simulation, choice),
   observeWrites: (observer) => deps.writeObservers?.add(observer),
   observeReads: (observer) => deps.readObservers?.add(observer),
-  resources: () => deps.catalog.all(),
+  resources: () => deps.resources.all(),
 });
 
 async function serve(
@@ -208,7 +209,7 @@ async function serve(
   const deps = createApi(await withDetectedLayout(config, context), context, access);
   bootstrapTokens.open(createObjectFinder(deps));
   const caBundle = await prepare(config, context, deps, pki, controllers);
-  authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
+  authorizers.follow({ resources: deps.resources, caches: deps.caches, signal });
   const { aggregator, controller } = await openAggregation(config, context, deps, caBundle);
   const served = await serveApi(config, { ...context, aggregator }, deps, access, pki);
   const { url, state, metrics, listener } = served;
@@ -334,7 +335,7 @@ async function prepare(
 function controllersOptions(
   { serviceIpRanges: serviceRanges, compactEveryMs, eventTtlMs }: Config,
   { lifetime, leadership, log }: ServerContext,
-  rest: RestDeps,
+  deps: RestDeps,
   { ip, port }: ServedApi,
   {
     pki,
@@ -343,7 +344,7 @@ function controllersOptions(
 ): ControllersOptions & Required<Pick<ControllersOptions, 'onError'>> {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {
-    rest,
+    deps,
     signal: lifetime.signal,
     leadership,
     // Transient store errors are not logged, because the loss of quorum is already reported once.

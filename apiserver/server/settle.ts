@@ -35,11 +35,11 @@ const sampleMs = 250;
 
 /** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
 export async function settle(
-  rest: RestDeps,
+  deps: RestDeps,
   simulation: Simulation | undefined,
   { quietMs, timeoutMs, signal, clients }: SettleOptions,
 ): Promise<void> {
-  const activity = new Activity(rest);
+  const activity = new Activity(deps);
   const startMs = systemClock.monotonic();
   const countActivity = (): number => activity.changeCount + (clients?.retryCount() ?? 0);
   try {
@@ -67,7 +67,7 @@ export async function settle(
  * @throws ClusterError on timeout, as when two controllers keep undoing each other's writes.
  */
 export async function waitUntilIdle(
-  rest: RestDeps,
+  deps: RestDeps,
   simulation: Simulation,
   { timeoutMs, signal }: WaitOptions,
 ): Promise<void> {
@@ -86,7 +86,7 @@ export async function waitUntilIdle(
   });
   signal?.throwIfAborted();
   if (isIdle) return;
-  const activity = new Activity(rest);
+  const activity = new Activity(deps);
   await keepProcessAlive(sleep(systemClock, sampleMs, signal));
   activity.stop();
   const pending = describePendingWork(activity, simulation, 0).slice(0, maxReportLines);
@@ -101,7 +101,7 @@ function describePendingWork(
 ): string[] {
   const { busy = [], timers = [] } = simulation?.pendingWork(withinMs) ?? {};
   return [
-    ...[...inFlight].map((call) => `in progress: ${describeWrite(call)}`),
+    ...[...inFlight].map((request) => `in progress: ${describeWrite(request)}`),
     ...[...new Set(busy)].map((name) => `busy: ${name}`),
     ...timers.slice(0, maxReportLines).map(({ label }) => `due: ${label}`),
   ];
@@ -124,23 +124,23 @@ class Activity {
   changeCount = 0;
   readonly inFlight = new Set<RestRequest>();
   readonly stop: () => void;
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   /** The changed objects under each storage path. */
   readonly #changed = new Map<string, Set<string>>();
   /** Keyed by the result of `describeWrite`. */
   readonly #requests = new Map<string, Requests>();
 
-  constructor(rest: RestDeps) {
-    this.#rest = rest;
-    const stopObserving = rest.caches.observe((storagePath, path) => {
+  constructor(deps: RestDeps) {
+    this.#deps = deps;
+    const stopObserving = deps.caches.observe((storagePath, path) => {
       if (storagePath === 'leases' || storagePath === 'masterleases') return;
       this.changeCount += 1;
       this.#changed.set(storagePath, (this.#changed.get(storagePath) ?? new Set()).add(path));
     });
-    rest.writeObservers?.add(this.#onWrite);
+    deps.writeObservers?.add(this.#onWrite);
     this.stop = () => {
       stopObserving();
-      rest.writeObservers?.delete(this.#onWrite);
+      deps.writeObservers?.delete(this.#onWrite);
     };
   }
 
@@ -164,22 +164,22 @@ class Activity {
       .map(({ count, text }) => `${count} x ${text}`);
   }
 
-  readonly #onWrite: WriteObserver = (call, reply) => {
-    if (call.resource.virtual || call.resource.kind === 'Lease') return;
-    this.inFlight.add(call);
+  readonly #onWrite: WriteObserver = (request, reply) => {
+    if (request.resource.virtual || request.resource.kind === 'Lease') return;
+    this.inFlight.add(request);
     void reply
       .then(() => {
-        this.#count(call);
+        this.#count(request);
       })
       .catch(() => undefined)
-      .finally(() => this.inFlight.delete(call));
+      .finally(() => this.inFlight.delete(request));
   };
 
-  #count(call: RestRequest): void {
-    const { resource, namespace, name = '' } = call;
-    const description = describeWrite(call);
+  #count(request: RestRequest): void {
+    const { resource, namespace, name = '' } = request;
+    const description = describeWrite(request);
     const requests = this.#requests.get(description) ?? {
-      storagePath: this.#rest.layout.path(resource),
+      storagePath: this.#deps.layout.path(resource),
       counts: new Map<string, number>(),
     };
     this.#requests.set(description, requests);

@@ -84,10 +84,10 @@ async function selectsOnlySimulatedPods(list: EntryLister, service: KubeObject):
 /** Without simulated nodes, it still recognizes the Nodes and Pods that an earlier run stored. */
 export function createSimulatedAddresses(
   { nodeCount, isStrict }: SimulationConfig,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   caches: WatchCaches,
 ): SimulatedAddresses {
-  const list = createEntryLister(catalog, caches);
+  const list = createEntryLister(resources, caches);
   const isReserved = nodeCount > 0 ? matchHosts(reservedRanges) : undefined;
   return {
     skipsWebhooks: nodeCount > 0 && !isStrict,

@@ -14,8 +14,13 @@ const workloads = [
 ] as const;
 
 /** Observes only keys, so that it loads no watch cache. */
-export function hintAtSimulation({ catalog, layout, caches }: RestDeps, log: Log): void {
-  const resources = workloads.flatMap(([group, plural]) => catalog.find(group, 'v1', plural) ?? []);
+export function hintAtSimulation(
+  { resources: registry, layout, caches }: RestDeps,
+  log: Log,
+): void {
+  const resources = workloads.flatMap(
+    ([group, plural]) => registry.find(group, 'v1', plural) ?? [],
+  );
   const kinds = new Map(resources.map((resource) => [layout.path(resource), resource.kind]));
   const stop = caches.observe((storagePath, path) => {
     const kind = kinds.get(storagePath);

@@ -22,26 +22,26 @@ const endpoints = { group: '', version: 'v1', plural: 'endpoints' };
 export function createWebhookClients(
   config: Config,
   { lifetime }: Pick<ServerContext, 'lifetime'>,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   caches: WatchCaches,
 ): WebhookClients {
   const client = new WebhookClient(yieldToEventLoop);
   lifetime.signal.addEventListener('abort', () => {
     client.close();
   });
-  return { client, services: serviceLookup(config, catalog, caches) };
+  return { client, services: serviceLookup(config, resources, caches) };
 }
 
 const serviceLookup = (
   config: Config,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   caches: WatchCaches,
 ): ServiceLookup => ({
   overrides: config.webhookServiceUrls,
-  simulated: createSimulatedAddresses(config.simulation, catalog, caches),
-  service: async (path) => (await createEntryGetter(catalog, caches)(services, path))?.read(),
+  simulated: createSimulatedAddresses(config.simulation, resources, caches),
+  service: async (path) => (await createEntryGetter(resources, caches)(services, path))?.read(),
   endpointSlices: async (namespace, service) => {
-    const slices = catalog.find('discovery.k8s.io', 'v1', 'endpointslices');
+    const slices = resources.find('discovery.k8s.io', 'v1', 'endpointslices');
     if (slices === undefined) return [];
     const cache = caches.for(slices);
     await cache.ready({ type: 'any' });
@@ -49,7 +49,7 @@ const serviceLookup = (
       .all(namespace)
       .filter(({ labels }) => labels['kubernetes.io/service-name'] === service);
     if (found.length > 0) return found.map((entry) => entry.read());
-    const manualEndpoints = await createEntryGetter(catalog, caches)(
+    const manualEndpoints = await createEntryGetter(resources, caches)(
       endpoints,
       `${namespace}/${service}`,
     );

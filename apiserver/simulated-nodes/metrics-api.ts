@@ -37,14 +37,14 @@ const kinds = [
   },
 ];
 
-function coreResource({ catalog }: Pick<RestDeps, 'catalog'>, plural: string): Resource {
-  const resource = catalog.find('', 'v1', plural);
+function coreResource({ resources }: Pick<RestDeps, 'resources'>, plural: string): Resource {
+  const resource = resources.find('', 'v1', plural);
   if (resource === undefined) throw new Error(`${plural} are not served`);
   return resource;
 }
 
 /** Adds the group to discovery and OpenAPI. Like custom resources, it has no protobuf encoding. */
-export function registerMetricsApi(deps: Pick<RestDeps, 'catalog' | 'types'>): void {
+export function registerMetricsApi(deps: Pick<RestDeps, 'resources' | 'types'>): void {
   for (const { plural, kind, fields } of kinds) {
     const schema = `io.k8s.metrics.pkg.apis.metrics.${version}.${kind}`;
     deps.types.put(schema, {
@@ -54,7 +54,7 @@ export function registerMetricsApi(deps: Pick<RestDeps, 'catalog' | 'types'>): v
       'x-kubernetes-group-version-kind': [{ group, version, kind }],
     });
     const path = `${group}/${plural}`;
-    deps.catalog.put([
+    deps.resources.put([
       {
         group,
         version,
@@ -97,11 +97,11 @@ type Measure = (object: Pod & Node) => JsonObject | undefined;
 
 /** Returns a function from a Pod or a Node to its metrics. A stopped Node reports none. */
 async function createMeasure(
-  rest: RestDeps,
+  deps: RestDeps,
   plural: string,
   podUsage: SimulationSettings['podUsage'],
 ): Promise<Measure> {
-  const others = cacheOf(rest, coreResource(rest, plural === 'pods' ? 'nodes' : 'pods'));
+  const others = cacheOf(deps, coreResource(deps, plural === 'pods' ? 'nodes' : 'pods'));
   await others.ready({ type: 'any' });
   if (plural === 'pods') {
     const nodes = others.all().map(({ bytes }) => parse(bytes));
@@ -127,15 +127,15 @@ async function createMeasure(
 }
 
 export async function readMetrics(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   podUsage: SimulationSettings['podUsage'],
 ): Promise<RestReply> {
-  const { kind, plural } = call.resource;
-  const source = withRequestChanges(call, { resource: coreResource(rest, plural) });
-  const reply = await (call.verb === 'get' ? get : list)(rest, source);
-  const measure = await createMeasure(rest, plural, podUsage);
-  const timestamp = formatTime(objectTimeMs(rest));
+  const { kind, plural } = request.resource;
+  const source = withRequestChanges(request, { resource: coreResource(deps, plural) });
+  const reply = await (request.verb === 'get' ? get : list)(deps, source);
+  const measure = await createMeasure(deps, plural, podUsage);
+  const timestamp = formatTime(objectTimeMs(deps));
   const toEntry = (bytes: Uint8Array): { bytes: Uint8Array } | undefined => {
     const object = parse(bytes);
     const metrics = measure(object);
@@ -154,6 +154,6 @@ export async function readMetrics(
     return { type: 'list', page: { ...reply.page, entries: entries.flat() } };
   }
   const entry = reply.type === 'object' ? toEntry(reply.entry.bytes) : undefined;
-  if (entry === undefined) throw notFound(call.resource, call.name ?? '');
+  if (entry === undefined) throw notFound(request.resource, request.name ?? '');
   return { type: 'object', code: 200, entry };
 }

@@ -27,7 +27,7 @@ import { kubeletRoleBinding } from '../bootstrap/simulated-kubelet-binding.js';
 export { parseRules } from './behaviors/parse.js';
 export { simulatedControllers } from './registry.js';
 
-export interface SimulationDeps extends Pick<RunnerDeps, 'rest' | 'signal' | 'report'> {
+export interface SimulationDeps extends Pick<RunnerDeps, 'deps' | 'signal' | 'report'> {
   readonly leadership: Leadership;
 }
 
@@ -82,22 +82,22 @@ export class Simulation implements SimulationHooks {
     return this.#runner?.cache;
   }
 
-  readonly connectToPod: SimulationHooks['connectToPod'] = (rest, call, pod) =>
+  readonly connectToPod: SimulationHooks['connectToPod'] = (deps, request, pod) =>
     connectToPod(
       {
-        rest,
+        deps,
         clock: this.clock,
         behaviors: this.settings.behaviors,
         podMemories: this.settings.podMemories,
         cluster: this.cluster,
         execScripts: this.execScripts,
       },
-      call,
+      request,
       pod,
     );
 
-  readonly readMetrics: SimulationHooks['readMetrics'] = (rest, call) =>
-    readMetrics(rest, call, this.settings.podUsage);
+  readonly readMetrics: SimulationHooks['readMetrics'] = (deps, request) =>
+    readMetrics(deps, request, this.settings.podUsage);
 
   /** Returns the calls that change Pods and Nodes through `client`, and then await `idle`. */
   controls(client: LocalClient, idle: () => Promise<void>): Controls {
@@ -106,7 +106,7 @@ export class Simulation implements SimulationHooks {
   }
 
   start(deps: SimulationDeps): void {
-    const { rest, signal, leadership, report } = deps;
+    const { deps: rest, signal, leadership, report } = deps;
     this.#deps = deps;
     const isRunning = (): boolean => leadership.isLeader && this.#isEnabled && this.#pauses === 0;
     void runWhileLeader({
@@ -131,9 +131,9 @@ export class Simulation implements SimulationHooks {
     this.#onPauseChange();
   }
 
-  #startTerm({ rest, report, leadership }: SimulationDeps, term: AbortSignal): Promise<void> {
+  #startTerm({ deps, report, leadership }: SimulationDeps, term: AbortSignal): Promise<void> {
     const runner = new Runner({
-      rest: fenceToCurrentTerm(rest, leadership),
+      deps: fenceToCurrentTerm(deps, leadership),
       clock: this.clock,
       signal: term,
       report: (...failure) => {
@@ -183,7 +183,7 @@ export class Simulation implements SimulationHooks {
     do {
       await this.#started;
       await this.#runner?.idle();
-      if (this.#deps !== undefined) await catchUp(this.#deps.rest);
+      if (this.#deps !== undefined) await catchUp(this.#deps.deps);
     } while (this.pendingWork(0).busy.length > 0);
   }
 

@@ -3,7 +3,7 @@
 // contents are compared, so that no change or deletion is missed.
 import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
-import { sleep, type Clock } from '../../store/index.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
 /** A change to an object since the last notification. At least one of the states is set. */

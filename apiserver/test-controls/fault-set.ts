@@ -48,27 +48,27 @@ export class FaultSet {
     ];
   }
 
-  readonly intercept = async (request: LoggedRequest): Promise<RestReply> => {
-    const { call, record, context } = request;
-    if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(request);
-    const before = this.#find(record, (fault) => appliesBefore(fault.action, call));
+  readonly intercept = async (logged: LoggedRequest): Promise<RestReply> => {
+    const { request, record, context } = logged;
+    if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(logged);
+    const before = this.#find(record, (fault) => appliesBefore(fault.action, request));
     if (before !== undefined) {
       before.countRequest(record);
-      if (before.action.type === 'error') throw errorOf(before.action, request);
-      if ((await hold(before, request)) === 'abandon') throw timeoutError();
+      if (before.action.type === 'error') throw errorOf(before.action, logged);
+      if ((await hold(before, logged)) === 'abandon') throw timeoutError();
       // A write whose client has gone, as after a crash, is never committed.
       context.signal.throwIfAborted();
     }
-    const reply = (await this.#readStale(request)) ?? (await request.run(call));
-    if (call.verb === 'list' || (call.verb === 'watch' && resumedRevision(request) === 0))
+    const reply = (await this.#readStale(logged)) ?? (await logged.run(request));
+    if (request.verb === 'list' || (request.verb === 'watch' && resumedRevision(logged) === 0))
       this.#noteList(record);
-    if (reply.type === 'watch') return { ...reply, start: this.#wrapWatch(request, reply.start) };
-    const isCommitted = isStored(call) && !isDryRun(record);
+    if (reply.type === 'watch') return { ...reply, start: this.#wrapWatch(logged, reply.start) };
+    const isCommitted = isStored(request) && !isDryRun(record);
     const after = this.#find(record, ({ action }) => isCommitted && isAfterCommit(action));
     if (after === undefined) return reply;
     after.countRequest(record);
-    if (after.action.type === 'lost-response') return loseResponse(after.action.as, request);
-    await hold(after, request);
+    if (after.action.type === 'lost-response') return loseResponse(after.action.as, logged);
+    await hold(after, logged);
     return reply;
   };
 
@@ -77,31 +77,31 @@ export class FaultSet {
   }
 
   /** Returns undefined if no rule applies, or if its revision has been compacted. */
-  async #readStale(request: LoggedRequest): Promise<RestReply | undefined> {
-    const { call, record } = request;
-    const isWholeObject = call.subresource === undefined && isStored(call);
-    if (record.resourceVersion !== '0' || !isWholeObject || call.query.get('continue'))
+  async #readStale(logged: LoggedRequest): Promise<RestReply | undefined> {
+    const { request, record } = logged;
+    const isWholeObject = request.subresource === undefined && isStored(request);
+    if (record.resourceVersion !== '0' || !isWholeObject || request.query.get('continue'))
       return undefined;
     const fault = this.#find(record, ({ action }) => action.type === 'stale-read');
     if (fault?.action.type !== 'stale-read') return undefined;
-    const reply = await request
-      .run(asExactList(call, fault.action.revision ?? fault.revision))
+    const reply = await logged
+      .run(asExactList(request, fault.action.revision ?? fault.revision))
       .catch((error: unknown) => {
         if (!(error instanceof ApiError) || error.code !== 410) throw error;
       });
     if (reply?.type !== 'list' || !fault.isActive) return undefined;
     fault.countRequest(record);
-    if (call.verb === 'list') return reply;
+    if (request.verb === 'list') return reply;
     const [entry] = reply.page.entries;
-    if (entry === undefined) throw notFound(call.resource, record.name);
+    if (entry === undefined) throw notFound(request.resource, record.name);
     return { type: 'object', code: 200, entry };
   }
 
-  #wrapWatch(request: LoggedRequest, start: StartWatch): StartWatch {
+  #wrapWatch(logged: LoggedRequest, start: StartWatch): StartWatch {
     return (sink) => {
-      const watch = new FaultyWatch(sink, request);
+      const watch = new FaultyWatch(sink, logged);
       this.#watches.add(watch);
-      for (const fault of this.#faults.filter(isWatchFault)) this.#offerNew(fault, watch, request);
+      for (const fault of this.#faults.filter(isWatchFault)) this.#offerNew(fault, watch, logged);
       const stop = start(watch);
       return () => {
         this.#watches.delete(watch);
@@ -111,14 +111,14 @@ export class FaultSet {
     };
   }
 
-  #offerNew(fault: Fault, watch: FaultyWatch, request: LoggedRequest): void {
-    const { record } = request;
+  #offerNew(fault: Fault, watch: FaultyWatch, logged: LoggedRequest): void {
+    const { record } = logged;
     const client = this.#ended.get(fault)?.get(clientOf(record));
     if (client === undefined) {
       this.#offer(fault, watch);
       return;
     }
-    const from = resumedRevision(request);
+    const from = resumedRevision(logged);
     const isTooOld = from > 0 && (from < fault.revision || !client.hasListed);
     if (fault.action.type === 'watch-expiry' && !fault.isRemoved && isTooOld) {
       fault.mark(record);
@@ -150,26 +150,26 @@ const endsWatches = ({ action: { type } }: Fault): boolean =>
   type === 'watch-close' || type === 'watch-expiry';
 
 /** Returns 0 for a watch that starts with the current objects, and so replaces a list. */
-const resumedRevision = ({ call, record }: LoggedRequest): number =>
-  readBoolean(call.query, 'sendInitialEvents') ? 0 : Number(record.resourceVersion ?? 0);
+const resumedRevision = ({ request, record }: LoggedRequest): number =>
+  readBoolean(request.query, 'sendInitialEvents') ? 0 : Number(record.resourceVersion ?? 0);
 
 /** Identifies an informer across its reconnections. */
 const clientOf = ({ user, userAgent, group, resource, namespace }: RequestRecord): string =>
   JSON.stringify([user, userAgent, group, resource, namespace]);
 
-function appliesBefore(action: FaultAction, call: RestRequest): boolean {
-  if (action.type === 'error') return action.code !== 409 || isStored(call);
+function appliesBefore(action: FaultAction, request: RestRequest): boolean {
+  if (action.type === 'error') return action.code !== 409 || isStored(request);
   return action.type === 'delay' || (action.type === 'hold' && action.at === 'before-commit');
 }
 
 /** Decodes the body ahead of the handler, because rules match on its name and preconditions. */
-async function readBodyEarly({ call, record }: LoggedRequest): Promise<void> {
-  if (call.body.length === 0) return;
-  const silent = withRequestChanges(call, { noteBody: undefined });
+async function readBodyEarly({ request, record }: LoggedRequest): Promise<void> {
+  if (request.body.length === 0) return;
+  const silent = withRequestChanges(request, { noteBody: undefined });
   try {
-    const { value }: { value: Json } = await (call.verb === 'patch'
-      ? readPatch(silent, patchType(call, call.resource.isCustom !== true))
-      : decodeCall(silent, call.resource.kind));
+    const { value }: { value: Json } = await (request.verb === 'patch'
+      ? readPatch(silent, patchType(request, request.resource.isCustom !== true))
+      : decodeCall(silent, request.resource.kind));
     noteBody(record, value);
   } catch (error) {
     // The handler reports an invalid body.
@@ -219,21 +219,21 @@ const failures = {
 
 function errorOf(
   { code, retryAfterSeconds = code === 429 ? 1 : undefined }: FaultAction & { type: 'error' },
-  { call, record }: LoggedRequest,
+  { request, record }: LoggedRequest,
 ): ApiError {
   const retry = retryAfterSeconds === undefined ? {} : { retryAfterSeconds };
   if (code !== 409)
     return new ApiError(code, failures[code][0], failures[code][1], { details: retry });
-  const { reason, message, details } = conflict(call.resource, record.name, staleObject);
+  const { reason, message, details } = conflict(request.resource, record.name, staleObject);
   return new ApiError(code, reason, message, { details: { ...details, ...retry } });
 }
 
 /** Turns a get or a list into a list at an exact revision. */
-function asExactList(call: RestRequest, revision: number): RestRequest {
-  const query = new URLSearchParams(call.verb === 'list' ? call.query : {});
+function asExactList(request: RestRequest, revision: number): RestRequest {
+  const query = new URLSearchParams(request.verb === 'list' ? request.query : {});
   query.set('resourceVersion', String(revision));
   query.set('resourceVersionMatch', 'Exact');
-  if (call.name !== undefined)
-    query.set('fieldSelector', `metadata.name=${call.name.replace(/[\\,=]/g, '\\$&')}`);
-  return withRequestChanges(call, { verb: 'list', name: undefined, query });
+  if (request.name !== undefined)
+    query.set('fieldSelector', `metadata.name=${request.name.replace(/[\\,=]/g, '\\$&')}`);
+  return withRequestChanges(request, { verb: 'list', name: undefined, query });
 }

@@ -32,7 +32,10 @@ export class FaultyWatch implements WatchSink {
   #isListing: boolean;
   #afterListing: (() => void) | undefined;
 
-  constructor(sink: WatchSink, { call: { query }, record, context, onLateEvents }: LoggedRequest) {
+  constructor(
+    sink: WatchSink,
+    { request: { query }, record, context, onLateEvents }: LoggedRequest,
+  ) {
     this.#onLate = onLateEvents;
     this.id = context.auditId;
     this.record = record;

@@ -25,18 +25,18 @@ export type MutableRecord = { -readonly [Field in keyof RequestRecord]: RequestR
 /** An authorized request for a served resource. */
 export interface LoggedRequest {
   readonly context: RequestContext;
-  readonly call: RestRequest;
+  readonly request: RestRequest;
   readonly record: MutableRecord;
   /** Is called with the events that a watch sends after an injected delay. */
   readonly onLateEvents: (events: readonly WatchFrameEvent[]) => void;
   /** Runs a request, and records its result. */
-  readonly run: (call: RestRequest) => Promise<RestReply>;
+  readonly run: (request: RestRequest) => Promise<RestReply>;
 }
 
 export class RequestLog {
   /** Serves requests in place of `run`, to inject faults. */
   interceptor: ((request: LoggedRequest) => Promise<RestReply>) | undefined;
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #open = new Map<MutableRecord, RequestContext>();
   /** A ring buffer whose oldest entry is at `#next`. */
   #finished: RequestRecord[] = [];
@@ -44,13 +44,13 @@ export class RequestLog {
   #lastId = 0;
   readonly #listeners = new Set<(record: RequestRecord) => void>();
 
-  constructor(rest: RestDeps) {
-    this.#rest = rest;
+  constructor(deps: RestDeps) {
+    this.#deps = deps;
   }
 
   /** The latest revision that this server knows. */
   get revision(): number {
-    return this.#rest.store.currentRevision ?? this.#rest.caches.revision;
+    return this.#deps.store.currentRevision ?? this.#deps.caches.revision;
   }
 
   /** Returns copies of the matching records, oldest first. */
@@ -97,12 +97,12 @@ export class RequestLog {
     context.onSettled(finish);
     context.intercept = (original, rest) => {
       this.#refresh(record, context);
-      const call = observed(original, record);
+      const request = observed(original, record);
       const run = (changed: RestRequest) => this.#run(rest, changed, record);
       const onLateEvents = (events: readonly WatchFrameEvent[]): void => {
         if (context.isTraced) this.#traceLateEvents(context.auditId, events);
       };
-      return this.interceptor?.({ context, call, record, run, onLateEvents }) ?? run(call);
+      return this.interceptor?.({ context, request, record, run, onLateEvents }) ?? run(request);
     };
   }
 
@@ -111,17 +111,17 @@ export class RequestLog {
       if (type === 'BOOKMARK' || type === 'ERROR') continue;
       // Safe because the server serialized the object.
       const { resourceVersion } = JSON.parse(metadataText(object.bytes)) as ObjectMeta;
-      this.#rest.caches.trace.mark?.('late', { id, revision: Number(resourceVersion) });
+      this.#deps.caches.trace.mark?.('late', { id, revision: Number(resourceVersion) });
     }
   }
 
   /** Logs a rejected write of an in-process client, which has no path. */
-  readonly addRejection = (call: RestRequest, error: unknown): void => {
+  readonly addRejection = (request: RestRequest, error: unknown): void => {
     if (!(error instanceof ApiError)) return;
-    const { verb, resource, subresource = '', namespace = '', name = '', value = null } = call;
+    const { verb, resource, subresource = '', namespace = '', name = '', value = null } = request;
     const record = {
-      ...this.#createRecord(this.#rest.clock.now(), call.userAgent),
-      user: call.user.name,
+      ...this.#createRecord(this.#deps.clock.now(), request.userAgent),
+      user: request.user.name,
       verb,
       group: resource.group,
       resource: resource.plural,
@@ -171,7 +171,7 @@ export class RequestLog {
     record.durationMs = Math.round((clock.monotonic() - startedAtMs) * 10) / 10;
     if (info.type === 'path') return;
     const { group, version, plural } = info;
-    const served = this.#rest.catalog.find(group, version, plural);
+    const served = this.#deps.resources.find(group, version, plural);
     record.group = group;
     record.resource = plural;
     record.kind ||= served?.kind ?? '';
@@ -180,9 +180,9 @@ export class RequestLog {
     record.name ||= info.name;
   }
 
-  async #run(rest: Rest, call: RestRequest, record: MutableRecord): Promise<RestReply> {
+  async #run(rest: Rest, request: RestRequest, record: MutableRecord): Promise<RestReply> {
     const revisionBefore = this.revision;
-    const reply = await rest.handle(call);
+    const reply = await rest.handle(request);
     let hasChanged = false;
     if (reply.type === 'list') {
       record.revision = reply.page.revision;
@@ -190,7 +190,7 @@ export class RequestLog {
     } else if (reply.type === 'status') {
       record.revision = this.revision;
       hasChanged = reply.code < 300;
-    } else if (reply.type === 'object' && isStored(call)) {
+    } else if (reply.type === 'object' && isStored(request)) {
       // Safe because the server serialized the object.
       const { name, resourceVersion } = JSON.parse(metadataText(reply.entry.bytes)) as ObjectMeta;
       // Safe because the field is optional. Most writes return their WriteResult.
@@ -199,8 +199,8 @@ export class RequestLog {
       if (resourceVersion !== undefined) record.revision = Number(resourceVersion);
       hasChanged = type ? type !== 'unchanged' : Number(resourceVersion) > revisionBefore;
     }
-    if (writeVerbs.includes(call.verb))
-      record.changed = hasChanged && isStored(call) && !dryRuns.has(record);
+    if (writeVerbs.includes(request.verb))
+      record.changed = hasChanged && isStored(request) && !dryRuns.has(record);
     return reply;
   }
 }
@@ -215,20 +215,20 @@ const dryRuns = new WeakSet<RequestRecord>();
 export const isDryRun = (record: RequestRecord): boolean => dryRuns.has(record);
 
 /** Records the parameters, and returns a request that also reports its decoded body. */
-function observed(call: RestRequest, record: MutableRecord): RestRequest {
-  const { query } = call;
-  if (call.subresource === 'exec') record.command = query.getAll('command');
-  if (!writeVerbs.includes(call.verb)) {
+function observed(request: RestRequest, record: MutableRecord): RestRequest {
+  const { query } = request;
+  if (request.subresource === 'exec') record.command = query.getAll('command');
+  if (!writeVerbs.includes(request.verb)) {
     const resourceVersion = query.get('resourceVersion');
     if (resourceVersion !== null) record.resourceVersion = resourceVersion;
-    return call;
+    return request;
   }
   record.hasPrecondition = false;
   if (query.has('dryRun')) dryRuns.add(record);
-  return withRequestChanges(call, {
+  return withRequestChanges(request, {
     noteBody: (body) => {
       noteBody(record, body);
-      call.noteBody?.(body);
+      request.noteBody?.(body);
     },
   });
 }

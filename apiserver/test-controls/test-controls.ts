@@ -2,7 +2,7 @@
 // validates all of its input.
 import { setMaxListeners } from 'node:events';
 import { InputError, fieldsOf } from '../../runtime/fields.js';
-import { formatOptionValue } from '../../store/index.js';
+import { formatOptionValue } from '../../runtime/option-validation.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
@@ -41,7 +41,7 @@ import type {
 } from './types.js';
 
 export interface TestControlsDeps {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly requestLog: RequestLog;
   /** The administrator's client. */
   readonly client: LocalClient;
@@ -95,8 +95,8 @@ export class TestControls {
 
   /** Returns an in-process client whose rejected writes are logged, so that reports show them. */
   client(user: UserInfo): LocalClient {
-    const { rest, requestLog, onWarning: onAnyWarning } = this.#deps;
-    return localClient(rest, user, { onAnyWarning, onRejectedWrite: requestLog.addRejection });
+    const { deps, requestLog, onWarning: onAnyWarning } = this.#deps;
+    return localClient(deps, user, { onAnyWarning, onRejectedWrite: requestLog.addRejection });
   }
 
   requests(query: unknown = {}): RequestRecord[] {
@@ -182,7 +182,7 @@ export class TestControls {
   }
 
   #recentRequests(): RequestRecord[] {
-    const since = new Date(this.#deps.rest.clock.now() - recentMs).toISOString();
+    const since = new Date(this.#deps.deps.clock.now() - recentMs).toISOString();
     return this.#deps.requestLog.find().filter(({ time, open }) => open || time >= since);
   }
 
@@ -217,7 +217,7 @@ export class TestControls {
 
   async settled(options: unknown = {}): Promise<void> {
     this.checkRunning();
-    const { rest, simulation, requestLog } = this.#deps;
+    const { deps, simulation, requestLog } = this.#deps;
     const defaults = { quietMs: 200, timeoutMs: defaultTimeoutMs };
     const durations = readDurations('settled', options, defaults);
     const rejected = new Set(this.#recentRequests().filter(isRejectedWrite).map(attemptOf));
@@ -227,7 +227,7 @@ export class TestControls {
       if (rejected.has(attemptOf(record))) retryCount += 1;
       rejected.add(attemptOf(record));
     });
-    await settle(rest, simulation, {
+    await settle(deps, simulation, {
       ...durations,
       signal: this.#stopped.signal,
       clients: {
@@ -300,7 +300,7 @@ export class TestControls {
   }
 
   #idle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
-    return waitUntilIdle(this.#deps.rest, simulation, { timeoutMs, signal: this.#stopped.signal });
+    return waitUntilIdle(this.#deps.deps, simulation, { timeoutMs, signal: this.#stopped.signal });
   }
 
   #controls(method: string): Controls {

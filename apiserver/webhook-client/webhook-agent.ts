@@ -4,7 +4,7 @@ import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import { createSecureContext, type ConnectionOptions } from 'node:tls';
-import { clientTlsOptions, serverNameOf } from '../../store/index.js';
+import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 import { verifySan } from './verify-san.js';
 
 /** How the webhook and this server authenticate each other. */

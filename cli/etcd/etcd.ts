@@ -7,13 +7,9 @@ import { isSecure } from '../../apiserver/flags/parser/url-parsers.js';
 import { tlsMaterial } from '../../apiserver/server/serving/etcd-listener.js';
 import { readListenerTls } from '../../apiserver/server/certs/listener-tls.js';
 import { openTransport } from '../../apiserver/server/storage-backend/peer-transport.js';
-import {
-  openMember,
-  startEtcdApi,
-  systemClock,
-  monitorEventLoopStalls,
-  type Member,
-} from '../../store/index.js';
+import { openMember, startEtcdApi, type Member } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
+import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
 import { describeFailure } from '../output/error-message.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';

@@ -8,12 +8,8 @@ import { ConsoleServer } from '../../console/console-server.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { requireFlag, parseArguments } from '../../apiserver/flags/parser/parse.js';
-import {
-  connectEtcd,
-  ensureDirectory,
-  systemClock,
-  type KeyValueStore,
-} from '../../store/index.js';
+import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
 import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { learnFlags } from './flags.js';
 import { createMemberLinks, createProcessControl } from './console-adapter.js';

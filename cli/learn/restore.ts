@@ -3,12 +3,8 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RestoreResult } from '../../console/processes.js';
-import {
-  restoreBackup,
-  statusOfBackup,
-  systemClock,
-  type KeyValueStore,
-} from '../../store/index.js';
+import { restoreBackup, statusOfBackup, type KeyValueStore } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
 import type { MemberProcess } from './member-process.js';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */

@@ -1,7 +1,8 @@
 // The log of a standalone server, on stderr: JSON lines, and cluster events in plain text.
 import { formatClusterEvent } from '../../apiserver/server/raft-event-messages.js';
 import { createLogger, type Log } from '../../apiserver/server/logger.js';
-import { systemClock, type ClusterEvent } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
+import type { ClusterEvent } from '../../store/index.js';
 
 export const logLine: Log = createLogger((line) => {
   process.stderr.write(`${JSON.stringify(line)}\n`);

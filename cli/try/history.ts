@@ -96,19 +96,19 @@ export class History {
           `${singular}.${group}`,
           `${plural}.${group}`,
         ]);
-    server.observeWrites((call, pending) => {
-      const isUser = this.#countIfUser(call);
-      const { resource, namespace, name, verb } = call;
-      if (resource.virtual || resource.kind === 'Event' || call.query.has('dryRun')) return;
+    server.observeWrites((request, pending) => {
+      const isUser = this.#countIfUser(request);
+      const { resource, namespace, name, verb } = request;
+      if (resource.virtual || resource.kind === 'Event' || request.query.has('dryRun')) return;
       if (isUser && verb === 'delete' && name !== undefined) {
         const scope = resource.scope === 'Namespaced' ? namespace : undefined;
         const entry = this.named(typeOf(resource), scope, name).at(-1);
         if (entry !== undefined) entry.deletedAtMs ??= performance.now();
       }
-      pending.then(this.#recordWrite.bind(this, call, isUser), () => undefined);
+      pending.then(this.#recordWrite.bind(this, request, isUser), () => undefined);
     });
-    server.observeReads((call, pending) => {
-      if (!this.#countIfUser(call) || !showsReadiness.test(call.resource.plural)) return;
+    server.observeReads((request, pending) => {
+      if (!this.#countIfUser(request) || !showsReadiness.test(request.resource.plural)) return;
       pending.then(
         () => this.waitTimesMs.push(performance.now()),
         () => undefined,
@@ -198,8 +198,8 @@ export class History {
     return isUser;
   }
 
-  #recordWrite(call: RestRequest, isUser: boolean, reply: RestReply): void {
-    const { resource, subresource, userAgent } = call;
+  #recordWrite(request: RestRequest, isUser: boolean, reply: RestReply): void {
+    const { resource, subresource, userAgent } = request;
     if (reply.type !== 'object' || (subresource ?? 'status') !== 'status') return;
     // Safe because the reply is an API object.
     const object = JSON.parse(new TextDecoder().decode(reply.entry.bytes)) as AnyObject;

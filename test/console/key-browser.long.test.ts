@@ -9,7 +9,8 @@ import { createKeyToResource } from '../../apiserver/server/serving/key-to-resou
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { connectEtcd, systemClock } from '../../store/index.js';
+import { connectEtcd } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
 import { startStore, type Store } from '../../store/start-store.js';
 import { freePorts } from '../support/free-ports.js';
 import { kinds } from '../support/kinds.js';

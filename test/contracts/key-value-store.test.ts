@@ -2,7 +2,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock, type KeyValueStore } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
+import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
 import { LocalStore } from '../../store/state/local-store.js';
 import { StateMachine } from '../../store/state/state-machine.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { systemClock } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
 
 const after = (delayMs: number): { fired: () => boolean; cancel: () => void } => {
   let hasFired = false;

@@ -4,7 +4,7 @@ import {
   monitorEventLoopStalls,
   type EventLoopStall,
 } from '../../runtime/event-loop-monitor.js';
-import type { Clock } from '../../store/index.js';
+import type { Clock } from '../../runtime/clock.js';
 
 /** A clock whose timers fire late, as they do when the event loop is blocked. */
 class LateClock implements Clock {

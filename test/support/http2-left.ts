@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Listener } from '../../apiserver/http/transport/listener.js';
 import type { RequestContext, Reply } from '../../apiserver/http/request-context.js';
 import { createCa } from '../../apiserver/pki/certificates.js';
-import { systemClock } from '../../store/index.js';
+import { systemClock } from '../../runtime/clock.js';
 
 const nowMs = systemClock.now();
 const day = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 86_400_000 };

@@ -53,7 +53,7 @@ export class RestFixture {
   readonly clock = new SteppedClock(Date.UTC(2026, 0, 1));
   readonly store: KeyValueStore;
   readonly deps: RestDeps;
-  readonly rest: RestHandler;
+  readonly handler: RestHandler;
   readonly warnings: string[] = [];
   private readonly aborter = new AbortController();
 
@@ -66,14 +66,14 @@ export class RestFixture {
     const layout = new KeyLayout();
     const caches = new WatchCaches(this.store, layout, this.clock);
     const types = loadBuiltInTypes();
-    const catalog = new ResourceRegistry(builtInResources(served));
+    const resources = new ResourceRegistry(builtInResources(served));
     const authorizer = new UnionAuthorizer([
       { type: 'AlwaysAllow', name: 'all', mode: alwaysAllow },
     ]);
     const admissionDeps = {
-      getEntry: createEntryGetter(catalog, caches),
-      listObjects: createEntryLister(catalog, caches),
-      iterateNamespace: createNamespaceIterator(catalog, caches),
+      getEntry: createEntryGetter(resources, caches),
+      listObjects: createEntryLister(resources, caches),
+      iterateNamespace: createNamespaceIterator(resources, caches),
       authorizer,
     };
     let uid = 0;
@@ -83,7 +83,7 @@ export class RestFixture {
       objects: new ObjectStore(this.store, caches),
       caches,
       layout,
-      catalog,
+      resources,
       types,
       validator: new Validator(types),
       admission: new AdmissionChain(defaultPlugins(admissionDeps)),
@@ -110,7 +110,7 @@ export class RestFixture {
       minWatchTimeoutMs: 30 * 60_000,
       newUid: () => `00000000-0000-4000-8000-${String(++uid).padStart(12, '0')}`,
     };
-    this.rest = new RestHandler(this.deps);
+    this.handler = new RestHandler(this.deps);
   }
 
   get signal(): AbortSignal {
@@ -130,7 +130,7 @@ export class RestFixture {
   }
 
   resource(request: TestRequest): Resource {
-    const found = this.deps.catalog.find(
+    const found = this.deps.resources.find(
       request.group ?? '',
       request.version ?? 'v1',
       request.resource,
@@ -162,7 +162,7 @@ export class RestFixture {
   }
 
   handle(verb: Verb, request: TestRequest): Promise<RestReply> {
-    return this.rest.handle(this.call(verb, request));
+    return this.handler.handle(this.call(verb, request));
   }
 
   async request(verb: Verb, request: TestRequest): Promise<TestResponse> {

@@ -27,7 +27,7 @@ const policies = new Set(Object.values(policyResourceByBinding));
 
 interface ParamAuthorizationDeps {
   readonly authorizer: Authorizer;
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly getEntry: EntryGetter;
 }
 
@@ -49,13 +49,13 @@ export const policyParamAuthorization = (deps: ParamAuthorizationDeps): Admissio
 async function policyError(
   { user, oldObject }: AdmissionRequest,
   policy: KubeObject,
-  { authorizer, catalog }: ParamAuthorizationDeps,
+  { authorizer, resources }: ParamAuthorizationDeps,
 ): Promise<FieldError | undefined> {
   const paramKind = getObject(policy, 'spec', 'paramKind');
   if (paramKind === undefined) return undefined;
   if (semanticDeepEqual(paramKind, getObject(oldObject, 'spec', 'paramKind'))) return undefined;
   const target = {
-    ...resolveParamResource(policy, catalog),
+    ...resolveParamResource(policy, resources),
     subresource: '',
     namespace: '*',
     name: '*',
@@ -72,7 +72,7 @@ async function policyError(
 async function bindingError(
   { resource, user, oldObject }: AdmissionRequest,
   binding: KubeObject,
-  { authorizer, catalog, getEntry }: ParamAuthorizationDeps,
+  { authorizer, resources, getEntry }: ParamAuthorizationDeps,
 ): Promise<FieldError | undefined> {
   const plural = ownValue(policyResourceByBinding, resource.plural);
   const paramRef = getObject(binding, 'spec', 'paramRef');
@@ -85,7 +85,7 @@ async function bindingError(
   const policy = (await getEntry({ group, version: 'v1', plural }, policyName))?.read();
   const [name, namespace] = [getString(paramRef, 'name'), getString(paramRef, 'namespace')];
   const verb = name === '' ? 'list' : 'get';
-  const target = { ...resolveParamResource(policy, catalog), subresource: '', namespace, name };
+  const target = { ...resolveParamResource(policy, resources), subresource: '', namespace, name };
   if ((await authorizer.authorize({ user, verb, resource: target, path: '' })).allowed)
     return undefined;
   const message =
@@ -99,11 +99,11 @@ async function bindingError(
  * Resolves the paramKind to a resource. An unknown policy or kind could later be anything, so it
  * resolves to wildcards.
  */
-function resolveParamResource(policy: KubeObject | undefined, catalog: ResourceRegistry) {
+function resolveParamResource(policy: KubeObject | undefined, resources: ResourceRegistry) {
   const paramKind = getObject(policy, 'spec', 'paramKind');
   if (paramKind === undefined) return { group: '*', version: '*', plural: '*' };
   const { group, version } = parseApiVersion(getString(paramKind, 'apiVersion'));
-  const plural = catalog.findKind(group, version, getString(paramKind, 'kind'))?.plural ?? '*';
+  const plural = resources.findKind(group, version, getString(paramKind, 'kind'))?.plural ?? '*';
   return { group, version, plural };
 }
 

@@ -15,7 +15,7 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { nameSuffix } from '../../apimachinery/generate-name.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { sleep, type Clock } from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { memoizeByEntry, type EntryGetter } from '../listers.js';
 import {

@@ -12,7 +12,7 @@ import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
 export interface ParamLookup {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly caches: WatchCaches;
 }
 
@@ -33,11 +33,11 @@ export async function resolveParams(
   { paramKind }: Policy,
   { params }: PolicyBinding,
   request: AdmissionRequest,
-  { catalog, caches }: ParamLookup,
+  { resources, caches }: ParamLookup,
 ): Promise<readonly (KubeObject | undefined)[] | PolicyConfigError> {
   if (paramKind === undefined || params === undefined) return [undefined];
   const { group, version } = parseApiVersion(paramKind.apiVersion);
-  const resource = catalog.findKind(group, version, paramKind.kind);
+  const resource = resources.findKind(group, version, paramKind.kind);
   if (resource === undefined)
     return configError(
       'policy',

@@ -10,7 +10,7 @@ import type { ClientId } from './client-address.js';
 import { getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import { systemTimeMs } from '../../../store/index.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
 export type Identity =

@@ -19,7 +19,7 @@ import { TtlCache } from '../../../runtime/ttl-cache.js';
 import { checkResponseKind } from '../../webhook-client/response-kind.js';
 import { callWithRetry } from '../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { ClientId } from './client-address.js';
 import { withAuthenticatedGroup } from './implied-groups.js';
 import type { AudienceAwareAuthenticator, TokenAuthResult } from './bearer-token.js';

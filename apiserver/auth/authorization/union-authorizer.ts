@@ -2,7 +2,7 @@
 // or denies the request. Members of system:masters are always allowed, so that an administrator can
 // repair broken rules.
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { MetricFamily } from '../../../store/index.js';
+import type { MetricFamily } from '../../../runtime/metrics.js';
 import type { Attributes, Decision, ResolvedRules } from './authorizer.js';
 import type { Mode } from './always-allow-deny.js';
 

@@ -42,8 +42,8 @@ const getRequesterExtra = (request: KubeObject): UserInfo['extra'] =>
 export const csrApproverName = 'certificatesigningrequest-approving-controller';
 
 export async function startCsrApprover(context: ControllerContext): Promise<void> {
-  const { rest, clock } = context;
-  const client = controllerClient(rest, 'certificate-controller');
+  const { deps, clock } = context;
+  const client = controllerClient(deps, 'certificate-controller');
   await watchCsrs(context, async (request) => {
     if (getString(request, 'spec', 'signerName') !== kubeletClientSigner) return;
     if (hasCsrCondition(request, 'Approved') || hasCsrCondition(request, 'Denied')) return;
@@ -71,7 +71,7 @@ export async function startCsrApprover(context: ControllerContext): Promise<void
       };
       const target = { ...csrResource, namespace: '', name: '' };
       const attributes: Attributes = { user, verb: 'create', resource: target, path: '' };
-      return (await rest.authorizer.authorize(attributes)).allowed;
+      return (await deps.authorizer.authorize(attributes)).allowed;
     };
     let permission: CsrApprovalSubresource | undefined;
     for (const candidate of csrApprovalSubresources(user.name, x509Request))

@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { cacheOf } from '../../rest/rest-deps.js';
-import { sleep } from '../../../store/index.js';
+import { sleep } from '../../../runtime/clock.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { certificatesGroup } from './csr-helpers.js';
@@ -29,11 +29,11 @@ async function cleanEachHour(context: ControllerContext): Promise<void> {
   }
 }
 
-async function clean({ rest, clock }: ControllerContext): Promise<void> {
-  const resource = rest.catalog.find(certificatesGroup, 'v1', 'certificatesigningrequests');
+async function clean({ deps, clock }: ControllerContext): Promise<void> {
+  const resource = deps.resources.find(certificatesGroup, 'v1', 'certificatesigningrequests');
   if (resource === undefined) return;
-  const client = controllerClient(rest, 'certificate-controller');
-  const cache = cacheOf(rest, resource);
+  const client = controllerClient(deps, 'certificate-controller');
+  const cache = cacheOf(deps, resource);
   await cache.ready({ type: 'any' });
   for (const entry of cache.all()) {
     await yieldBeforeItem(entry.sizeBytes);

@@ -19,17 +19,17 @@ export async function watchCsrs(
   context: ControllerContext,
   reconcile: (request: KubeObject) => Promise<void>,
 ): Promise<void> {
-  const { rest } = context;
-  const resource = rest.catalog.find(certificatesGroup, 'v1', 'certificatesigningrequests');
+  const { deps } = context;
+  const resource = deps.resources.find(certificatesGroup, 'v1', 'certificatesigningrequests');
   if (resource === undefined) return;
   const reconcileByName = async (name: string): Promise<void> => {
-    const entry = await cacheOf(rest, resource).get(name, { type: 'fresh' });
+    const entry = await cacheOf(deps, resource).get(name, { type: 'fresh' });
     if (entry !== undefined) await reconcile(entry.read());
   };
   const queue = new WorkQueue(reconcileByName, context);
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, resource),
+    cache: () => cacheOf(deps, resource),
     onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },

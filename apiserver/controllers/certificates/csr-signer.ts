@@ -24,9 +24,9 @@ const yearSeconds = 365 * 24 * 3600;
 const backdateMs = 5 * 60 * 1000;
 
 export async function startCsrSigner(context: ControllerContext): Promise<void> {
-  const { rest, clock, signRequested } = context;
+  const { deps, clock, signRequested } = context;
   if (signRequested === undefined) return;
-  const client = controllerClient(rest, 'certificate-controller');
+  const client = controllerClient(deps, 'certificate-controller');
   await watchCsrs(context, async (request) => {
     const signerName = getString(request, 'spec', 'signerName');
     const needsSigning =

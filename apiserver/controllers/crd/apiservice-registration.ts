@@ -33,14 +33,14 @@ interface CrdEntry {
 }
 
 export class CrdApiServiceRegistrar {
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #observed: ObservedCrds;
   readonly #queue: WorkQueue<GroupVersion>;
   /** Keyed by CRD name. */
   readonly #crds = new Map<string, CrdEntry>();
 
   constructor(context: ControllerContext, observed: ObservedCrds) {
-    this.#rest = context.rest;
+    this.#deps = context.deps;
     this.#observed = observed;
     const reconcile = async (served: GroupVersion): Promise<void> => {
       await observed.synced();
@@ -66,12 +66,12 @@ export class CrdApiServiceRegistrar {
    * ones.
    */
   #watchApiServices(context: ControllerContext): void {
-    const { catalog } = this.#rest;
+    const { resources } = this.#deps;
     startInformer({
       ...context,
       cache: () => {
-        const resource = catalog.find('apiregistration.k8s.io', 'v1', 'apiservices');
-        return resource && cacheOf(this.#rest, resource);
+        const resource = resources.find('apiregistration.k8s.io', 'v1', 'apiservices');
+        return resource && cacheOf(this.#deps, resource);
       },
       onChange: ({ path, before, after }) => {
         if (before === undefined || after === undefined) this.#enqueue(path);
@@ -90,9 +90,9 @@ export class CrdApiServiceRegistrar {
     const preconditions = (): readonly WritePrecondition[] => [
       this.#buildPrecondition(name, isNeeded),
     ];
-    const client = loopbackClient(this.#rest, 'crd-autoregister', preconditions);
+    const client = loopbackClient(this.#deps, 'crd-autoregister', preconditions);
     if (isNeeded) {
-      await ensureApiService(client, customApiService(served, formatTime(this.#rest.clock.now())));
+      await ensureApiService(client, customApiService(served, formatTime(this.#deps.clock.now())));
       return;
     }
     const service = { apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', name };
@@ -106,7 +106,7 @@ export class CrdApiServiceRegistrar {
   #findServingCrd(service: string): KeyCondition | undefined {
     for (const [name, { names, revision }] of this.#crds) {
       if (!names.has(service)) continue;
-      return { key: this.#rest.layout.key(this.#observed.resource, undefined, name), revision };
+      return { key: this.#deps.layout.key(this.#observed.resource, undefined, name), revision };
     }
     return undefined;
   }
@@ -118,7 +118,7 @@ export class CrdApiServiceRegistrar {
   #buildPrecondition(service: string, isNeeded: boolean): WritePrecondition {
     const crd = this.#findServingCrd(service);
     if (isNeeded !== (crd !== undefined)) throw notFound(this.#observed.resource, service);
-    return requireUnchanged(crd ?? noNewerCrds(this.#rest, this.#observed));
+    return requireUnchanged(crd ?? noNewerCrds(this.#deps, this.#observed));
   }
 }
 

@@ -10,8 +10,8 @@ import { getCrdResource } from './crd-serving.js';
 
 /** Resolves once every existing CRD has been delivered to the controllers. */
 export async function startCrdControllers(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const crdResource = getCrdResource(rest);
+  const { deps } = context;
+  const crdResource = getCrdResource(deps);
   let revision = 0;
   const observed = { resource: crdResource, synced: () => synced, revision: () => revision };
   const establisher = new CrdEstablisher(context, observed);
@@ -19,7 +19,7 @@ export async function startCrdControllers(context: ControllerContext): Promise<v
   const registrar = new CrdApiServiceRegistrar(context, observed);
   const { synced } = startInformer({
     ...context,
-    cache: () => cacheOf(rest, crdResource),
+    cache: () => cacheOf(deps, crdResource),
     onChange: ({ path, after }) => {
       revision = Math.max(revision, after?.revision ?? 0);
       const object = after?.read();

@@ -15,11 +15,11 @@ import type { StoredEntry } from '../../storage/cache/entry.js';
 import { startInformer } from '../../storage/informer.js';
 
 /** Resolves when every established CRD is served. */
-export const serveCrds = (rest: RestDeps, signal: AbortSignal): Promise<void> =>
-  new CrdServer(rest, getCrdResource(rest), signal).start();
+export const serveCrds = (deps: RestDeps, signal: AbortSignal): Promise<void> =>
+  new CrdServer(deps, getCrdResource(deps), signal).start();
 
-export function getCrdResource({ catalog }: RestDeps): Resource {
-  const crdResource = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
+export function getCrdResource({ resources }: RestDeps): Resource {
+  const crdResource = resources.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
   if (crdResource === undefined) throw new Error('customresourcedefinitions are not served');
   return crdResource;
 }
@@ -38,7 +38,7 @@ interface ServedCrd {
 }
 
 class CrdServer {
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #crdResource: Resource;
   readonly #signal: AbortSignal;
   readonly #served = new Map<string, ServedCrd>();
@@ -46,18 +46,20 @@ class CrdServer {
   /** The built-in group versions, which a CRD must not shadow. */
   readonly #builtIn: ReadonlySet<string>;
 
-  constructor(rest: RestDeps, crdResource: Resource, signal: AbortSignal) {
-    this.#rest = rest;
+  constructor(deps: RestDeps, crdResource: Resource, signal: AbortSignal) {
+    this.#deps = deps;
     this.#crdResource = crdResource;
     this.#signal = signal;
-    this.#builtIn = new Set(rest.catalog.all().map(({ group, version }) => `${group}/${version}`));
+    this.#builtIn = new Set(
+      deps.resources.all().map(({ group, version }) => `${group}/${version}`),
+    );
   }
 
   /** Starts watching. Resolves once all existing CRDs have been processed. */
   start(): Promise<void> {
     return startInformer({
-      cache: () => cacheOf(this.#rest, this.#crdResource),
-      clock: this.#rest.clock,
+      cache: () => cacheOf(this.#deps, this.#crdResource),
+      clock: this.#deps.clock,
       signal: this.#signal,
       costFactor: crdWorkFactor,
       onChange: ({ path, after }) => {
@@ -79,7 +81,7 @@ class CrdServer {
     this.#states.set(name, { key, revision, isTerminating });
     this.#serve(name, object);
     // Discovery reflects the terminating state.
-    if (isTerminating !== wasTerminating) this.#rest.catalog.bumpGeneration();
+    if (isTerminating !== wasTerminating) this.#deps.resources.bumpGeneration();
   }
 
   #serve(name: string, object: KubeObject): void {
@@ -97,10 +99,10 @@ class CrdServer {
     ]);
     if (this.#served.get(name)?.source === source) return;
     this.#unregister(name);
-    const { catalog, types, caches, convertByWebhook } = this.#rest;
+    const { resources: registry, types, caches, convertByWebhook } = this.#deps;
     const served = { ...definition, typeKind: this.#typeKindOf(definition) };
     const create =
-      this.#rest.skipsConversionWebhooks === true ? buildStoredCrdResources : buildCrdResources;
+      this.#deps.skipsConversionWebhooks === true ? buildStoredCrdResources : buildCrdResources;
     const built = create(served, {
       types,
       convertByWebhook,
@@ -110,7 +112,7 @@ class CrdServer {
     const resources = built.rows.filter(
       ({ group, version }) => !this.#builtIn.has(`${group}/${version}`),
     );
-    catalog.put(resources);
+    registry.put(resources);
     for (const resource of resources) caches.for(resource);
     this.#served.set(name, { definition: served, built, source });
   }
@@ -130,9 +132,9 @@ class CrdServer {
     const served = this.#served.get(name);
     if (served === undefined) return;
     this.#served.delete(name);
-    const { catalog, types, caches } = this.#rest;
+    const { resources, types, caches } = this.#deps;
     const { definition, built } = served;
-    catalog.remove(definition.group, definition.names.plural);
+    resources.remove(definition.group, definition.names.plural);
     for (const resource of built.rows) caches.remove(resource);
     for (const type of built.types.keys()) types.delete(type);
   }

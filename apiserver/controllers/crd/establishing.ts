@@ -40,7 +40,7 @@ interface KnownCrd {
 }
 
 export class CrdEstablisher {
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #observed: ObservedCrds;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
@@ -50,10 +50,10 @@ export class CrdEstablisher {
   #preconditions: readonly WritePrecondition[] = [];
 
   constructor(context: ControllerContext, observed: ObservedCrds) {
-    const { rest } = context;
-    this.#rest = rest;
+    const { deps } = context;
+    this.#deps = deps;
     this.#observed = observed;
-    this.#client = loopbackClient(rest, 'crd-names', () => this.#preconditions);
+    this.#client = loopbackClient(deps, 'crd-names', () => this.#preconditions);
     const reconcile = async (group: string): Promise<void> => {
       await observed.synced();
       await this.#reconcileGroup(group);
@@ -101,7 +101,7 @@ export class CrdEstablisher {
   }
 
   async #reconcileCrd(name: string): Promise<void> {
-    const now = formatTime(this.#rest.clock.now());
+    const now = formatTime(this.#deps.clock.now());
     const change = (object: KubeObject): boolean => {
       this.#preconditions = [this.#noNewerCrdPrecondition(name)];
       const crd = parseCrd(object);
@@ -138,7 +138,7 @@ export class CrdEstablisher {
    * accepting names.
    */
   #noNewerCrdPrecondition(name: string): WritePrecondition {
-    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#rest, this.#observed));
+    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#deps, this.#observed));
   }
 }
 

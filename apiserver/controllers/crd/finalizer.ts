@@ -25,7 +25,7 @@ import type { WritePrecondition } from '../../storage/preconditions.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
 export class CrdFinalizer {
-  readonly #rest: RestDeps;
+  readonly #deps: RestDeps;
   readonly #crdResource: Resource;
   readonly #context: ControllerContext;
   readonly #client: LocalClient;
@@ -36,13 +36,13 @@ export class CrdFinalizer {
   readonly #waiting = new Map<string, string>();
 
   constructor(context: ControllerContext, crdResource: Resource) {
-    const { rest, signal } = context;
-    this.#rest = rest;
+    const { deps, signal } = context;
+    this.#deps = deps;
     this.#crdResource = crdResource;
     this.#context = context;
-    this.#client = loopbackClient(rest, 'crd-finalizer');
+    this.#client = loopbackClient(deps, 'crd-finalizer');
     this.#queue = new WorkQueue((name) => this.#finalize(name), context);
-    const stop = rest.caches.observe((path) => {
+    const stop = deps.caches.observe((path) => {
       const name = this.#waiting.get(path);
       if (name !== undefined) this.#queue.add(name, name);
     });
@@ -54,8 +54,8 @@ export class CrdFinalizer {
   }
 
   async #finalize(name: string): Promise<void> {
-    const { layout } = this.#rest;
-    const object = cacheOf(this.#rest, this.#crdResource).at(name)?.read();
+    const { layout } = this.#deps;
+    const object = cacheOf(this.#deps, this.#crdResource).at(name)?.read();
     if (object === undefined || !needsFinalizing(object)) return;
     const stored = this.#storageResource(object);
     if (!isConditionTrue(object, 'Established') || stored === undefined) {
@@ -65,14 +65,14 @@ export class CrdFinalizer {
     const path = layout.path(stored);
     this.#waiting.set(path, name);
     await this.#updateCondition(name, inProgress);
-    const seen = await cacheOf(this.#rest, this.#crdResource).get(name, { type: 'fresh' });
+    const seen = await cacheOf(this.#deps, this.#crdResource).get(name, { type: 'fresh' });
     // The CRD no longer exists or a cluster reset restored it, so there is nothing to wait for.
     if (seen?.read().metadata.deletionTimestamp === undefined) {
       this.#waiting.delete(path);
       return;
     }
     const precondition = whileUnchanged(this.#crdResource, name, seen);
-    const remaining = await bulkDelete(this.#rest, this.#deletionClient(stored, precondition), [
+    const remaining = await bulkDelete(this.#deps, this.#deletionClient(stored, precondition), [
       stored,
     ]);
     // The removal of a remaining object queues the CRD again.
@@ -90,7 +90,7 @@ export class CrdFinalizer {
    * that version is not served, returns a temporary descriptor.
    */
   #storageResource(object: KubeObject): Resource | undefined {
-    const { caches, convertByWebhook, types } = this.#rest;
+    const { caches, convertByWebhook, types } = this.#deps;
     const { stored } = buildCrdResources(parseCrd(object), {
       types,
       definition: () => undefined,
@@ -105,7 +105,7 @@ export class CrdFinalizer {
 
   /** Returns the served custom resource. Ignores a built-in resource that shadows it. */
   #servedResource({ group, version, plural }: Resource): Resource | undefined {
-    const resource = this.#rest.catalog.find(group, version, plural);
+    const resource = this.#deps.resources.find(group, version, plural);
     return resource?.isCustom === true ? resource : undefined;
   }
 
@@ -115,15 +115,15 @@ export class CrdFinalizer {
    * deleted.
    */
   #deletionClient(stored: Resource, precondition: WritePrecondition): LocalClient {
-    const catalog = this.#servedResource(stored)
-      ? this.#rest.catalog
+    const resources = this.#servedResource(stored)
+      ? this.#deps.resources
       : new ResourceRegistry([stored]);
-    const rest = { ...this.#rest, catalog, admission: new AdmissionChain([]) };
+    const rest = { ...this.#deps, resources, admission: new AdmissionChain([]) };
     return loopbackClient(rest, 'crd-finalizer', () => [precondition]);
   }
 
   async #updateCondition(name: string, condition: Condition): Promise<void> {
-    const now = formatTime(this.#rest.clock.now());
+    const now = formatTime(this.#deps.clock.now());
     const update = (object: KubeObject): boolean =>
       object.metadata.deletionTimestamp !== undefined && setCondition(object, now, condition);
     await ignoreNotFoundOrConflict(
@@ -136,7 +136,7 @@ export class CrdFinalizer {
     resourceVersion: string | undefined,
     condition: Condition,
   ): Promise<void> {
-    const now = formatTime(this.#rest.clock.now());
+    const now = formatTime(this.#deps.clock.now());
     const removeFinalizer = (object: KubeObject): boolean => {
       setCondition(object, now, condition);
       const otherFinalizers = (object.metadata.finalizers ?? []).filter(

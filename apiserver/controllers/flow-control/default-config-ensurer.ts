@@ -15,7 +15,7 @@ import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import { sleep } from '../../../store/index.js';
+import { sleep } from '../../../runtime/clock.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
@@ -27,19 +27,19 @@ const intervalMs = 60_000;
 
 /** Runs until aborted. Startup does not wait for it, because bootstrap writes the defaults. */
 export async function ensureDefaultFlowControl(context: ControllerContext): Promise<void> {
-  const queue = new WorkQueue(() => reconcileAll(context.rest), context, 1);
+  const queue = new WorkQueue(() => reconcileAll(context.deps), context, 1);
   while (!context.signal.aborted) {
     queue.add('all', undefined);
     await sleep(context.clock, intervalMs, context.signal);
   }
 }
 
-async function reconcileAll(rest: RestDeps): Promise<void> {
-  const all = bootstrapFlowControlObjects(formatTime(rest.clock.now()));
+async function reconcileAll(deps: RestDeps): Promise<void> {
+  const all = bootstrapFlowControlObjects(formatTime(deps.clock.now()));
   for (const plural of ['prioritylevelconfigurations', 'flowschemas']) {
-    const resource = rest.catalog.find(flowControlGroup, 'v1', plural);
+    const resource = deps.resources.find(flowControlGroup, 'v1', plural);
     if (resource === undefined) continue;
-    const cache = cacheOf(rest, resource);
+    const cache = cacheOf(deps, resource);
     await cache.ready({ type: 'fresh' });
     const desired = new Map(
       all
@@ -48,20 +48,20 @@ async function reconcileAll(rest: RestDeps): Promise<void> {
     );
     for (const entry of cache.all()) {
       await yieldBeforeItem(entry.sizeBytes);
-      await reconcile(rest, resource, entry.read(), desired.get(entry.name));
+      await reconcile(deps, resource, entry.read(), desired.get(entry.name));
       desired.delete(entry.name);
     }
-    if (desired.size > 0) await seed(rest, [...desired.values()]);
+    if (desired.size > 0) await seed(deps, [...desired.values()]);
   }
 }
 
 async function reconcile(
-  rest: RestDeps,
+  deps: RestDeps,
   resource: Resource,
   found: KubeObject,
   desired: KubeObject | undefined,
 ): Promise<void> {
-  const client = loopbackClient(rest, manager);
+  const client = loopbackClient(deps, manager);
   const { name = '', uid = '', resourceVersion } = found.metadata;
   const annotatedAutoUpdate = parseAutoUpdate(found);
   if (desired === undefined) {

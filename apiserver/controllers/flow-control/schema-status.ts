@@ -15,16 +15,16 @@ import { flowControlGroup } from './default-config-ensurer.js';
 const manager = 'api-priority-and-fairness-config-consumer-v1';
 
 export function runFlowSchemaStatus(context: ControllerContext): void {
-  const { rest, clock } = context;
-  const schemas = rest.catalog.find(flowControlGroup, 'v1', 'flowschemas');
-  const levels = rest.catalog.find(flowControlGroup, 'v1', 'prioritylevelconfigurations');
+  const { deps, clock } = context;
+  const schemas = deps.resources.find(flowControlGroup, 'v1', 'flowschemas');
+  const levels = deps.resources.find(flowControlGroup, 'v1', 'prioritylevelconfigurations');
   if (schemas === undefined || levels === undefined) return;
-  const client = loopbackClient(rest, manager);
+  const client = loopbackClient(deps, manager);
   const reconcile = async (name: string): Promise<void> => {
-    const schema = (await cacheOf(rest, schemas).get(name, { type: 'fresh' }))?.read();
+    const schema = (await cacheOf(deps, schemas).get(name, { type: 'fresh' }))?.read();
     if (schema === undefined) return;
     const level = priorityLevelName(schema);
-    const exists = (await cacheOf(rest, levels).get(level, { type: 'fresh' })) !== undefined;
+    const exists = (await cacheOf(deps, levels).get(level, { type: 'fresh' })) !== undefined;
     const now = formatTime(clock.now());
     const updateCondition = (object: KubeObject): boolean =>
       priorityLevelName(object) === level &&
@@ -38,7 +38,7 @@ export function runFlowSchemaStatus(context: ControllerContext): void {
   const levelBySchema = new Map<string, string>();
   startInformer({
     ...context,
-    cache: () => cacheOf(rest, schemas),
+    cache: () => cacheOf(deps, schemas),
     onChange: ({ path, after }) => {
       if (after === undefined) {
         levelBySchema.delete(path);
@@ -50,7 +50,7 @@ export function runFlowSchemaStatus(context: ControllerContext): void {
   });
   startInformer({
     ...context,
-    cache: () => cacheOf(rest, levels),
+    cache: () => cacheOf(deps, levels),
     onChange: ({ path, before, after }) => {
       if (before !== undefined && after !== undefined) return;
       for (const [name, level] of levelBySchema) if (level === path) queue.add(name, name);

@@ -9,7 +9,8 @@ import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Codec } from '../../storage/codec.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../../storage/keys.js';
-import { sleep, prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
+import { sleep } from '../../../runtime/clock.js';
+import { prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
 import type { ControllerContext } from './types.js';
 import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
@@ -29,16 +30,16 @@ const pageSize = 5_000;
 const maxErrorsPerResource = 100;
 
 export async function bulkDelete(
-  rest: RestDeps,
+  deps: RestDeps,
   client: LocalClient,
   kinds: readonly Resource[],
   namespace?: string,
 ): Promise<RemainingObject[]> {
   const remaining: RemainingObject[] = [];
   const errorCounts = new Map<Resource, number>();
-  await inParallel(listObjectRefs(rest, kinds, namespace), async (ref) => {
+  await inParallel(listObjectRefs(deps, kinds, namespace), async (ref) => {
     const path = pathOf(ref.resource, ref.namespace, ref.name);
-    const entry = cacheOf(rest, ref.resource).at(path);
+    const entry = cacheOf(deps, ref.resource).at(path);
     await yieldBeforeItem(entry?.sizeBytes);
     const { resource } = ref;
     const finalizers = terminatingFinalizers(entry);
@@ -47,7 +48,7 @@ export async function bulkDelete(
       return;
     }
     if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
-    const survivor = await deleteOne(rest, client, ref);
+    const survivor = await deleteOne(deps, client, ref);
     if (survivor === undefined) return;
     remaining.push(survivor);
     if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
@@ -101,7 +102,7 @@ const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
 
 /** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(
-  rest: RestDeps,
+  deps: RestDeps,
   client: LocalClient,
   ref: ObjectRef,
 ): Promise<RemainingObject | undefined> {
@@ -115,7 +116,7 @@ async function deleteOne(
       return { resource, finalizers: [], deletionError: error };
     if (code === 404) return undefined;
     // An undecodable value has no finalizers, and its key would block the namespace forever.
-    if (code === 500 && (await removeUnreadable(rest, ref))) return undefined;
+    if (code === 500 && (await removeUnreadable(deps, ref))) return undefined;
     if (error instanceof ApiError && !affectsAllDeletions(error))
       return { resource, finalizers: [], deletionError: error };
     throw error;
@@ -137,14 +138,14 @@ const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
  * was just rewritten.
  */
 async function removeUnreadable(
-  rest: RestDeps,
+  deps: RestDeps,
   { resource, namespace, name }: ObjectRef,
 ): Promise<boolean> {
-  const key = encodeKey(rest.layout.key(resource, namespace, name));
-  const [found] = (await mapStoreErrors(rest.store.range({ key }))).kvs;
-  if (found === undefined || isDecodable(cacheOf(rest, resource).kind.codec, found)) return false;
+  const key = encodeKey(deps.layout.key(resource, namespace, name));
+  const [found] = (await mapStoreErrors(deps.store.range({ key }))).kvs;
+  if (found === undefined || isDecodable(cacheOf(deps, resource).kind.codec, found)) return false;
   const { succeeded } = await mapStoreErrors(
-    rest.store.txn({
+    deps.store.txn({
       compare: [{ key, target: 'mod', result: 'equal', number: found.modRevision }],
       success: [{ type: 'delete', key }],
       failure: [],
@@ -163,26 +164,26 @@ function isDecodable(codec: Codec, { value, modRevision }: KeyValue): boolean {
 }
 
 async function* listObjectRefs(
-  rest: RestDeps,
+  deps: RestDeps,
   kinds: readonly Resource[],
   namespace: string | undefined,
 ): AsyncGenerator<ObjectRef> {
   // Most resources have no objects here, so all first pages are fetched concurrently.
   const first = await Promise.all(
     kinds.map((resource) => {
-      const prefix = rest.layout.prefix(resource, namespace);
-      return fetchKeyPage(rest, prefix, prefix);
+      const prefix = deps.layout.prefix(resource, namespace);
+      return fetchKeyPage(deps, prefix, prefix);
     }),
   );
   for (const [index, resource] of kinds.entries()) {
-    const prefix = rest.layout.prefix(resource);
+    const prefix = deps.layout.prefix(resource);
     for (let page = first[index]; page !== undefined;) {
       for (const key of page.keys) yield refAt(resource, key.slice(prefix.length));
       const { next } = page;
       page =
         next === undefined
           ? undefined
-          : await fetchKeyPage(rest, rest.layout.prefix(resource, namespace), next);
+          : await fetchKeyPage(deps, deps.layout.prefix(resource, namespace), next);
     }
   }
 }
@@ -193,10 +194,10 @@ interface Page {
   readonly next: string | undefined;
 }
 
-async function fetchKeyPage(rest: RestDeps, prefix: string, from: string): Promise<Page> {
+async function fetchKeyPage(deps: RestDeps, prefix: string, from: string): Promise<Page> {
   const end = prefixEnd(encodeKey(prefix));
   const query = { key: encodeKey(from), end, keysOnly: true, limit: pageSize };
-  const { kvs, more } = await mapStoreErrors(rest.store.range(query));
+  const { kvs, more } = await mapStoreErrors(deps.store.range(query));
   const keys = kvs.map(({ key }) => decodeKey(key));
   return { keys, next: more ? `${keys.at(-1) ?? from}\0` : undefined };
 }

@@ -19,10 +19,10 @@ import {
  * to which the default RBAC roles are bound.
  */
 export const controllerClient = (
-  rest: RestDeps,
+  deps: RestDeps,
   name: string,
   preconditions?: RestRequest['guards'],
-): LocalClient => localClient(rest, controllerUser(name), { manager: name, guards: preconditions });
+): LocalClient => localClient(deps, controllerUser(name), { manager: name, guards: preconditions });
 
 export const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -33,10 +33,10 @@ export const controllerUser = (name: string): UserInfo => ({
 
 /** Returns a client with the API server's own identity, for its built-in controllers. */
 export const loopbackClient = (
-  rest: RestDeps,
+  deps: RestDeps,
   name: string,
   preconditions?: RestRequest['guards'],
-): LocalClient => localClient(rest, apiServer, { manager: name, guards: preconditions });
+): LocalClient => localClient(deps, apiServer, { manager: name, guards: preconditions });
 
 /** Identifies one object for a controller and its client. */
 export interface ObjectRef {

@@ -2,13 +2,8 @@
 // etcd, the holder of a lease does. A partitioned leader may briefly overlap with its successor,
 // which is safe because controller writes are fenced.
 import { setMaxListeners } from 'node:events';
-import {
-  leaderTermKey,
-  StoreError,
-  type Clock,
-  type MemberApi,
-  type Txn,
-} from '../../../store/index.js';
+import { leaderTermKey, StoreError, type MemberApi, type Txn } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import { FencedStore, type Fence } from '../../storage/fence.js';
 
@@ -24,12 +19,12 @@ export interface Leadership {
 }
 
 /** Returns dependencies whose writes can be applied only in the current term of `leadership`. */
-export function fenceToCurrentTerm(rest: RestDeps, leadership: Leadership): RestDeps {
+export function fenceToCurrentTerm(deps: RestDeps, leadership: Leadership): RestDeps {
   const fence = leadership.fence();
   return {
-    ...rest,
-    store: new FencedStore(rest.store, fence),
-    objects: rest.objects.fencedBy(fence),
+    ...deps,
+    store: new FencedStore(deps.store, fence),
+    objects: deps.objects.fencedBy(fence),
   };
 }
 

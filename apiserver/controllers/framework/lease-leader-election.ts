@@ -2,13 +2,8 @@
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
 // that it rarely overlaps with its successor. Its writes require that it still holds the key.
 import assert from 'node:assert/strict';
-import {
-  sleep,
-  StoreError,
-  type Clock,
-  type KeyValueStore,
-  type Revision,
-} from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
+import { StoreError, type KeyValueStore, type Revision } from '../../../store/index.js';
 import type { Fence } from '../../storage/fence.js';
 import { isTimeout, type Leadership } from './leader-election.js';
 

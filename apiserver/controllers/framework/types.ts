@@ -3,7 +3,7 @@ import type { ServerAddress } from '../../bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { CsrSigner } from '../../pki/pki.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { AggregatedApis } from './aggregated-apis.js';
 
 export interface Controller {
@@ -24,7 +24,7 @@ export interface Controller {
 }
 
 export interface ControllerContext extends ControllerSettings {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly clock: Clock;
   /** Aborts when the server stops or loses leadership. */
   readonly signal: AbortSignal;

@@ -2,7 +2,7 @@
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
-import { sleep } from '../../../store/index.js';
+import { sleep } from '../../../runtime/clock.js';
 import {
   resourcesWithVerbs,
   type AggregatedApis,

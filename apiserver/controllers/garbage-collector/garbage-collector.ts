@@ -40,7 +40,7 @@ export const startGarbageCollector = (context: ControllerContext): Promise<void>
 
 class GarbageCollector {
   private readonly context: ControllerContext;
-  private readonly rest: RestDeps;
+  private readonly deps: RestDeps;
   private readonly client: DependentClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
@@ -56,11 +56,11 @@ class GarbageCollector {
   private generation = 0;
 
   constructor(context: ControllerContext) {
-    const { rest, aggregatedApis, signal } = context;
+    const { deps, aggregatedApis, signal } = context;
     this.context = context;
-    this.rest = rest;
+    this.deps = deps;
     this.client = new DependentClient(
-      controllerClient(rest, controllerName),
+      controllerClient(deps, controllerName),
       aggregatedApis?.client(controllerUser(controllerName), signal),
     );
     this.queue = new WorkQueue((item) => this.reconcile(item), context, defaultConcurrency);
@@ -105,9 +105,9 @@ class GarbageCollector {
 
   /** Starts watching resources that are not watched yet. CRDs add resources at run time. */
   private async watchNewResources(): Promise<void> {
-    const { catalog, layout } = this.rest;
-    this.generation = catalog.generation;
-    for (const resource of catalog.all()) {
+    const { resources, layout } = this.deps;
+    this.generation = resources.generation;
+    for (const resource of resources.all()) {
       const path = layout.path(resource);
       if (!isDeletable(resource) || this.watchedPaths.has(path)) continue;
       if (this.context.signal.aborted) return;
@@ -118,16 +118,16 @@ class GarbageCollector {
 
   /** Watches by storage path, because the resource that serves it may be replaced or removed. */
   private async watchPath(path: string): Promise<void> {
-    const { catalog, layout } = this.rest;
+    const { resources, layout } = this.deps;
     let served: Resource | undefined;
     const { synced, ended } = startInformer({
       ...this.context,
       cache: () => {
-        const now = catalog
+        const now = resources
           .all()
           .find((candidate) => isDeletable(candidate) && layout.path(candidate) === path);
         served = now ?? served;
-        return now && cacheOf(this.rest, now);
+        return now && cacheOf(this.deps, now);
       },
       onChange: (change) => {
         if (served !== undefined) this.onChange(served, change);
@@ -138,7 +138,7 @@ class GarbageCollector {
   }
 
   private onChange(resource: Resource, { before, after }: InformerEvent): void {
-    if (this.rest.catalog.generation !== this.generation) void this.watchNewResources();
+    if (this.deps.resources.generation !== this.generation) void this.watchNewResources();
     if (after !== undefined) {
       this.onUpsert(resource, after, before);
       return;
@@ -361,13 +361,13 @@ class GarbageCollector {
   private cached(item: Dependent): StoredEntry | undefined {
     if (isAggregated(item)) return undefined;
     const { resource, namespace, name } = item;
-    return cacheOf(this.rest, resource).at(pathOf(resource, namespace, name));
+    return cacheOf(this.deps, resource).at(pathOf(resource, namespace, name));
   }
 
   private toItem(resource: Resource, entry: StoredEntry): Dependent {
     const { namespace, name, path } = entry;
     return {
-      id: `${this.rest.layout.path(resource)}/${path}`,
+      id: `${this.deps.layout.path(resource)}/${path}`,
       ...objectRef(resource, namespace, name),
     };
   }
@@ -382,7 +382,7 @@ class GarbageCollector {
       this.context.aggregatedApis
         ?.resources()
         .find((each) => each.kind === kind && each.group === group && each.version === version) ??
-      this.rest.catalog.findKind(group, version, kind);
+      this.deps.resources.findKind(group, version, kind);
     // The existence of a kind without `get`, such as TokenReview, cannot be checked.
     if (resource?.verbs.includes('get') !== true) return undefined;
     const isNamespaced = resource.scope === 'Namespaced';
@@ -391,7 +391,7 @@ class GarbageCollector {
     if ('isAggregated' in resource) return aggregatedItem(resource, ownerNamespace, name);
     const path = pathOf(resource, ownerNamespace, name);
     return {
-      id: `${this.rest.layout.path(resource)}/${path}`,
+      id: `${this.deps.layout.path(resource)}/${path}`,
       ...objectRef(resource, ownerNamespace, name),
     };
   }

@@ -25,21 +25,21 @@ export async function ensurePerNamespace(
   context: ControllerContext,
   { plural, name, reconcile }: PerNamespaceObject,
 ): Promise<() => void> {
-  const { rest } = context;
-  const namespaces = rest.catalog.find('', 'v1', 'namespaces');
-  const resource = rest.catalog.find('', 'v1', plural);
+  const { deps } = context;
+  const namespaces = deps.resources.find('', 'v1', 'namespaces');
+  const resource = deps.resources.find('', 'v1', plural);
   if (namespaces === undefined || resource === undefined) return () => undefined;
   const reconcileNamespace = async (namespace: string): Promise<void> => {
-    const namespaceEntry = await cacheOf(rest, namespaces).get(namespace, { type: 'any' });
+    const namespaceEntry = await cacheOf(deps, namespaces).get(namespace, { type: 'any' });
     if (namespaceEntry === undefined || namespaceEntry.fields['status.phase'] === 'Terminating')
       return;
-    const found = await cacheOf(rest, resource).get(`${namespace}/${name}`, { type: 'any' });
+    const found = await cacheOf(deps, resource).get(`${namespace}/${name}`, { type: 'any' });
     await reconcile(namespace, found);
   };
   const queue = new WorkQueue(reconcileNamespace, context);
   const namespaceInformer = startInformer({
     ...context,
-    cache: () => cacheOf(rest, namespaces),
+    cache: () => cacheOf(deps, namespaces),
     onChange: ({ path, after }) => {
       if (after !== undefined) queue.add(path, path);
     },
@@ -47,7 +47,7 @@ export async function ensurePerNamespace(
   const suffix = `/${name}`;
   const objectInformer = startInformer({
     ...context,
-    cache: () => cacheOf(rest, resource),
+    cache: () => cacheOf(deps, resource),
     onChange: ({ path }) => {
       if (!path.endsWith(suffix)) return;
       const namespace = path.slice(0, -suffix.length);
@@ -56,7 +56,7 @@ export async function ensurePerNamespace(
   });
   await Promise.all([namespaceInformer.synced, objectInformer.synced]);
   return () => {
-    for (const { name: namespace } of cacheOf(rest, namespaces).all())
+    for (const { name: namespace } of cacheOf(deps, namespaces).all())
       queue.add(namespace, namespace);
   };
 }

@@ -8,7 +8,7 @@ import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { namespaceFinalizers } from '../../rest/update-pipeline.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { startInformer } from '../../storage/informer.js';
-import { sleep } from '../../../store/index.js';
+import { sleep } from '../../../runtime/clock.js';
 import { deleteAggregatedContent } from './aggregated-content.js';
 import { stopOnAbort } from '../framework/leader-election.js';
 import {
@@ -41,7 +41,7 @@ export const startNamespaceDeletion = (context: ControllerContext): Promise<void
 
 class NamespaceDeletionController {
   private readonly context: ControllerContext;
-  private readonly rest: RestDeps;
+  private readonly deps: RestDeps;
   private readonly queue: WorkQueue<string>;
   private readonly terminating = new Set<string>();
   /** The namespaces for which another pass is scheduled. */
@@ -50,18 +50,18 @@ class NamespaceDeletionController {
   private readonly namespaces: Resource;
 
   constructor(context: ControllerContext) {
-    const { rest } = context;
+    const { deps } = context;
     this.context = context;
-    this.rest = rest;
-    this.client = controllerClient(rest, user);
+    this.deps = deps;
+    this.client = controllerClient(deps, user);
     this.queue = new WorkQueue((name) => this.reconcile(name), context);
-    const namespaces = rest.catalog.find('', 'v1', 'namespaces');
+    const namespaces = deps.resources.find('', 'v1', 'namespaces');
     if (namespaces === undefined) throw new Error('namespaces are not served');
     this.namespaces = namespaces;
   }
 
   async start(): Promise<void> {
-    const unobserve = this.rest.caches.observe((_kind, path) => {
+    const unobserve = this.deps.caches.observe((_kind, path) => {
       if (this.terminating.size === 0) return;
       const slash = path.indexOf('/');
       const namespace = path.slice(0, slash);
@@ -74,7 +74,7 @@ class NamespaceDeletionController {
     if (unsubscribe) stopOnAbort(this.context.signal, unsubscribe);
     await startInformer({
       ...this.context,
-      cache: () => cacheOf(this.rest, this.namespaces),
+      cache: () => cacheOf(this.deps, this.namespaces),
       onChange: ({ path, after }) => {
         if (after === undefined) this.terminating.delete(path);
         else this.onNamespaceChange(after);
@@ -93,8 +93,8 @@ class NamespaceDeletionController {
   }
 
   private async reconcile(name: string): Promise<void> {
-    const { rest } = this;
-    const entry = await cacheOf(rest, this.namespaces).get(name, { type: 'fresh' });
+    const { deps } = this;
+    const entry = await cacheOf(deps, this.namespaces).get(name, { type: 'fresh' });
     if (entry === undefined || !needsFinalizing(entry.parse())) return;
     // A backend that does not answer may still hold objects of this namespace.
     const unavailable = this.context.aggregatedApis?.unavailable() ?? [];
@@ -116,17 +116,17 @@ class NamespaceDeletionController {
     entry: StoredEntry,
     unavailable: readonly string[],
   ): Promise<RemainingObject[]> {
-    const { rest } = this;
+    const { deps } = this;
     const { name: namespace } = entry;
     const precondition = whileUnchanged(this.namespaces, namespace, entry);
-    const client = controllerClient(rest, user, () => [precondition]);
-    const kinds = await listNamespacedResources(rest);
+    const client = controllerClient(deps, user, () => [precondition]);
+    const kinds = await listNamespacedResources(deps);
     const isPods = (resource: Resource): boolean =>
       resource.group === '' && resource.plural === 'pods';
-    const pods = await bulkDelete(rest, client, kinds.filter(isPods), namespace);
+    const pods = await bulkDelete(deps, client, kinds.filter(isPods), namespace);
     if (pods.some(({ deletionError }) => deletionError === undefined)) return pods;
     const others = kinds.filter((resource) => !isPods(resource));
-    const local = await bulkDelete(rest, client, others, namespace);
+    const local = await bulkDelete(deps, client, others, namespace);
     return [...pods, ...local, ...(await this.deleteAggregated(namespace, unavailable))];
   }
 
@@ -168,7 +168,7 @@ class NamespaceDeletionController {
       const conditions = deletionConditions(
         remaining,
         unavailable,
-        formatTime(this.rest.clock.now()),
+        formatTime(this.deps.clock.now()),
       );
       const merged = mergeConditions(old, conditions);
       if (merged === undefined) return false;

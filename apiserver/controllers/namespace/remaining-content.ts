@@ -7,13 +7,13 @@ import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { RemainingObject } from '../framework/bulk-delete.js';
 
 /** Returns the deletable namespaced resources, with one version of each. */
-export async function listNamespacedResources(rest: RestDeps): Promise<Resource[]> {
-  const { catalog, layout } = rest;
+export async function listNamespacedResources(deps: RestDeps): Promise<Resource[]> {
+  const { resources, layout } = deps;
   // Another server may already have served a new CRD and stored its objects, so sync CRDs first.
-  const crdResource = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
-  if (crdResource !== undefined) await cacheOf(rest, crdResource).ready({ type: 'fresh' });
+  const crdResource = resources.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
+  if (crdResource !== undefined) await cacheOf(deps, crdResource).ready({ type: 'fresh' });
   const kinds = new Map<string, Resource>();
-  for (const resource of catalog.all()) {
+  for (const resource of resources.all()) {
     if (resource.scope !== 'Namespaced' || resource.virtual || !resource.verbs.includes('delete'))
       continue;
     const path = layout.path(resource);

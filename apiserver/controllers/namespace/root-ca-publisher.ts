@@ -21,9 +21,9 @@ export const buildRootCaConfigMap = (namespace: string, bundle: string): KubeObj
 });
 
 export async function startRootCaPublisher(context: ControllerContext): Promise<void> {
-  const { rest, signal, rootCa } = context;
+  const { deps, signal, rootCa } = context;
   if (rootCa === undefined) return;
-  const client = controllerClient(rest, 'root-ca-cert-publisher');
+  const client = controllerClient(deps, 'root-ca-cert-publisher');
   const requeueAll = await ensurePerNamespace(context, {
     plural: 'configmaps',
     name,

@@ -22,17 +22,17 @@ export interface Usage {
 }
 
 export async function computeNamespaceUsage(
-  rest: RestDeps,
+  deps: RestDeps,
   namespace: string,
   quota: Quota,
 ): Promise<Usage> {
   const used: UsageList = new Map(quota.specNames.map((name) => [name, countQuantity(0)]));
-  const nowMs = rest.clock.now();
+  const nowMs = deps.clock.now();
   let untilMs = Infinity;
-  for (const resource of await listNamespacedResources(rest)) {
+  for (const resource of await listNamespacedResources(deps)) {
     const measure = getQuotaEvaluator(resource);
     if (measure === undefined || !quota.specNames.some(measure.tracks)) continue;
-    const cache = cacheOf(rest, resource);
+    const cache = cacheOf(deps, resource);
     await cache.ready({ type: 'any' });
     for (const entry of cache.all(namespace)) {
       await yieldBeforeItem(measure.changes ? entry.sizeBytes : 0);

@@ -26,8 +26,8 @@ import { computeNamespaceUsage } from './namespace-usage.js';
 export const quotaControllerName = 'resourcequota-controller';
 
 export async function startResourceQuotas(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const quotas = rest.catalog.find('', 'v1', 'resourcequotas');
+  const { deps } = context;
+  const quotas = deps.resources.find('', 'v1', 'resourcequotas');
   if (quotas !== undefined) await new QuotaController(context, quotas).start();
 }
 
@@ -40,7 +40,7 @@ const maxAttempts = 5;
 
 class QuotaController {
   private readonly context: ControllerContext;
-  private readonly rest: RestDeps;
+  private readonly deps: RestDeps;
   private readonly quotas: Resource;
   private readonly client: LocalClient;
   private readonly queue: WorkQueue<string>;
@@ -54,15 +54,15 @@ class QuotaController {
 
   constructor(context: ControllerContext, quotas: Resource) {
     this.context = context;
-    this.rest = context.rest;
+    this.deps = context.deps;
     this.quotas = quotas;
-    this.client = controllerClient(context.rest, quotaControllerName);
+    this.client = controllerClient(context.deps, quotaControllerName);
     this.queue = new WorkQueue((path) => this.reconcile(path), context, 1);
   }
 
   async start(): Promise<void> {
     const { signal } = this.context;
-    const unobserve = this.rest.caches.observe((_kind, path) => {
+    const unobserve = this.deps.caches.observe((_kind, path) => {
       if (this.paths.size === 0) return;
       const namespace = namespaceOf(path);
       if (this.paths.has(namespace)) this.scheduleRecount(namespace, this.recountDelayMs);
@@ -73,7 +73,7 @@ class QuotaController {
     });
     await startInformer({
       ...this.context,
-      cache: () => cacheOf(this.rest, this.quotas),
+      cache: () => cacheOf(this.deps, this.quotas),
       onChange: ({ path, before, after }) => {
         this.trackQuota(path, after);
         if (after !== undefined && (before === undefined || !getQuota(after).isCounted))
@@ -114,9 +114,9 @@ class QuotaController {
    */
   private async reconcile(path: string): Promise<void> {
     if (await this.count(path)) return;
-    const lockKey = quotaLockKey(this.rest, this.quotas, namespaceOf(path)) ?? path;
+    const lockKey = quotaLockKey(this.deps, this.quotas, namespaceOf(path)) ?? path;
     // The lock blocks writers on this server, but not those on other servers.
-    const isCounted = await this.rest.objects.withLock(async (lock) => {
+    const isCounted = await this.deps.objects.withLock(async (lock) => {
       await lock.acquire(lockKey);
       for (let tries = 0; tries < maxAttempts; tries++) if (await this.count(path)) return true;
       return false;
@@ -131,11 +131,11 @@ class QuotaController {
   private async count(path: string): Promise<boolean> {
     const { clock } = this.context;
     const namespace = namespaceOf(path);
-    const entry = await cacheOf(this.rest, this.quotas).get(path, { type: 'fresh' });
+    const entry = await cacheOf(this.deps, this.quotas).get(path, { type: 'fresh' });
     if (entry === undefined) return true;
     const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs } = await computeNamespaceUsage(this.rest, namespace, quota);
+    const { used, untilMs } = await computeNamespaceUsage(this.deps, namespace, quota);
     this.lastCountDurationMs = clock.now() - fromMs;
     if (untilMs < Infinity) this.scheduleRecount(namespace, untilMs - fromMs + 1);
     if (quota.isCounted && isUsageUnchanged(quota, used)) return true;
@@ -151,7 +151,7 @@ class QuotaController {
    */
   private async enforce(path: string): Promise<void> {
     const ref = objectRef(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
-    const status = loopbackClient(this.rest, quotaControllerName).subresource(ref, 'status');
+    const status = loopbackClient(this.deps, quotaControllerName).subresource(ref, 'status');
     const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
     await ignoreNotFoundOrConflict(status.patch(limits, { type: 'json' }));
   }

@@ -14,7 +14,7 @@ export const defaultServiceAccount = (namespace: string): KubeObject => ({
 });
 
 export async function startDefaultServiceAccounts(context: ControllerContext): Promise<void> {
-  const client = controllerClient(context.rest, 'service-account-controller');
+  const client = controllerClient(context.deps, 'service-account-controller');
   await ensurePerNamespace(context, {
     plural: 'serviceaccounts',
     name,

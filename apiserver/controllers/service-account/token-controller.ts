@@ -31,22 +31,22 @@ const controllerManagerUser: UserInfo = {
 };
 
 export async function startTokenController(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const secrets = rest.catalog.find('', 'v1', 'secrets');
-  const serviceAccounts = rest.catalog.find('', 'v1', 'serviceaccounts');
+  const { deps } = context;
+  const secrets = deps.resources.find('', 'v1', 'secrets');
+  const serviceAccounts = deps.resources.find('', 'v1', 'serviceaccounts');
   if (secrets === undefined || serviceAccounts === undefined) return;
-  const client = localClient(rest, controllerManagerUser, { manager: tokenControllerName });
+  const client = localClient(deps, controllerManagerUser, { manager: tokenControllerName });
   const isTokenSecret = (entry: StoredEntry | undefined): entry is StoredEntry =>
     entry?.fields['type'] === tokenType;
 
   const reconcile = async (path: string): Promise<void> => {
-    const entry = await cacheOf(rest, secrets).get(path, { type: 'any' });
+    const entry = await cacheOf(deps, secrets).get(path, { type: 'any' });
     if (!isTokenSecret(entry)) return;
     const secret = entry.read();
     const { namespace = '', annotations = {}, uid = '' } = secret.metadata;
     const [owner = '', ownerUid] = [annotations[nameAnnotation], annotations[uidAnnotation]];
     if (owner === '') return;
-    const account = await cacheOf(rest, serviceAccounts).get(`${namespace}/${owner}`, {
+    const account = await cacheOf(deps, serviceAccounts).get(`${namespace}/${owner}`, {
       type: 'fresh',
     });
     const currentUid = account?.metadata.uid ?? '';
@@ -62,20 +62,20 @@ export async function startTokenController(context: ControllerContext): Promise<
   const queue = new WorkQueue(reconcile, context);
   const secretInformer = startInformer({
     ...context,
-    cache: () => cacheOf(rest, secrets),
+    cache: () => cacheOf(deps, secrets),
     onChange: ({ path, after }) => {
       if (isTokenSecret(after)) queue.add(path, path);
     },
   });
   const serviceAccountInformer = startInformer({
     ...context,
-    cache: () => cacheOf(rest, serviceAccounts),
+    cache: () => cacheOf(deps, serviceAccounts),
     onChange: ({ path, before, after }) => {
       // Deletes the tokens of a deleted ServiceAccount, so that a new one with the same name does
       // not inherit them.
       if (before === undefined || after !== undefined) return;
       const namespace = path.slice(0, path.indexOf('/'));
-      for (const entry of cacheOf(rest, secrets).all(namespace))
+      for (const entry of cacheOf(deps, secrets).all(namespace))
         if (isTokenSecret(entry)) queue.add(entry.path, entry.path);
     },
   });
@@ -83,7 +83,7 @@ export async function startTokenController(context: ControllerContext): Promise<
 }
 
 async function populateSecret(
-  { rest, rootCa }: ControllerContext,
+  { deps, rootCa }: ControllerContext,
   secret: KubeObject,
   account: BoundObjectRef,
 ): Promise<KubeObject> {
@@ -93,7 +93,7 @@ async function populateSecret(
   const accountAnnotations = { [nameAnnotation]: account.name, [uidAnnotation]: account.uid };
   const token =
     getString(data, 'token') ||
-    base64(await rest.accountTokens.issueForSecret(namespace, account, name));
+    base64(await deps.accountTokens.issueForSecret(namespace, account, name));
   return {
     ...secret,
     metadata: { ...secret.metadata, annotations: { ...annotations, ...accountAnnotations } },

@@ -68,15 +68,15 @@ interface StatusUpdate {
 
 /** Applies a status update, conditional on the resourceVersion that it was computed from. */
 async function applyStatus(
-  { rest, clock }: ControllerContext,
+  { deps, clock }: ControllerContext,
   resource: string,
   buildUpdate: (crd: KubeObject) => StatusUpdate,
 ): Promise<void> {
   const isBuiltIn = ({ plural, group, isCustom }: Resource): boolean =>
     isCustom !== true && `${plural}.${group}` === resource;
   // A CRD named like a built-in resource has its own objects, which this migration does not cover.
-  if (!resource.includes('.') || rest.catalog.all().some(isBuiltIn)) return;
-  const client = loopbackClient(rest, managerName);
+  if (!resource.includes('.') || deps.resources.all().some(isBuiltIn)) return;
+  const client = loopbackClient(deps, managerName);
   const ref = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',

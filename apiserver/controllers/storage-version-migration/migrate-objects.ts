@@ -33,12 +33,12 @@ export interface StartingVersion {
 
 /** Returns the resourceVersion up to which objects are migrated. */
 export async function startingVersion(
-  { rest, clock }: ControllerContext,
+  { deps, clock }: ControllerContext,
   migration: KubeObject,
 ): Promise<StartingVersion> {
   const recorded = getString(migration, 'status', 'resourceVersion');
   if (recorded !== '') return { resourceVersion: recorded, isNew: false };
-  const served = findMigratedResource(rest, migration);
+  const served = findMigratedResource(deps, migration);
   if (served === undefined) {
     const sinceMs = clock.now() - (parseTime(migration.metadata.creationTimestamp ?? '') ?? 0);
     if (sinceMs < discoveryTimeoutMs)
@@ -52,7 +52,7 @@ export async function startingVersion(
       `resource ${JSON.stringify(name)} does not support discovery operations: [${needed}]`,
     );
   }
-  const cache = cacheOf(rest, served);
+  const cache = cacheOf(deps, served);
   await cache.ready({ type: 'fresh' });
   return { resourceVersion: String(cache.revision), isNew: true };
 }
@@ -62,16 +62,16 @@ export async function startingVersion(
  * @throws MigrationFailure on a permanent error. After any other error, a retry resumes the work.
  */
 export async function migrateObjects(
-  { rest, signal }: ControllerContext,
+  { deps, signal }: ControllerContext,
   client: LocalClient,
   migration: KubeObject,
   isActive: () => boolean,
 ): Promise<void> {
-  const served = findMigratedResource(rest, migration);
+  const served = findMigratedResource(deps, migration);
   if (served === undefined)
     throw new MigrationFailure(unhandled('the resource is no longer served'));
   const upTo = Number(getString(migration, 'status', 'resourceVersion'));
-  const cache = cacheOf(rest, served);
+  const cache = cacheOf(deps, served);
   await cache.ready({ type: 'at-least', revision: upTo });
   const older = cache.all().filter(({ revision }) => revision <= upTo);
   const migrate = async (entry: StoredEntry): Promise<void> => {
@@ -88,10 +88,15 @@ export async function migrateObjects(
  * Finds the resource to migrate. Prefers the storage version if it is served, which avoids
  * converting objects twice.
  */
-function findMigratedResource({ catalog }: RestDeps, migration: KubeObject): Resource | undefined {
+function findMigratedResource(
+  { resources }: RestDeps,
+  migration: KubeObject,
+): Resource | undefined {
   const resource = getObject(migration, 'spec', 'resource');
   const [group, plural] = [getString(resource, 'group'), getString(resource, 'resource')];
-  const all = catalog.all().filter((served) => served.group === group && served.plural === plural);
+  const all = resources
+    .all()
+    .filter((served) => served.group === group && served.plural === plural);
   // A CRD can add a version to a built-in group with the same plural. The built-in resource wins.
   const builtIn = all.filter((served) => served.isCustom !== true);
   const candidates = builtIn.length > 0 ? builtIn : all;

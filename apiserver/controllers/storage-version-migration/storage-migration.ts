@@ -26,8 +26,8 @@ export const storageVersionMigratorName = 'storage-version-migrator-controller';
 const maxConcurrency = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {
-  const { rest } = context;
-  const migrationResource = rest.catalog.find(
+  const { deps } = context;
+  const migrationResource = deps.resources.find(
     'storagemigration.k8s.io',
     'v1beta1',
     'storageversionmigrations',
@@ -36,7 +36,7 @@ export async function startStorageMigrations(context: ControllerContext): Promis
   const migrations = new StorageMigrations(context, migrationResource);
   await startInformer({
     ...context,
-    cache: () => cacheOf(rest, migrationResource),
+    cache: () => cacheOf(deps, migrationResource),
     onChange: (change) => {
       migrations.onChange(change);
     },
@@ -58,7 +58,7 @@ class StorageMigrations {
   constructor(context: ControllerContext, migrationResource: Resource) {
     this.#context = context;
     this.#migrationResource = migrationResource;
-    this.#client = loopbackClient(context.rest, storageVersionMigratorName);
+    this.#client = loopbackClient(context.deps, storageVersionMigratorName);
     this.#queue = new WorkQueue((resource) => this.#advance(resource), context, maxConcurrency);
   }
 
@@ -79,7 +79,7 @@ class StorageMigrations {
    */
   async #advance(resource: string): Promise<void> {
     // Reads fresh state. Finishing a migration twice would wrongly cover objects stored since.
-    await cacheOf(this.#context.rest, this.#migrationResource).ready({ type: 'fresh' });
+    await cacheOf(this.#context.deps, this.#migrationResource).ready({ type: 'fresh' });
     const pending = [...(this.#pending.get(resource)?.values() ?? [])].map((entry) => entry.read());
     for (const migration of pending) if (isDone(migration)) await this.#finish(resource, migration);
     const waiting = pending.filter((migration) => !isDone(migration));

@@ -117,18 +117,18 @@ const namesValidator = objectValidator(
     listKind: mixedCase,
     shortNames: list(dns1035Label),
   },
-  (names, at) => {
+  (names, ctx) => {
     const kind = getString(names, 'kind');
     if (kind !== '' && kind === getString(names, 'listKind'))
-      at.invalid('listKind', kind, 'kind and listKind may not be the same');
+      ctx.invalid('listKind', kind, 'kind and listKind may not be the same');
   },
   { categories: list(dns1035Label) },
 );
 
 export function validateCrdNames(names: JsonObject | undefined, path: string): FieldError[] {
-  const at = new ValidationContext(undefined, path);
-  namesValidator(names, at);
-  return at.errors;
+  const ctx = new ValidationContext(undefined, path);
+  namesValidator(names, ctx);
+  return ctx.errors;
 }
 
 function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): void {

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import type { AuditHook } from '../../rest/rest-deps.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../../rest/rest-request.js';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { ResourceInfo } from '../filters/request-info.js';
 import type { AuditLog } from './audit-log.js';
 import type { AuditStage } from './policy.js';
@@ -13,21 +13,21 @@ import { recordReply } from './reply.js';
 
 export const auditLoopbackWrites =
   (log: AuditLog, clock: Clock): AuditHook =>
-  (call, work) =>
-    log.track(runAudited(log, clock, call, work));
+  (request, work) =>
+    log.track(runAudited(log, clock, request, work));
 
 async function runAudited(
   log: AuditLog,
   clock: Clock,
-  ...[call, work]: Parameters<AuditHook>
+  ...[request, work]: Parameters<AuditHook>
 ): Promise<RestReply> {
-  const { user, userAgent, query } = call;
-  const info = toRequestInfo(call);
+  const { user, userAgent, query } = request;
+  const info = toRequestInfo(request);
   const auditing = log.policy(user, info);
-  if (auditing.level === 'None') return work(call);
+  if (auditing.level === 'None') return work(request);
   const record = new AuditRecord(auditing, info);
   const url = query.size === 0 ? info.path : `${info.path}?${query.toString()}`;
-  const request = {
+  const details = {
     auditId: randomUUID(),
     user,
     userAgent,
@@ -39,7 +39,7 @@ async function runAudited(
   };
   const write = (stage: AuditStage, code: number): void => {
     if (!auditing.omitted.includes(stage))
-      log.write(record.toLine({ ...request, code }, stage, log));
+      log.write(record.toLine({ ...details, code }, stage, log));
   };
   write('RequestReceived', 0);
   try {
@@ -47,8 +47,8 @@ async function runAudited(
       annotate: record.annotate.bind(record),
       noteBody: record.recordRequest.bind(record),
     };
-    const reply = await work(withRequestChanges(call, notes));
-    recordReply(record, reply, call);
+    const reply = await work(withRequestChanges(request, notes));
+    recordReply(record, reply, request);
     write('ResponseComplete', 'code' in reply ? reply.code : 200);
     return reply;
   } catch (error) {
@@ -62,8 +62,8 @@ async function runAudited(
 const loopbackSocket = { remoteAddress: '127.0.0.1' };
 
 /** Builds the RequestInfo that the call would have had over HTTPS. */
-function toRequestInfo(call: RestRequest): ResourceInfo {
-  const { verb, resource, namespace = '', name = '', subresource = '' } = call;
+function toRequestInfo(request: RestRequest): ResourceInfo {
+  const { verb, resource, namespace = '', name = '', subresource = '' } = request;
   const { group, version, plural } = resource;
   const root = group === '' ? ['api'] : ['apis', group];
   const scope = namespace === '' ? [] : ['namespaces', namespace];

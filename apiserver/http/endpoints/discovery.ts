@@ -1,4 +1,4 @@
-// Serves API discovery. Each document is serialized once per generation of the resource catalog.
+// Serves API discovery. Each document is serialized once per generation of the resource registry.
 // Field order and sorting are part of the interface, because clients and their tests compare the
 // text.
 import { createHash } from 'node:crypto';
@@ -36,7 +36,7 @@ const encoder = new TextEncoder();
 
 /** Serves the discovery documents under /api and /apis. */
 export class Discovery {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #serverAddress: string;
   #generation = -1;
   readonly #findAggregated: AggregatedVersions;
@@ -44,9 +44,13 @@ export class Discovery {
   #documents = new Map<string, CachedDocument | undefined>();
 
   /** `serverAddress` is the host:port advertised in /api. */
-  constructor(catalog: ResourceRegistry, serverAddress: string, aggregated = noAggregatedVersions) {
+  constructor(
+    resources: ResourceRegistry,
+    serverAddress: string,
+    aggregated = noAggregatedVersions,
+  ) {
     this.#findAggregated = aggregated;
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#serverAddress = serverAddress;
   }
 
@@ -56,12 +60,12 @@ export class Discovery {
    */
   serve(path: string, request: DocumentRequest): DocumentReply | undefined {
     if (
-      this.#generation !== this.#catalog.generation ||
+      this.#generation !== this.#resources.generation ||
       this.#aggregated !== this.#findAggregated()
     ) {
       this.#aggregated = this.#findAggregated();
       this.#documents = new Map();
-      this.#generation = this.#catalog.generation;
+      this.#generation = this.#resources.generation;
     }
     const page = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
     const isRoot = page === '/api' || page === '/apis';
@@ -117,7 +121,7 @@ export class Discovery {
   }
 
   #groups(): readonly RegisteredGroup[] {
-    return servedGroups(this.#catalog, this.#aggregated);
+    return servedGroups(this.#resources, this.#aggregated);
   }
 
   #versionDiscovery(group: string, version: string): JsonObject {
@@ -126,7 +130,7 @@ export class Discovery {
     );
     if (remote?.isAvailable === false) return { version, freshness: 'Stale' };
     const resources =
-      remote?.resources ?? this.#catalog.version(group, version).map(aggregatedEntry);
+      remote?.resources ?? this.#resources.version(group, version).map(aggregatedEntry);
     return { version, resources: [...resources], freshness: 'Current' };
   }
 
@@ -145,7 +149,7 @@ export class Discovery {
   }
 
   #resourceList(group: string, version: string): JsonObject | undefined {
-    const served = this.#catalog.version(group, version);
+    const served = this.#resources.version(group, version);
     if (served.length === 0) return undefined;
     const resources = served.flatMap((resource) => [
       resourceEntry(resource),
@@ -186,12 +190,14 @@ const builtInPriority = 17_000;
 
 /** Merges the aggregated group versions into the local ones, by the priorities of their APIServices. */
 export function servedGroups(
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
   aggregated: readonly AggregatedVersion[],
 ): readonly RegisteredGroup[] {
-  if (aggregated.length === 0) return catalog.groups();
-  const builtIn = new Set(catalog.all().flatMap(({ group, isCustom }) => (isCustom ? [] : group)));
-  const local = catalog.groups().flatMap(({ name: group, versions }) =>
+  if (aggregated.length === 0) return resources.groups();
+  const builtIn = new Set(
+    resources.all().flatMap(({ group, isCustom }) => (isCustom ? [] : group)),
+  );
+  const local = resources.groups().flatMap(({ name: group, versions }) =>
     versions
       .filter((it) => !aggregated.some((each) => each.group === group && each.version === it))
       .map((version) => ({

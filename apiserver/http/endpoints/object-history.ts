@@ -59,9 +59,9 @@ export async function objectHistoryReply(
   };
 }
 
-function locateObject({ catalog, layout }: RestDeps, info: ResourceInfo): ObjectLocation {
+function locateObject({ resources, layout }: RestDeps, info: ResourceInfo): ObjectLocation {
   const { group, version, plural, namespace, name } = info;
-  const resource = catalog.find(group, version, plural);
+  const resource = resources.find(group, version, plural);
   if (resource === undefined || resource.virtual) throw noSuchResource();
   checkResourceScope(resource, info);
   return { resource, key: layout.key(resource, namespace, name) };

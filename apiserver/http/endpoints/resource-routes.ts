@@ -43,7 +43,7 @@ export interface ResourceRoutesDeps extends RenderDeps {
 }
 
 export class ResourceRoutes {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #rest: Rest;
   readonly #deps: ResourceRoutesDeps;
   readonly #onWarning: (text: string) => void;
@@ -51,19 +51,19 @@ export class ResourceRoutes {
 
   /** @param onWarning receives each API warning, because many clients do not display them */
   constructor(
-    catalog: ResourceRegistry,
+    resources: ResourceRegistry,
     rest: Rest,
     deps: ResourceRoutesDeps,
     onWarning: (text: string) => void,
   ) {
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#rest = rest;
     this.#deps = deps;
     this.#onWarning = onWarning;
   }
 
   async handle(context: RequestContext, info: ResourceInfo): Promise<Reply> {
-    const resource = this.#catalog.find(info.group, info.version, info.plural);
+    const resource = this.#resources.find(info.group, info.version, info.plural);
     if (resource === undefined) throw noSuchResource();
     const verb = resolveVerb(resource, info);
     context.isServed = true;

@@ -1,6 +1,6 @@
 // Tracks deadlines that share one duration, using a single timer for the earliest. A timer per
 // request would cost more than authenticating it.
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { SlotArray } from './slot-array.js';
 
 interface Deadline {

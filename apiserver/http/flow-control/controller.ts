@@ -36,7 +36,7 @@ export interface FlowControllerDeps {
 }
 
 export interface ConfigWatchDeps {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly signal: AbortSignal;
 }
@@ -102,7 +102,7 @@ export class FlowController {
   }
 
   /** Watches the stored APF objects and applies them once both informers have synced. */
-  watchConfig({ catalog, caches, signal }: ConfigWatchDeps): void {
+  watchConfig({ resources, caches, signal }: ConfigWatchDeps): void {
     if (!this.#deps.isApfEnabled) return;
     const levels = new Map<string, KubeObject>();
     const schemas = new Map<string, FlowSchema>();
@@ -116,7 +116,7 @@ export class FlowController {
         clock: caches.clock,
         signal,
         cache: () => {
-          const resource = catalog.find(group, 'v1', plural);
+          const resource = resources.find(group, 'v1', plural);
           return resource && caches.for(resource);
         },
         onChange: ({ path, after }) => {

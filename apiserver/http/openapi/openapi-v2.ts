@@ -1,6 +1,6 @@
 // Serves /openapi/v2: the whole API as one Swagger document, in JSON or in gnostic's protobuf
 // format, which older client-go and kubectl versions require. It is built on first request and
-// rebuilt after the resource catalog changes.
+// rebuilt after the resource registry changes.
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
@@ -37,7 +37,7 @@ const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
 const protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
 export class OpenApiV2 {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #writer: TypeWriter;
   readonly #head: SwaggerHead;
@@ -50,14 +50,14 @@ export class OpenApiV2 {
 
   /** `version` is the server's gitVersion. */
   constructor(
-    catalog: ResourceRegistry,
+    resources: ResourceRegistry,
     types: TypeRegistry,
     descriptions: Descriptions,
     version: string,
     aggregated = noAggregatedVersions,
   ) {
     this.#findAggregated = aggregated;
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#types = types;
     this.#writer = new TypeWriter('v2', types, descriptions);
     this.#head = { swagger: '2.0', info: { title: 'Kubernetes', version } };
@@ -67,11 +67,11 @@ export class OpenApiV2 {
   async answer(request: DocumentRequest): Promise<DocumentReply> {
     const mediaType = mediaTypeFor(request.accept);
     if (
-      this.#generation !== this.#catalog.generation ||
+      this.#generation !== this.#resources.generation ||
       this.#aggregated !== this.#findAggregated()
     ) {
       this.#aggregated = this.#findAggregated();
-      this.#generation = this.#catalog.generation;
+      this.#generation = this.#resources.generation;
       this.#documents.clear();
     }
     let document = this.#documents.get(mediaType);
@@ -87,7 +87,7 @@ export class OpenApiV2 {
 
   async #makeJson(): Promise<CachedDocument> {
     const budget = new ByteBudget();
-    const resources = this.#catalog.all();
+    const resources = this.#resources.all();
     const definitions = await definitionsFor(resources, this.#types, budget);
     const out = new DocumentBuilder(budget);
     await out.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
@@ -100,7 +100,7 @@ export class OpenApiV2 {
 
   async #makeProtobuf(): Promise<CachedDocument> {
     const budget = new ByteBudget();
-    const resources = this.#catalog.all();
+    const resources = this.#resources.all();
     const definitions = await definitionsFor(resources, this.#types, budget);
     const encoder = new SwaggerEncoder();
     const parts = {

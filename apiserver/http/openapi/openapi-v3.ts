@@ -40,13 +40,13 @@ interface VersionDocument {
 }
 
 interface CacheEntry {
-  /** The catalog generation for which the document is valid. */
+  /** The registry generation for which the document is valid. */
   readonly generation: number;
   readonly built: Promise<VersionDocument>;
 }
 
 export class OpenApiV3 {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #writer: TypeWriter;
   readonly #version: string;
@@ -60,14 +60,14 @@ export class OpenApiV3 {
 
   /** `version` is the server's gitVersion. */
   constructor(
-    catalog: ResourceRegistry,
+    resources: ResourceRegistry,
     types: TypeRegistry,
     descriptions: Descriptions,
     version: string,
     aggregated = noAggregatedVersions,
   ) {
     this.#findAggregated = aggregated;
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#types = types;
     this.#writer = new TypeWriter('v3', types, descriptions);
     this.#version = version;
@@ -85,7 +85,7 @@ export class OpenApiV3 {
     this.#refresh();
     const page = path.replace(/\/$/, '').slice('/openapi/v3'.length);
     if (page === '') return (await this.#currentIndex()).replyTagged(request);
-    const version = this.#catalog
+    const version = this.#resources
       .groups()
       .flatMap(({ name, versions }) => versions.map((it) => ({ group: name, version: it })))
       .find(({ group, version: it }) => groupVersionPath(group, it) === page);
@@ -105,11 +105,11 @@ export class OpenApiV3 {
   #refresh(): void {
     if (this.#aggregated !== this.#findAggregated()) this.#index = undefined;
     this.#aggregated = this.#findAggregated();
-    if (this.#generation === this.#catalog.generation) return;
-    this.#generation = this.#catalog.generation;
+    if (this.#generation === this.#resources.generation) return;
+    this.#generation = this.#resources.generation;
     this.#index = undefined;
     const served = new Set(
-      this.#catalog
+      this.#resources
         .groups()
         .flatMap(({ name, versions }) => versions.map((it) => groupVersionPath(name, it))),
     );
@@ -127,7 +127,7 @@ export class OpenApiV3 {
 
   async #makeIndex(): Promise<CachedDocument> {
     const paths: Record<string, unknown> = {};
-    for (const { name, versions } of this.#catalog.groups())
+    for (const { name, versions } of this.#resources.groups())
       for (const version of versions) {
         const root = groupVersionPath(name, version);
         const document = await this.#documentOf(name, version);
@@ -144,7 +144,7 @@ export class OpenApiV3 {
     const root = groupVersionPath(group, version);
     let cached = this.#documents.get(root);
     if (cached?.generation !== this.#generation) {
-      const built = this.#make(this.#catalog.version(group, version), cached?.built);
+      const built = this.#make(this.#resources.version(group, version), cached?.built);
       const fresh = { generation: this.#generation, built };
       this.#documents.set(root, fresh);
       cached = fresh;

@@ -2,7 +2,7 @@
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf } from '../../apimachinery/kube-object.js';

@@ -6,7 +6,7 @@ import type { Server } from 'node:https';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { tcpSocketOf } from '../../../runtime/net/socket-internals.js';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { HttpResponse } from './types.js';
 
 const lingerMs = 500;

@@ -14,7 +14,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Server } from 'node:https';
 import { setImmediate } from 'node:timers';
 import type { TLSSocket } from 'node:tls';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { maxHeaderCount } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Request, toHttpResponse } from './http2-adapter.js';

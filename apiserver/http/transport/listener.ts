@@ -7,16 +7,12 @@ import type { AddressInfo, Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import {
-  enableTcpKeepalive,
-  HandshakeQueue,
-  RequestGate,
-  activeResponse,
-  withPipelining,
-  type Clock,
-  serverTlsOptions,
-  trustIntermediateCas,
-} from '../../../store/index.js';
+import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
+import { HandshakeQueue } from '../../../runtime/net/handshake-queue.js';
+import { RequestGate } from '../../../runtime/scheduler/request-gate.js';
+import { activeResponse, withPipelining } from '../../../runtime/net/http1-pipelining.js';
+import type { Clock } from '../../../runtime/clock.js';
+import { serverTlsOptions, trustIntermediateCas } from '../../../runtime/net/tls-options.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientError, withHeaderLimit } from './client-error.js';
 import { RequestContext, type Handler } from '../request-context.js';

@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import { activeResponse } from '../../../store/index.js';
+import { activeResponse } from '../../../runtime/net/http1-pipelining.js';
 import { withHeaderLimit } from './client-error.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';

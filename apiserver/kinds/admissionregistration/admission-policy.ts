@@ -87,11 +87,11 @@ const validation = objectValidator({
 /** The scope is the policy name, because the key in the audit log is `<policy name>/<key>`. */
 const auditAnnotation = objectValidator<string>({
   key: [
-    (key, at) => {
-      if (at.scope === '') at.invalid('', asString(key), 'requires metadata.name be non-empty');
+    (key, ctx) => {
+      if (ctx.scope === '') ctx.invalid('', asString(key), 'requires metadata.name be non-empty');
       else
-        for (const detail of isQualifiedName(`${at.scope}/${asString(key)}`))
-          at.invalid('', `${at.scope}/${asString(key)}`, detail);
+        for (const detail of isQualifiedName(`${ctx.scope}/${asString(key)}`))
+          ctx.invalid('', `${ctx.scope}/${asString(key)}`, detail);
     },
     unique,
   ],
@@ -107,10 +107,10 @@ const policySpec = objectValidator(
     matchConditions,
     variables,
   },
-  (spec, at) => {
+  (spec, ctx) => {
     if (!isEmpty(spec['validations']) || !isEmpty(spec['auditAnnotations'])) return;
     for (const field of ['validations', 'auditAnnotations'])
-      at.required(field, 'validations or auditAnnotations must contain at least one item');
+      ctx.required(field, 'validations or auditAnnotations must contain at least one item');
   },
   { validations: list(validation) },
 );
@@ -163,19 +163,19 @@ const bindingKindBase: Kind = {
 
 const patchTypes = { ApplyConfiguration: 'applyConfiguration', JSONPatch: 'jsonPatch' };
 
-const checkMutations: ObjectValidator = (spec, at) => {
+const checkMutations: ObjectValidator = (spec, ctx) => {
   const mutations = getObjects(spec, 'mutations');
-  if (mutations.length === 0) at.required('mutations', 'mutations must contain at least one item');
-  at.each('mutations', mutations, (mutation, at) => {
+  if (mutations.length === 0) ctx.required('mutations', 'mutations must contain at least one item');
+  ctx.each('mutations', mutations, (mutation, ctx) => {
     const type = scalarAt(mutation, 'patchType');
     const field = Object.entries(patchTypes).find(([name]) => name === type)?.[1];
     if (field === undefined) {
-      if (type === '') at.required('patchType');
-      else at.unsupported('patchType', type, Object.keys(patchTypes));
+      if (type === '') ctx.required('patchType');
+      else ctx.unsupported('patchType', type, Object.keys(patchTypes));
       return;
     }
     if (scalarAt(mutation, field, 'expression').trim() === '')
-      at.required(`${field}.expression`, 'expression is not specified');
+      ctx.required(`${field}.expression`, 'expression is not specified');
   });
 };
 
@@ -228,12 +228,14 @@ export const validatingAdmissionPolicy: Kind = {
     spec: defaultObject(commonDefaults),
   }),
   ...withStatus(),
-  validate: createValidator({ spec: struct(policySpec) }, (policy, at) => {
-    at.with(getString(policy, 'metadata', 'name')).check(
-      'spec.auditAnnotations',
-      getObject(policy, 'spec')?.['auditAnnotations'],
-      list(auditAnnotation),
-    );
+  validate: createValidator({ spec: struct(policySpec) }, (policy, ctx) => {
+    ctx
+      .with(getString(policy, 'metadata', 'name'))
+      .check(
+        'spec.auditAnnotations',
+        getObject(policy, 'spec')?.['auditAnnotations'],
+        list(auditAnnotation),
+      );
   }),
   validateStatusUpdate: createValidator({
     status: {

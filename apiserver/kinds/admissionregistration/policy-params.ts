@@ -18,18 +18,18 @@ import {
 import { nonBlankExpression } from './webhook-configuration/match-conditions.js';
 
 /** Accepts `v1` or `example.com/v1`. */
-const apiVersion: FieldValidator = (value, at) => {
+const apiVersion: FieldValidator = (value, ctx) => {
   const [group = '', version, ...more] = asString(value).split('/');
   if (more.length > 0) {
-    at.invalid('', asString(value), `unexpected GroupVersion string: ${asString(value)}`);
+    ctx.invalid('', asString(value), `unexpected GroupVersion string: ${asString(value)}`);
     return;
   }
   if (version === undefined) {
-    dns1035Label(group, at);
+    dns1035Label(group, ctx);
     return;
   }
-  subdomain(group, at);
-  dns1035Label(version, at);
+  subdomain(group, ctx);
+  dns1035Label(version, ctx);
 };
 
 const kindName = format((kind) =>
@@ -50,14 +50,14 @@ export const variables = list(
   }),
 );
 
-export const paramRef = objectValidator((reference, at) => {
+export const paramRef = objectValidator((reference, ctx) => {
   const isNamed = getString(reference, 'name') !== '';
   if (isNamed && isSet(reference, 'selector'))
     for (const field of ['name', 'selector'])
-      at.forbidden(field, 'name and selector are mutually exclusive');
+      ctx.forbidden(field, 'name and selector are mutually exclusive');
   else if (!isNamed && !isSet(reference, 'selector'))
-    at.required('', 'one of name or selector must be specified');
-  at.check(
+    ctx.required('', 'one of name or selector must be specified');
+  ctx.check(
     'parameterNotFoundAction',
     reference['parameterNotFoundAction'],
     mustBeNonEmpty(oneOf('Deny', 'Allow')),

@@ -26,9 +26,9 @@ const spec = objectValidator(
       port: between(1, 65_535, 'port is not valid: must be between 1 and 65535, inclusive'),
     },
   },
-  (spec, at) => {
+  (spec, ctx) => {
     if (!isSet(spec, 'service') && getBool(spec, 'insecureSkipTLSVerify'))
-      at.invalid(
+      ctx.invalid(
         'insecureSkipTLSVerify',
         true,
         'local APIServices may not have insecureSkipTLSVerify',
@@ -36,12 +36,12 @@ const spec = objectValidator(
   },
 );
 
-const checkName: ObjectValidator = (object, at) => {
+const checkName: ObjectValidator = (object, ctx) => {
   const spec = getObject(object, 'spec');
   const expected = `${getString(spec, 'version')}.${getString(spec, 'group')}`;
   const name = getString(object, 'metadata', 'name');
   if (name !== expected)
-    at.invalid(
+    ctx.invalid(
       'metadata.name',
       name,
       `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(expected)}`,

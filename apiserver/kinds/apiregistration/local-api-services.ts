@@ -29,8 +29,8 @@ export interface GroupVersion {
  * the transition time of the Available condition. The simulated metrics API gets none, so that the
  * metrics-server chart can create its own.
  */
-export function localApiServices(catalog: ResourceRegistry, now: string): KubeObject[] {
-  return catalog
+export function localApiServices(resources: ResourceRegistry, now: string): KubeObject[] {
+  return resources
     .groups()
     .filter(({ name }) => name !== 'apiregistration.k8s.io' && name !== 'metrics.k8s.io')
     .flatMap(({ name: group, versions }, index) =>

@@ -24,8 +24,8 @@ export const controllerRevision: Kind = {
 
   validate: createValidator({ revision: notNegative }),
   validateCreate: createValidator({
-    data: mustBeSet('data is mandatory', (data, at) => {
-      if (!isJsonObject(data)) at.required('', 'data must be a valid JSON object');
+    data: mustBeSet('data is mandatory', (data, ctx) => {
+      if (!isJsonObject(data)) ctx.required('', 'data must be a valid JSON object');
     }),
   }),
   validateUpdate: immutable('data'),

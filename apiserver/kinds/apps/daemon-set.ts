@@ -33,11 +33,11 @@ import { notNegative } from '../validation/value-validators.js';
 
 const rollingUpdate = objectValidator(
   { maxUnavailable: [intOrPercent, atMost100Percent], maxSurge: [intOrPercent, atMost100Percent] },
-  ({ maxUnavailable, maxSurge }, at) => {
+  ({ maxUnavailable, maxSurge }, ctx) => {
     if (!isZeroIntOrPercent(maxUnavailable) && !isZeroIntOrPercent(maxSurge))
-      at.invalid('maxSurge', maxSurge, 'may not be set when maxUnavailable is non-zero');
+      ctx.invalid('maxSurge', maxSurge, 'may not be set when maxUnavailable is non-zero');
     if (isZeroIntOrPercent(maxUnavailable) && isZeroIntOrPercent(maxSurge))
-      at.required('maxUnavailable', 'cannot be 0 when maxSurge is 0');
+      ctx.required('maxUnavailable', 'cannot be 0 when maxSurge is 0');
   },
 );
 

@@ -31,9 +31,9 @@ import { notNegative } from '../validation/value-validators.js';
 
 const rollingUpdate = objectValidator(
   { maxUnavailable: intOrPercent, maxSurge: intOrPercent },
-  ({ maxUnavailable, maxSurge }, at) => {
+  ({ maxUnavailable, maxSurge }, ctx) => {
     if (isZeroIntOrPercent(maxUnavailable) && isZeroIntOrPercent(maxSurge))
-      at.invalid('maxUnavailable', maxUnavailable ?? 0, 'may not be 0 when `maxSurge` is 0');
+      ctx.invalid('maxUnavailable', maxUnavailable ?? 0, 'may not be 0 when `maxSurge` is 0');
   },
   { maxUnavailable: atMost100Percent },
 );
@@ -55,10 +55,10 @@ const deploymentSpec = objectValidator(
     revisionHistoryLimit: notNegative,
     progressDeadlineSeconds: notNegative,
   },
-  (spec, at) => {
+  (spec, ctx) => {
     const deadline = getOptionalInt(spec, 'progressDeadlineSeconds');
     if (deadline !== undefined && deadline <= getInt(spec, 'minReadySeconds'))
-      at.invalid('progressDeadlineSeconds', deadline, 'must be greater than minReadySeconds');
+      ctx.invalid('progressDeadlineSeconds', deadline, 'must be greater than minReadySeconds');
   },
 );
 

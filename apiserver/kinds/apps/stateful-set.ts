@@ -59,8 +59,8 @@ const rollingUpdate = objectValidator({
   partition: notNegative,
   maxUnavailable: ifSet(
     intOrPercent,
-    (value, at) => {
-      if (isZeroIntOrPercent(value)) at.invalid('', value, 'cannot be 0');
+    (value, ctx) => {
+      if (isZeroIntOrPercent(value)) ctx.invalid('', value, 'cannot be 0');
     },
     atMost100Percent,
   ),
@@ -115,8 +115,8 @@ const statefulSetSpec = objectValidator(
     ordinals: { start: notNegative },
   },
   selectsTemplate('statefulset'),
-  (spec, at) => {
-    at.check('template', effectivePodTemplate(spec), podTemplateSpec);
+  (spec, ctx) => {
+    ctx.check('template', effectivePodTemplate(spec), podTemplateSpec);
   },
   {
     template: longRunningTemplate('StatefulSet'),
@@ -147,13 +147,13 @@ const normalizePvcTemplates = (spec: JsonObject): JsonObject => ({
   }),
 });
 
-const checkUpdate: ObjectValidator<KubeObject> = (set, at) => {
-  const oldSpec = getObject(at.scope, 'spec') ?? {};
+const checkUpdate: ObjectValidator<KubeObject> = (set, ctx) => {
+  const oldSpec = getObject(ctx.scope, 'spec') ?? {};
   const next = withFieldsFrom(getObject(set, 'spec'), oldSpec, ...mutable);
   if (semanticDeepEqual(normalizePvcTemplates(next), normalizePvcTemplates(oldSpec))) return;
   const listed = mutable.map((field) => `'${field}'`);
   const last = listed.pop() ?? '';
-  at.forbidden(
+  ctx.forbidden(
     'spec',
     `updates to statefulset spec for fields other than ${listed.join(', ')} and ${last} are forbidden`,
   );

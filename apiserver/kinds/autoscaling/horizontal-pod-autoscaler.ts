@@ -111,19 +111,19 @@ const metricSources = {
 };
 
 /** A metric must set exactly the source field that its `type` names. */
-const checkSource: ObjectValidator = (metric, at) => {
+const checkSource: ObjectValidator = (metric, ctx) => {
   const type = getString(metric, 'type');
   const source = metricSourceField(metric);
   if (source === undefined) {
-    at.unsupported('type', type, Object.keys(metricTypes));
+    ctx.unsupported('type', type, Object.keys(metricTypes));
     return;
   }
   if (!isSet(metric, source))
-    at.required(source, 'must populate information for the given metric source');
+    ctx.required(source, 'must populate information for the given metric source');
   for (const other of Object.keys(metricSources))
     if (other !== source && isSet(metric, other))
-      at.forbidden(other, 'must populate the given metric source only');
-  at.check(source, metric[source], metricSources[source]);
+      ctx.forbidden(other, 'must populate the given metric source only');
+  ctx.check(source, metric[source], metricSources[source]);
 };
 
 const scalingPolicy = objectValidator({
@@ -144,10 +144,10 @@ const hpaSpec = objectValidator(
     minReplicas: ifSet(atLeast(1)),
     maxReplicas: atLeast(1, 'must be greater than 0'),
   },
-  (spec, at) => {
+  (spec, ctx) => {
     const max = getInt(spec, 'maxReplicas');
     if (max < (getOptionalInt(spec, 'minReplicas') ?? max))
-      at.invalid('maxReplicas', max, 'must be greater than or equal to `minReplicas`');
+      ctx.invalid('maxReplicas', max, 'must be greater than or equal to `minReplicas`');
     const scaleToZeroTypes = ['Object', 'External'];
     const isZero = getOptionalInt(spec, 'minReplicas') === 0;
     if (
@@ -156,7 +156,7 @@ const hpaSpec = objectValidator(
         scaleToZeroTypes.includes(getString(item, 'type')),
       )
     )
-      at.forbidden(
+      ctx.forbidden(
         'metrics',
         'must specify at least one Object or External metric to support scaling to zero replicas',
       );
@@ -172,20 +172,20 @@ const hpaSpec = objectValidator(
 
 /** Every scalable kind except ReplicationController belongs to a named API group. */
 const targetHasGroup = struct(
-  objectValidator((target, at) => {
+  objectValidator((target, ctx) => {
     const version = getString(target, 'apiVersion');
     if (getString(target, 'kind') !== 'ReplicationController' && !version.includes('/'))
-      at.invalid('apiVersion', version, 'apiVersion must specify API group');
+      ctx.invalid('apiVersion', version, 'apiVersion must specify API group');
   }),
 );
 
 const targetPath = ['spec', 'scaleTargetRef'] as const;
 
-const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, at) => {
+const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, ctx) => {
   const target = getObject(hpa, ...targetPath);
-  const old = getObject(at.scope, ...targetPath);
+  const old = getObject(ctx.scope, ...targetPath);
   if (['apiVersion', 'kind'].some((field) => getString(target, field) !== getString(old, field)))
-    at.check(targetPath.join('.'), target, targetHasGroup);
+    ctx.check(targetPath.join('.'), target, targetHasGroup);
 };
 
 export const horizontalPodAutoscaler: Kind = {

@@ -57,12 +57,12 @@ function prepareForCreate(request: KubeObject, context: StrategyContext): void {
 }
 
 const spec = objectValidator({
-  request: (value, at) => {
+  request: (value, ctx) => {
     const [block] = pemBlocks(Buffer.from(asString(value), 'base64').toString('latin1'));
     if (block?.label !== 'CERTIFICATE REQUEST')
-      at.invalid('', value ?? null, 'PEM block type must be CERTIFICATE REQUEST');
+      ctx.invalid('', value ?? null, 'PEM block type must be CERTIFICATE REQUEST');
     else if (!isCertificateRequest(Buffer.from(block.content, 'base64')))
-      at.invalid('', value ?? null, 'x509: malformed certificate request');
+      ctx.invalid('', value ?? null, 'x509: malformed certificate request');
   },
   usages: mustBeNonEmpty(list(unique)),
   signerName: [
@@ -116,27 +116,27 @@ const conflictingTypes: Readonly<Record<string, string>> = {
   Denied: 'Approved',
 };
 
-const checkConditions: ObjectValidator<KubeObject> = (request, at) => {
+const checkConditions: ObjectValidator<KubeObject> = (request, ctx) => {
   const seen = new Set<string>();
   let conflictType = '';
-  at.each('status.conditions', getConditions(request), (condition, at) => {
+  ctx.each('status.conditions', getConditions(request), (condition, ctx) => {
     const type = getString(condition, 'type');
-    at.check('type', type, mustBeNonEmpty());
-    at.check('status', condition['status'], isTerminal(type) ? terminalStatus : anyStatus);
+    ctx.check('type', type, mustBeNonEmpty());
+    ctx.check('status', condition['status'], isTerminal(type) ? terminalStatus : anyStatus);
     const conflicting = ownValue(conflictingTypes, type);
     if (conflicting !== undefined && seen.has(conflicting)) conflictType = type;
-    if (seen.has(type)) at.duplicate('type', type);
+    if (seen.has(type)) ctx.duplicate('type', type);
     seen.add(type);
   });
   if (conflictType !== '')
-    at.invalid(
+    ctx.invalid(
       'status.conditions',
       conflictType,
       'Approved and Denied conditions are mutually exclusive',
     );
   for (const type of terminalTypes)
-    if (conditionsOfType(request, type).length < conditionsOfType(at.scope, type).length)
-      at.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`);
+    if (conditionsOfType(request, type).length < conditionsOfType(ctx.scope, type).length)
+      ctx.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`);
 };
 
 /** Validates an update to /approval, which changes only the conditions. */
@@ -166,20 +166,20 @@ function prepareForStatusUpdate(
   populateConditionTimestamps(request, old, now);
 }
 
-const checkNoApprovalAdded: ObjectValidator<KubeObject> = (request, at) => {
+const checkNoApprovalAdded: ObjectValidator<KubeObject> = (request, ctx) => {
   for (const type of approvalTypes)
-    if (conditionsOfType(request, type).length > conditionsOfType(at.scope, type).length)
-      at.forbidden('status.conditions', `updates may not add a condition of type "${type}"`);
+    if (conditionsOfType(request, type).length > conditionsOfType(ctx.scope, type).length)
+      ctx.forbidden('status.conditions', `updates may not add a condition of type "${type}"`);
 };
 
-const checkCertificate: ObjectValidator<KubeObject> = (request, at) => {
-  const before = getString(at.scope, 'status', 'certificate');
+const checkCertificate: ObjectValidator<KubeObject> = (request, ctx) => {
+  const before = getString(ctx.scope, 'status', 'certificate');
   const after = getString(request, 'status', 'certificate');
   if (after === before) return;
   const error = validateIssuedCertificate(after);
-  if (error !== undefined) at.invalid('status.certificate', '<certificate data>', error);
+  if (error !== undefined) ctx.invalid('status.certificate', '<certificate data>', error);
   if (before !== '')
-    at.forbidden('status.certificate', 'updates may not modify existing certificate content');
+    ctx.forbidden('status.certificate', 'updates may not modify existing certificate content');
 };
 
 function formatCsrStatus(request: JsonObject): string {

@@ -10,14 +10,14 @@ const spec = objectValidator(
     leaseDurationSeconds: ifSet(atLeast(1, 'must be greater than 0')),
     leaseTransitions: ifSet(notNegative),
   },
-  (spec, at) => {
+  (spec, ctx) => {
     const strategy = getString(spec, 'strategy');
     const builtInStrategy = 'OldestEmulationVersion';
     // kube-apiserver also reports the path `spec.strategy.strategy`.
-    if (strategy.includes('/')) at.check('strategy.strategy', strategy, qualifiedName);
-    else at.check('strategy.strategy', strategy, ifNonEmpty(oneOf(builtInStrategy)));
+    if (strategy.includes('/')) ctx.check('strategy.strategy', strategy, qualifiedName);
+    else ctx.check('strategy.strategy', strategy, ifNonEmpty(oneOf(builtInStrategy)));
     if (getString(spec, 'preferredHolder') !== '' && strategy === '')
-      at.forbidden('preferredHolder', 'may only be specified if `strategy` is defined');
+      ctx.forbidden('preferredHolder', 'may only be specified if `strategy` is defined');
   },
 );
 

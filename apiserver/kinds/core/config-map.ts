@@ -18,32 +18,32 @@ export function decodedBytes(value: string): number {
   return Math.floor((value.length * 3) / 4) - padding;
 }
 
-const checkData: ObjectValidator = (object, at) => {
+const checkData: ObjectValidator = (object, ctx) => {
   const binary = getStringMap(object, 'binaryData');
   let bytes = 0;
   const data = getStringMap(object, 'data');
   for (const key of Object.keys(data)) {
-    at.check(`data[${key}]`, key, configMapKey);
+    ctx.check(`data[${key}]`, key, configMapKey);
     if (Object.hasOwn(binary, key))
-      at.invalid(`data[${key}]`, key, 'duplicate of key present in binaryData');
+      ctx.invalid(`data[${key}]`, key, 'duplicate of key present in binaryData');
     bytes += Buffer.byteLength(data[key] ?? '');
   }
   for (const key of Object.keys(binary)) {
-    at.check(`binaryData[${key}]`, key, configMapKey);
+    ctx.check(`binaryData[${key}]`, key, configMapKey);
     bytes += decodedBytes(binary[key] ?? '');
   }
-  if (bytes > maxDataBytes) at.tooLong('', maxDataBytes);
+  if (bytes > maxDataBytes) ctx.tooLong('', maxDataBytes);
 };
 
 /** Forbids changes to these fields, and to `immutable` itself, once `immutable` is true. */
 export const frozenWhenImmutable =
   (...fields: readonly string[]): ObjectValidator<KubeObject> =>
-  (object, at) => {
+  (object, ctx) => {
     const detail = 'field is immutable when `immutable` is set';
-    if (!getBool(at.scope, 'immutable')) return;
-    if (!getBool(object, 'immutable')) at.forbidden('immutable', detail);
+    if (!getBool(ctx.scope, 'immutable')) return;
+    if (!getBool(object, 'immutable')) ctx.forbidden('immutable', detail);
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], at.scope[field])) at.forbidden(field, detail);
+      if (!semanticDeepEqual(object[field], ctx.scope[field])) ctx.forbidden(field, detail);
   };
 
 export const configMap: Kind = {

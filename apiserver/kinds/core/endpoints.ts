@@ -34,15 +34,15 @@ const singlePort = portsValidator(ifNonEmpty(dnsLabel));
 const multiplePorts = portsValidator(mustBeNonEmpty(dnsLabel));
 
 const subset = objectValidator(
-  (subset, at) => {
+  (subset, ctx) => {
     if (isEmpty(subset['addresses']) && isEmpty(subset['notReadyAddresses']))
-      at.required('', 'must specify `addresses` or `notReadyAddresses`');
+      ctx.required('', 'must specify `addresses` or `notReadyAddresses`');
   },
   {
     addresses: list(address),
     notReadyAddresses: list(address),
-    ports: (ports, at) => {
-      (Array.isArray(ports) && ports.length > 1 ? multiplePorts : singlePort)(ports, at);
+    ports: (ports, ctx) => {
+      (Array.isArray(ports) && ports.length > 1 ? multiplePorts : singlePort)(ports, ctx);
     },
   },
 );

@@ -55,23 +55,23 @@ const limitType = firstError(
 const isMisplaced = (list: LimitListName, type: string): boolean =>
   type === 'Pod' && (list === 'default' || list === 'defaultRequest');
 
-const checkNames: ObjectValidator = (limit, at) => {
+const checkNames: ObjectValidator = (limit, ctx) => {
   const type = getString(limit, 'type');
   const name = type === 'Pod' || type === 'Container' ? containerResourceName : resourceName;
   for (const list of lists) {
     const entries = quantityEntries(getObject(limit, list));
     if (!isMisplaced(list, type))
-      for (const [resource] of entries) at.check(`${list}[${resource}]`, resource, name);
-    else if (entries.length > 0) at.forbidden(list, "may not be specified when `type` is 'Pod'");
+      for (const [resource] of entries) ctx.check(`${list}[${resource}]`, resource, name);
+    else if (entries.length > 0) ctx.forbidden(list, "may not be specified when `type` is 'Pod'");
   }
 };
 
-const checkStorageLimit: ObjectValidator = (limit, at) => {
+const checkStorageLimit: ObjectValidator = (limit, ctx) => {
   const isLimited = ['min', 'max'].some(
     (list) => getObject(limit, list)?.['storage'] !== undefined,
   );
   if (getString(limit, 'type') === 'PersistentVolumeClaim' && !isLimited)
-    at.required(
+    ctx.required(
       'limits',
       'either minimum or maximum storage value is required, but neither was provided',
     );
@@ -104,35 +104,35 @@ const orderConstraints: readonly [
   ['default', 'max', 'default', 'max', 'default', 'max'],
 ];
 
-const checkOrders: ObjectValidator = (limit, at) => {
+const checkOrders: ObjectValidator = (limit, ctx) => {
   const names = lists
     .filter((list) => !isMisplaced(list, getString(limit, 'type')))
     .flatMap((list) => quantityEntries(getObject(limit, list)).map(([name]) => name));
   for (const name of new Set(names))
-    checkOrder(name, (list) => asQuantity(getObject(limit, list)?.[name]), at);
+    checkOrder(name, (list) => asQuantity(getObject(limit, list)?.[name]), ctx);
 };
 
 function checkOrder(
   name: string,
   value: (list: LimitListName) => Quantity | undefined,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   for (const [low, high, reportedList, reportedValueList, lowName, highName] of orderConstraints) {
     const [a, b, c] = [value(low), value(high), value(reportedValueList)];
     if (a === undefined || b === undefined || compareQuantities(a, b) <= 0) continue;
-    at.invalid(
+    ctx.invalid(
       `${reportedList}[${name}]`,
       formatQuantity(c ?? a),
       `${lowName} value ${formatQuantity(a)} is greater than ${highName} value ${formatQuantity(b)}`,
     );
   }
-  at.check(`maxLimitRequestRatio[${name}]`, undefined, (_value, at) => {
-    checkRatio(value('maxLimitRequestRatio'), value('min'), value('max'), at);
+  ctx.check(`maxLimitRequestRatio[${name}]`, undefined, (_value, ctx) => {
+    checkRatio(value('maxLimitRequestRatio'), value('min'), value('max'), ctx);
   });
   const [defaultLimit, request] = [value('default'), value('defaultRequest')];
   if (defaultLimit === undefined || request === undefined || allowsOvercommit(name)) return;
   if (compareQuantities(defaultLimit, request) !== 0)
-    at.invalid(
+    ctx.invalid(
       `defaultRequest[${name}]`,
       formatQuantity(request),
       `default value ${formatQuantity(defaultLimit)} must equal to defaultRequest value ${formatQuantity(request)} in ${name}`,
@@ -143,15 +143,15 @@ function checkRatio(
   ratio: Quantity | undefined,
   min: Quantity | undefined,
   max: Quantity | undefined,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   if (ratio === undefined) return;
   const formatted = formatQuantity(ratio);
-  if (ratio.nano < 1_000_000_000n) at.invalid('', formatted, `ratio ${formatted} is less than 1`);
+  if (ratio.nano < 1_000_000_000n) ctx.invalid('', formatted, `ratio ${formatted} is less than 1`);
   if (min === undefined || max === undefined || min.nano === 0n) return;
   const maxRatio = Number(max.nano) / Number(min.nano);
   if (Number(ratio.nano) / 1e9 > maxRatio)
-    at.invalid(
+    ctx.invalid(
       '',
       formatted,
       `ratio ${formatted} is greater than max/min = ${maxRatio.toFixed(6)}`,

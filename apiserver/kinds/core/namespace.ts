@@ -68,14 +68,14 @@ export const validateNamespaceFinalizers = createValidator({
   spec: { finalizers: list(finalizerName) },
 });
 
-const checkPhase: ObjectValidator = (namespace, at) => {
+const checkPhase: ObjectValidator = (namespace, ctx) => {
   const phase = getString(namespace, 'status', 'phase');
   const isDeleted = isSet(namespace, 'metadata', 'deletionTimestamp');
   const [expectedPhase, timestampState] = isDeleted
     ? ['Terminating', 'not empty']
     : ['Active', 'empty'];
   if (phase !== expectedPhase)
-    at.invalid(
+    ctx.invalid(
       'status.Phase',
       phase,
       `may only be '${expectedPhase}' if \`deletionTimestamp\` is ${timestampState}`,

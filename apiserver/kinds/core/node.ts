@@ -70,9 +70,9 @@ const taint = objectValidator(
     }),
     effect: mustBeNonEmpty(),
   },
-  (taint, at) => {
-    if (isRepeated(`${getString(taint, 'key')}:${getString(taint, 'effect')}`, at))
-      at.duplicate('', taint, 'taints must be unique by key and effect pair');
+  (taint, ctx) => {
+    if (isRepeated(`${getString(taint, 'key')}:${getString(taint, 'effect')}`, ctx))
+      ctx.duplicate('', taint, 'taints must be unique by key and effect pair');
   },
 );
 const taints = list(taint);
@@ -86,11 +86,11 @@ const podCidrs = all(
   ),
 );
 
-const checkQuantities: ObjectValidator = (status, at) => {
+const checkQuantities: ObjectValidator = (status, ctx) => {
   for (const key of ['capacity', 'allocatable'])
     for (const [name, quantity] of quantityEntries(getObject(status, key)))
-      at.check(`${key}.${name}`, name, (_name, at) => {
-        checkResourceQuantity(name, quantity, at);
+      ctx.check(`${key}.${name}`, name, (_name, ctx) => {
+        checkResourceQuantity(name, quantity, ctx);
       });
 };
 
@@ -98,18 +98,18 @@ const featureNamePattern = /^[A-Z][a-zA-Z0-9]*(?:\/[a-zA-Z][a-zA-Z0-9]*)*$/;
 const maxFeatureNameLength = 253;
 
 /** Validates `status.declaredFeatures`, the sorted list of features that the kubelet supports. */
-const checkFeatures: ObjectValidator = (status, at) => {
+const checkFeatures: ObjectValidator = (status, ctx) => {
   const features = getStrings(status, 'declaredFeatures');
-  at.each('declaredFeatures', features, (feature, at, index) => {
+  ctx.each('declaredFeatures', features, (feature, ctx, index) => {
     const before = features[index - 1];
     const name = `invalid feature name ${quote(feature)}`;
-    if (feature === before) at.duplicate('', feature);
+    if (feature === before) ctx.duplicate('', feature);
     else if (before !== undefined && feature < before)
-      at.invalid('', feature, 'list must be sorted alphabetically');
+      ctx.invalid('', feature, 'list must be sorted alphabetically');
     if (feature.length > maxFeatureNameLength)
-      at.invalid('', feature, `${name}: must be no more than ${maxFeatureNameLength} characters`);
+      ctx.invalid('', feature, `${name}: must be no more than ${maxFeatureNameLength} characters`);
     else if (!featureNamePattern.test(feature))
-      at.invalid(
+      ctx.invalid(
         '',
         feature,
         `${name}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`,
@@ -118,37 +118,37 @@ const checkFeatures: ObjectValidator = (status, at) => {
 };
 
 const nodeFields = objectValidator(
-  (node, at) => {
+  (node, ctx) => {
     // kube-apiserver also reports taint errors under `metadata.taints`.
-    at.check('metadata.taints', getObject(node, 'spec')?.['taints'], taints);
+    ctx.check('metadata.taints', getObject(node, 'spec')?.['taints'], taints);
   },
   { status: objectValidator(checkQuantities, checkFeatures), spec: { podCIDRs: podCidrs } },
 );
 const validate = createValidator(nodeFields);
 
 const addresses = list(
-  objectValidator((address, at) => {
-    if (isRepeated(`${getString(address, 'type')}/${getString(address, 'address')}`, at))
-      at.duplicate('', address);
+  objectValidator((address, ctx) => {
+    if (isRepeated(`${getString(address, 'type')}/${getString(address, 'address')}`, ctx))
+      ctx.duplicate('', address);
   }),
 );
 
-const validateUpdate = createUpdateValidator((node, at) => {
+const validateUpdate = createUpdateValidator((node, ctx) => {
   const spec = getObject(node, 'spec');
-  const oldSpec = getObject(at.scope, 'spec');
+  const oldSpec = getObject(ctx.scope, 'spec');
   const immutableMessage = (field: string): string =>
     `node updates may not change ${field} except from "" to valid`;
   if (
     getStrings(oldSpec, 'podCIDRs').length > 0 &&
     !semanticDeepEqual(spec?.['podCIDRs'], oldSpec?.['podCIDRs'])
   )
-    at.forbidden('spec.podCIDRs', immutableMessage('podCIDR'));
+    ctx.forbidden('spec.podCIDRs', immutableMessage('podCIDR'));
   const provider = getString(oldSpec, 'providerID');
   if (provider !== '' && provider !== getString(spec, 'providerID'))
-    at.forbidden('spec.providerID', immutableMessage('providerID'));
+    ctx.forbidden('spec.providerID', immutableMessage('providerID'));
   if (getString(spec, 'externalID') !== getString(oldSpec, 'externalID'))
-    at.forbidden('spec.externalID', 'may not be updated');
-  at.check('status.addresses', getObject(node, 'status')?.['addresses'], addresses);
+    ctx.forbidden('spec.externalID', 'may not be updated');
+  ctx.check('status.addresses', getObject(node, 'status')?.['addresses'], addresses);
 });
 
 function formatNodeStatus(node: JsonObject): string {

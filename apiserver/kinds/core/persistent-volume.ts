@@ -85,21 +85,21 @@ const sources = {
   }),
 };
 
-const capacity: FieldValidator = (value, at) => {
+const capacity: FieldValidator = (value, ctx) => {
   const resources = isJsonObject(value) ? value : {};
   const names = Object.keys(resources);
-  if (names.length === 0) at.required();
+  if (names.length === 0) ctx.required();
   if (names.length !== 1 || names[0] !== 'storage')
-    at.unsupported('', names.length === 0 ? '' : JSON.stringify(resources), ['storage']);
-  for (const name of names) at.check(`[${name}]`, resources[name], positiveStorageQuantity);
+    ctx.unsupported('', names.length === 0 ? '' : JSON.stringify(resources), ['storage']);
+  for (const name of names) ctx.check(`[${name}]`, resources[name], positiveStorageQuantity);
 };
 
-const checkSource: ObjectValidator = (spec, at) => {
+const checkSource: ObjectValidator = (spec, ctx) => {
   if (isSet(spec, 'local') && !isSet(spec, 'nodeAffinity'))
-    at.required('nodeAffinity', 'Local volume requires node affinity');
+    ctx.required('nodeAffinity', 'Local volume requires node affinity');
   const isRoot = /^\/(?:\.?\/)*\.?$/.test(getString(spec, 'hostPath', 'path'));
   if (isRoot && getString(spec, 'persistentVolumeReclaimPolicy') === 'Recycle')
-    at.forbidden(
+    ctx.forbidden(
       'persistentVolumeReclaimPolicy',
       "may not be 'recycle' for a hostPath mount of '/'",
     );
@@ -119,9 +119,9 @@ const volumeSpec = objectValidator(
     storageClassName: ifNonEmpty(subdomain),
     volumeAttributesClassName: ifSet(mustBeNonEmpty('an empty string is disallowed', subdomain)),
   },
-  (spec, at) => {
+  (spec, ctx) => {
     if (isSet(spec, 'volumeAttributesClassName') && !isSet(spec, 'csi'))
-      at.required('csi', 'has to be specified when using volumeAttributesClassName');
+      ctx.required('csi', 'has to be specified when using volumeAttributesClassName');
   },
 );
 
@@ -132,23 +132,23 @@ const checkVolumeModeUnchanged = immutableFields(['spec.volumeMode', 'volumeMode
 
 const expandSecret = 'controllerExpandSecretRef';
 
-const checkUpdate: ObjectValidator<KubeObject> = (volume, at) => {
+const checkUpdate: ObjectValidator<KubeObject> = (volume, ctx) => {
   const spec = getObject(volume, 'spec');
-  const oldSpec = getObject(at.scope, 'spec');
+  const oldSpec = getObject(ctx.scope, 'spec');
   const before = pickVolumeSource(oldSpec);
   const mayBeAdded = isSet(before, 'csi', expandSecret) ? [] : [`csi.${expandSecret}`];
   const after = withFieldsFrom(pickVolumeSource(spec), before, ...mayBeAdded);
   if (!semanticDeepEqual(after, before)) {
     const diff = formatDiff(before, after);
-    at.forbidden(
+    ctx.forbidden(
       'spec.persistentvolumesource',
       `spec.persistentvolumesource is immutable after creation\n${diff}`,
     );
   }
-  checkVolumeModeUnchanged(volume, at);
+  checkVolumeModeUnchanged(volume, ctx);
   const affinity = spec?.['nodeAffinity'];
   if (isSet(oldSpec, 'nodeAffinity') && !semanticDeepEqual(affinity, oldSpec?.['nodeAffinity']))
-    at.invalid(
+    ctx.invalid(
       'nodeAffinity',
       affinity ?? null,
       'field is immutable, except for updating from beta label to GA',

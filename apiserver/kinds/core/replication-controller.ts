@@ -18,16 +18,16 @@ import { withStatus } from '../validation/status.js';
 import { checkSelectorMatchesTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';
 
-const checkSelector: ObjectValidator = (spec, at) => {
+const checkSelector: ObjectValidator = (spec, ctx) => {
   const matchLabels = getStringMap(spec, 'selector');
   if (isSet(spec, 'template') && Object.keys(matchLabels).length > 0)
-    checkSelectorMatchesTemplate({ ...spec, selector: { matchLabels } }, at);
+    checkSelectorMatchesTemplate({ ...spec, selector: { matchLabels } }, ctx);
 };
 
 const controllerSpec = objectValidator(
   { minReadySeconds: notNegative, replicas: notNegative },
-  (spec, at) => {
-    if (isEmpty(spec['selector'])) at.required('selector');
+  (spec, ctx) => {
+    if (isEmpty(spec['selector'])) ctx.required('selector');
   },
   checkSelector,
   { template: [podTemplateSpec, ifSet(longRunningTemplate('ReplicationController'))] },

@@ -41,11 +41,11 @@ function isValidForScope(scope: string, resource: string): boolean {
 
 const quotaName = format(isQuotaResourceName);
 
-const quotaResourceList: FieldValidator = (list, at) => {
+const quotaResourceList: FieldValidator = (list, ctx) => {
   for (const [name, quantity] of quantityEntries(isJsonObject(list) ? list : undefined))
-    at.check(`[${name}]`, name, (_name, at) => {
-      quotaName(name, at);
-      checkResourceQuantity(name, quantity, at);
+    ctx.check(`[${name}]`, name, (_name, ctx) => {
+      quotaName(name, ctx);
+      checkResourceQuantity(name, quantity, ctx);
     });
 };
 
@@ -60,14 +60,14 @@ interface QuotaContext {
   readonly selector: JsonObject | undefined;
 }
 
-const checkScopes: ObjectValidator<QuotaContext> = (spec, at) => {
+const checkScopes: ObjectValidator<QuotaContext> = (spec, ctx) => {
   const listed = [...getStrings(spec, 'scopes')];
   const reject = (detail: string): void => {
-    at.invalid('scopes', listed, detail);
+    ctx.invalid('scopes', listed, detail);
   };
   for (const scope of listed) {
     if (!scopes.has(scope)) reject('unsupported scope');
-    else if (at.scope.names.some((name) => !isValidForScope(scope, name)))
+    else if (ctx.scope.names.some((name) => !isValidForScope(scope, name)))
       reject('unsupported scope applied to resource');
   }
   if (hasConflictingScopes(listed)) reject('conflicting scopes');
@@ -80,20 +80,20 @@ const valuesForbidden = ifNonEmpty(
   alwaysInvalid("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"),
 );
 
-const expression = objectValidator<QuotaContext>((expression, at) => {
+const expression = objectValidator<QuotaContext>((expression, ctx) => {
   const scope = getString(expression, 'scopeName');
   const operator = getString(expression, 'operator');
-  const { names, selector } = at.scope;
-  if (!scopes.has(scope)) at.invalid('scopeName', scope, 'unsupported scope');
+  const { names, selector } = ctx.scope;
+  if (!scopes.has(scope)) ctx.invalid('scopeName', scope, 'unsupported scope');
   else if (names.some((name) => !isValidForScope(scope, name)))
-    at.invalid('', selector, 'unsupported scope applied to resource');
+    ctx.invalid('', selector, 'unsupported scope applied to resource');
   if (podScopes.includes(scope) && operator !== 'Exists')
-    at.invalid('operator', operator, `must be 'Exists' when scope is any of ${podScopeNames}`);
+    ctx.invalid('operator', operator, `must be 'Exists' when scope is any of ${podScopeNames}`);
   if (operator === 'In' || operator === 'NotIn')
-    at.check('values', expression['values'], valuesRequired);
+    ctx.check('values', expression['values'], valuesRequired);
   else if (operator === 'Exists' || operator === 'DoesNotExist')
-    at.check('values', expression['values'], valuesForbidden);
-  else at.invalid('operator', operator, 'not a valid selector operator');
+    ctx.check('values', expression['values'], valuesForbidden);
+  else ctx.invalid('operator', operator, 'not a valid selector operator');
 });
 
 const podScopeNames = podScopes
@@ -101,21 +101,21 @@ const podScopeNames = podScopes
   .join(', ')
   .replace(/, (?=[^,]*$)/, ' or ');
 
-const checkSelector: ObjectValidator<QuotaContext> = (spec, at) => {
+const checkSelector: ObjectValidator<QuotaContext> = (spec, ctx) => {
   const path = 'scopeSelector.matchExpressions';
   const expressions = getObjects(spec, 'scopeSelector', 'matchExpressions');
-  at.each(path, expressions, reportAtList(expression));
+  ctx.each(path, expressions, reportAtList(expression));
   if (hasConflictingScopes(expressions.map((expression) => getString(expression, 'scopeName'))))
-    at.invalid(path, [...getStrings(spec, 'scopes')], 'conflicting scopes');
+    ctx.invalid(path, [...getStrings(spec, 'scopes')], 'conflicting scopes');
 };
 
 const scopeChecks = objectValidator<QuotaContext>(checkScopes, checkSelector);
 
-const spec = objectValidator({ hard: quotaResourceList }, (spec, at) => {
+const spec = objectValidator({ hard: quotaResourceList }, (spec, ctx) => {
   const names = Object.keys(getObject(spec, 'hard') ?? {})
     .filter(isStandardQuotaName)
     .sort();
-  scopeChecks(spec, at.with({ names, selector: getObject(spec, 'scopeSelector') }));
+  scopeChecks(spec, ctx.with({ names, selector: getObject(spec, 'scopeSelector') }));
 });
 
 const isLimit = (resource: string): boolean => resource.startsWith('limits.');
@@ -150,11 +150,11 @@ export const resourceQuota: Kind = {
   }),
   ...withStatus(),
   validate: createValidator({ spec }),
-  validateUpdate: createUpdateValidator((quota, at) => {
+  validateUpdate: createUpdateValidator((quota, ctx) => {
     const after = getStrings(quota, 'spec', 'scopes');
-    const before = getStrings(at.scope, 'spec', 'scopes');
+    const before = getStrings(ctx.scope, 'spec', 'scopes');
     if ([...after].sort().join() !== [...before].sort().join())
-      at.invalid('spec.scopes', [...after], 'field is immutable');
+      ctx.invalid('spec.scopes', [...after], 'field is immutable');
   }),
   validateStatusUpdate: createValidator({
     status: { hard: quotaResourceList, used: quotaResourceList },

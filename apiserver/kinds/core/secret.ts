@@ -31,42 +31,42 @@ function mergeStringData(secret: JsonObject): void {
 
 const requireKeys =
   (...keys: readonly string[]): ObjectValidator =>
-  (secret, at) => {
+  (secret, ctx) => {
     const data = getStringMap(secret, 'data');
-    for (const key of keys) if (!Object.hasOwn(data, key)) at.required(`data[${key}]`);
+    for (const key of keys) if (!Object.hasOwn(data, key)) ctx.required(`data[${key}]`);
   };
 
 const requireJsonObject =
   (key: string): ObjectValidator =>
-  (secret, at) => {
+  (secret, ctx) => {
     const value = getStringMap(secret, 'data')[key];
     if (value === undefined) {
-      at.required(`data[${key}]`);
+      ctx.required(`data[${key}]`);
       return;
     }
     const error = validateJsonObject(Buffer.from(value, 'base64').toString('utf8'));
-    if (error !== undefined) at.invalid(`data[${key}]`, redacted, error);
+    if (error !== undefined) ctx.invalid(`data[${key}]`, redacted, error);
   };
 
 const serviceAccountNameAnnotation = 'kubernetes.io/service-account.name';
 
 const checkTypeRequirements = dependingOn('type', {
-  'kubernetes.io/service-account-token': (secret, at) => {
+  'kubernetes.io/service-account-token': (secret, ctx) => {
     if (
       (getStringMap(secret, 'metadata', 'annotations')[serviceAccountNameAnnotation] ?? '') === ''
     )
-      at.required(`metadata.annotations[${serviceAccountNameAnnotation}]`);
+      ctx.required(`metadata.annotations[${serviceAccountNameAnnotation}]`);
   },
   'kubernetes.io/dockercfg': requireJsonObject('.dockercfg'),
   'kubernetes.io/dockerconfigjson': requireJsonObject('.dockerconfigjson'),
-  'kubernetes.io/basic-auth': (secret, at) => {
+  'kubernetes.io/basic-auth': (secret, ctx) => {
     const { username, password } = getStringMap(secret, 'data');
     if (username === undefined && password === undefined)
-      requireKeys('username', 'password')(secret, at);
+      requireKeys('username', 'password')(secret, ctx);
   },
-  'kubernetes.io/ssh-auth': (secret, at) => {
+  'kubernetes.io/ssh-auth': (secret, ctx) => {
     if ((getStringMap(secret, 'data')['ssh-privatekey'] ?? '') === '')
-      at.required('data[ssh-privatekey]');
+      ctx.required('data[ssh-privatekey]');
   },
   'kubernetes.io/tls': requireKeys('tls.crt', 'tls.key'),
 });
@@ -96,11 +96,11 @@ function validateJsonObject(json: string): string | undefined {
   return `json: cannot unmarshal ${typeName} into Go value of type map[string]interface {}`;
 }
 
-const checkSize: ObjectValidator = (secret, at) => {
+const checkSize: ObjectValidator = (secret, ctx) => {
   const data = getStringMap(secret, 'data');
   let bytes = 0;
   for (const key of Object.keys(data)) bytes += decodedBytes(data[key] ?? '');
-  if (bytes > maxDataBytes) at.tooLong('data', maxDataBytes);
+  if (bytes > maxDataBytes) ctx.tooLong('data', maxDataBytes);
 };
 
 export const secret: Kind = {

@@ -50,14 +50,14 @@ const addressValidators: Readonly<Record<string, FieldValidator>> = {
 };
 
 /** The scope is the slice's `addressType`. */
-const address: FieldValidator<string> = (value, at) => {
-  (ownValue(addressValidators, at.scope) ?? anyIp)(value, at);
+const address: FieldValidator<string> = (value, ctx) => {
+  (ownValue(addressValidators, ctx.scope) ?? anyIp)(value, ctx);
 };
 
-const topology: FieldValidator = (value, at) => {
+const topology: FieldValidator = (value, ctx) => {
   const count = Object.keys(asStringMap(value)).length;
-  if (count > 16) at.tooMany('', count, 16);
-  labels(value, at);
+  if (count > 16) ctx.tooMany('', count, 16);
+  labels(value, ctx);
 };
 
 const endpoint = objectValidator<string>({
@@ -78,8 +78,8 @@ const port = objectValidator({
 });
 
 const slice = objectValidator(
-  (slice, at) => {
-    at.with(getString(slice, 'addressType')).check('endpoints', slice['endpoints'], endpoints);
+  (slice, ctx) => {
+    ctx.with(getString(slice, 'addressType')).check('endpoints', slice['endpoints'], endpoints);
   },
   { ports: firstError(maxItems(20_000), list(port)) },
 );

@@ -26,45 +26,49 @@ const shortName = all(maxBytes(32), format(isCIdentifier));
  * Validates an attribute or capacity name: `memory` if it is specific to the driver, or
  * `example.com/memory` if several drivers share it.
  */
-export const deviceAttributeName: FieldValidator = (value, at) => {
+export const deviceAttributeName: FieldValidator = (value, ctx) => {
   const fullName = asString(value);
   if (fullName === '') {
-    at.required('', 'name required');
+    ctx.required('', 'name required');
     return;
   }
   const segments = fullName.split('/');
   const [name = '', domain] = segments.reverse();
-  if (domain === '') at.required('', 'the domain must not be empty');
+  if (domain === '') ctx.required('', 'the domain must not be empty');
   // The domain has the format of a CSI driver name and is case-insensitive.
-  else if (domain !== undefined) csiDriverName(domain, at);
-  if (name === '') at.required('', 'the name must not be empty');
+  else if (domain !== undefined) csiDriverName(domain, ctx);
+  if (name === '') ctx.required('', 'the name must not be empty');
   // kube-apiserver does not validate the name if there is more than one slash.
-  else if (segments.length <= 2) shortName(name, at);
+  else if (segments.length <= 2) shortName(name, ctx);
 };
 
 /**
  * A pool name consists of DNS subdomains separated by slashes, so that a driver can prefix it with
  * the node name.
  */
-export const poolName: FieldValidator = mustBeNonEmpty(maxBytes(253), (name, at) => {
-  for (const segment of asString(name).split('/')) subdomain(segment, at);
+export const poolName: FieldValidator = mustBeNonEmpty(maxBytes(253), (name, ctx) => {
+  for (const segment of asString(name).split('/')) subdomain(segment, ctx);
 });
 
 const conditions = [maxItems(4), list([qualifiedName, unique])] as const;
 
-const checkConditions: ObjectValidator = (device, at) => {
+const checkConditions: ObjectValidator = (device, ctx) => {
   const successConditions = getStrings(device, 'bindingConditions');
   const failureConditions = getStrings(device, 'bindingFailureConditions');
-  at.each('bindingFailureConditions', failureConditions, (condition, at) => {
+  ctx.each('bindingFailureConditions', failureConditions, (condition, ctx) => {
     if (successConditions.includes(condition))
-      at.invalid('', condition, 'bindingFailureConditions must not overlap with bindingConditions');
+      ctx.invalid(
+        '',
+        condition,
+        'bindingFailureConditions must not overlap with bindingConditions',
+      );
   });
   for (const [field, other] of [
     ['bindingConditions', 'bindingFailureConditions'],
     ['bindingFailureConditions', 'bindingConditions'],
   ] as const)
     if (isEmpty(device[field]) && !isEmpty(device[other]))
-      at.invalid(field, null, `${field} are required to use ${other}`);
+      ctx.invalid(field, null, `${field} are required to use ${other}`);
 };
 
 /**

@@ -56,21 +56,21 @@ const unknownRequestMessage =
 
 export const requestNameRef =
   (requestNames: ReadonlySet<string>): FieldValidator =>
-  (name, at) => {
-    if (!requestNames.has(asString(name))) at.invalid('', name, unknownRequestMessage);
+  (name, ctx) => {
+    if (!requestNames.has(asString(name))) ctx.invalid('', name, unknownRequestMessage);
   };
 
 /** Validates a list of unique references to requests. */
 export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidator => {
   const validateRef = requestNameRef(requestNames);
-  return list((name, at) => {
-    if (requestNames.has(asString(name))) unique(name, at);
-    else validateRef(name, at);
+  return list((name, ctx) => {
+    if (requestNames.has(asString(name))) unique(name, ctx);
+    else validateRef(name, ctx);
   });
 };
 
-const isObject: FieldValidator = (value, at) => {
-  if (!isJsonObject(value)) at.invalid('', '<value omitted>', 'must be a valid JSON object');
+const isObject: FieldValidator = (value, ctx) => {
+  if (!isJsonObject(value)) ctx.invalid('', '<value omitted>', 'must be a valid JSON object');
 };
 
 export const opaqueDeviceConfig = mustBeSet({
@@ -115,29 +115,29 @@ function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator 
 }
 
 /** An allocation is immutable, and can be removed only when the claim has no consumers. */
-const checkAllocation: ObjectValidator<KubeObject> = (claim, at) => {
-  const [next, before] = [claim, at.scope].map((each) => getObject(each, 'status', 'allocation'));
+const checkAllocation: ObjectValidator<KubeObject> = (claim, ctx) => {
+  const [next, before] = [claim, ctx.scope].map((each) => getObject(each, 'status', 'allocation'));
   const oldIds = new Set(
-    getObjects(at.scope, 'status', 'reservedFor').map((consumer) => getString(consumer, 'uid')),
+    getObjects(ctx.scope, 'status', 'reservedFor').map((consumer) => getString(consumer, 'uid')),
   );
   const consumers = getObjects(claim, 'status', 'reservedFor');
   if (consumers.length > 0 && next === undefined)
-    at.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set');
+    ctx.forbidden('status.reservedFor', 'may not be specified when `allocated` is not set');
   else if (isSet(claim, 'metadata', 'deletionTimestamp'))
     if (consumers.some((consumer) => !oldIds.has(getString(consumer, 'uid'))))
-      at.forbidden(
+      ctx.forbidden(
         'status.reservedFor',
         'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set',
       );
   if (next === undefined) return;
   if (before === undefined)
-    at.check(
+    ctx.check(
       'status.allocation',
       next,
       allocationValidator(deviceRequestNames(getObject(claim, 'spec', 'devices'))),
     );
   else if (!semanticDeepEqual(next, before))
-    at.invalid('status.allocation', next, 'field is immutable');
+    ctx.invalid('status.allocation', next, 'field is immutable');
 };
 
 const deviceId = (device: JsonObject): string =>
@@ -171,9 +171,10 @@ const maxDataBytes = 10 * 1024;
 const deviceStatus = objectValidator({
   ...deviceIdFields,
   conditions: firstError(maxItems(8), metaConditions),
-  data: ifSet((data, at) => {
-    if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes) at.tooLong('', maxDataBytes);
-    else isObject(data, at);
+  data: ifSet((data, ctx) => {
+    if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes)
+      ctx.tooLong('', maxDataBytes);
+    else isObject(data, ctx);
   }),
   networkData: {
     interfaceName: maxBytes(256),
@@ -185,17 +186,17 @@ const deviceStatus = objectValidator({
 const notAllocatedMessage = 'must be an allocated device in the claim';
 
 /** Each entry of `status.devices` must be unique and refer to an allocated device. */
-const checkDevices: ObjectValidator<KubeObject> = (claim, at) => {
+const checkDevices: ObjectValidator<KubeObject> = (claim, ctx) => {
   const allocated = allocatedDeviceIds(claim);
-  at.each('status.devices', getObjects(claim, 'status', 'devices'), (device, at) => {
-    if (at.isFull) return;
+  ctx.each('status.devices', getObjects(claim, 'status', 'devices'), (device, ctx) => {
+    if (ctx.isFull) return;
     const [id, displayId] = [
       deviceId(device),
       deviceId(device).split('\n').filter(Boolean).join('/'),
     ];
-    deviceStatus(device, at);
-    if (!allocated.has(id)) at.invalid('', displayId, notAllocatedMessage);
-    if (isRepeated(id, at)) at.duplicate('', displayId);
+    deviceStatus(device, ctx);
+    if (!allocated.has(id)) ctx.invalid('', displayId, notAllocatedMessage);
+    if (isRepeated(id, ctx)) ctx.duplicate('', displayId);
   });
 };
 
@@ -212,8 +213,8 @@ const reservedForFields = objectValidator<KubeObject>({
   ],
 });
 
-const checkReservedFor: ObjectValidator<KubeObject> = (claim, at) => {
-  at.check('status', claim['status'], reservedForFields);
+const checkReservedFor: ObjectValidator<KubeObject> = (claim, ctx) => {
+  ctx.check('status', claim['status'], reservedForFields);
 };
 
 export const validateResourceClaimStatus = createUpdateValidator(

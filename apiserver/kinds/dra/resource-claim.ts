@@ -67,11 +67,11 @@ const claimDefaults = defaults({
   }),
 });
 
-const checkCount: ObjectValidator = (request, at) => {
+const checkCount: ObjectValidator = (request, ctx) => {
   const [mode, count] = [getString(request, 'allocationMode'), getInt(request, 'count')];
-  if (mode === 'ExactCount' && count <= 0) at.invalid('count', count, 'must be greater than zero');
+  if (mode === 'ExactCount' && count <= 0) ctx.invalid('count', count, 'must be greater than zero');
   if (mode === 'All' && count !== 0)
-    at.invalid('count', count, "must not be specified when allocationMode is 'All'");
+    ctx.invalid('count', count, "must not be specified when allocationMode is 'All'");
 };
 const selectors = all(maxItems(32), list({ cel: mustBeSet() }));
 const effects = oneOf('NoExecute', 'NoSchedule', 'None');
@@ -96,29 +96,29 @@ const deviceRequest = objectValidator(
 
 const exactlyOneMessage = 'exactly one of `exactly` or `firstAvailable` is required';
 
-const checkRequestUnion: ObjectValidator = (request, at) => {
+const checkRequestUnion: ObjectValidator = (request, ctx) => {
   const hasSubrequests = getObjects(request, 'firstAvailable').length > 0;
-  if (!isSet(request, 'exactly') && !hasSubrequests) at.required('', exactlyOneMessage);
+  if (!isSet(request, 'exactly') && !hasSubrequests) ctx.required('', exactlyOneMessage);
   if (isSet(request, 'exactly') && hasSubrequests)
-    at.invalid('', null, `${exactlyOneMessage}, but multiple fields are set`);
+    ctx.invalid('', null, `${exactlyOneMessage}, but multiple fields are set`);
 };
 
-const checkAttribute: ObjectValidator = (constraint, at) => {
+const checkAttribute: ObjectValidator = (constraint, ctx) => {
   if (!isSet(constraint, 'matchAttribute') && !isSet(constraint, 'distinctAttribute'))
-    at.required(
+    ctx.required(
       '',
       'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
     );
 };
 /** A constraint can span several drivers, so its attribute name must include a domain. */
-const attribute: FieldValidator = (value, at) => {
+const attribute: FieldValidator = (value, ctx) => {
   const name = asString(value);
-  if (name !== '' && !name.includes('/')) at.invalid('', name, 'must include a domain');
-  else deviceAttributeName(name, at);
+  if (name !== '' && !name.includes('/')) ctx.invalid('', name, 'must include a domain');
+  else deviceAttributeName(name, ctx);
 };
 
 /** Validates constraints and configurations, which apply to all requests or to those they name. */
-const checkConstraintsAndConfig: ObjectValidator = (devices, at) => {
+const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
   const requestRefs = requestNameRefs(deviceRequestNames(devices));
   const constraint = objectValidator(
     {
@@ -128,8 +128,8 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, at) => {
     },
     checkAttribute,
   );
-  at.check('constraints', devices['constraints'], all(maxItems(32), list(constraint)));
-  at.check(
+  ctx.check('constraints', devices['constraints'], all(maxItems(32), list(constraint)));
+  ctx.check(
     'config',
     devices['config'],
     all(maxItems(32), list({ requests: requestRefs, opaque: opaqueDeviceConfig })),

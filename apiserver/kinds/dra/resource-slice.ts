@@ -48,28 +48,28 @@ const setFields = (object: JsonObject, fields: readonly string[]): readonly stri
   fields.filter((field) => isSet(object, field) && object[field] !== false && object[field] !== '');
 
 /** Node selection is specified either once for the whole slice or for each device. */
-const checkNodeSelection: ObjectValidator = (spec, at) => {
+const checkNodeSelection: ObjectValidator = (spec, ctx) => {
   const present = setFields(spec, sliceNodeFields);
-  if (present.length === 0) at.required('', sliceSelectionMessage);
+  if (present.length === 0) ctx.required('', sliceSelectionMessage);
   if (present.length > 1)
-    at.invalid(
+    ctx.invalid(
       '',
       `{${quoted(present).join(', ')}}`,
       `${sliceSelectionMessage}, but multiple fields are set`,
     );
   const isPerDevice = getBool(spec, 'perDeviceNodeSelection');
-  at.each('devices', getObjects(spec, 'devices'), (device) => {
+  ctx.each('devices', getObjects(spec, 'devices'), (device) => {
     const deviceFields = setFields(device, deviceNodeFields);
-    if (!isPerDevice && deviceFields.length > 0) at.invalid('', null, perDeviceOnlyMessage);
-    if (isPerDevice && deviceFields.length === 0) at.required('', deviceSelectionMessage);
+    if (!isPerDevice && deviceFields.length > 0) ctx.invalid('', null, perDeviceOnlyMessage);
+    if (isPerDevice && deviceFields.length === 0) ctx.required('', deviceSelectionMessage);
     if (isPerDevice && deviceFields.length > 1)
-      at.invalid('', `{${quoted(deviceFields).join(', ')}}`, deviceSelectionMessage);
+      ctx.invalid('', `{${quoted(deviceFields).join(', ')}}`, deviceSelectionMessage);
   });
 };
 
-const checkTrueOrUnset: ObjectValidator = (spec, at) => {
+const checkTrueOrUnset: ObjectValidator = (spec, ctx) => {
   for (const field of ['allNodes', 'perDeviceNodeSelection'])
-    if (spec[field] === false) at.invalid(field, false, 'must be either unset or set to true');
+    if (spec[field] === false) ctx.invalid(field, false, 'must be either unset or set to true');
 };
 
 const number = String.raw`(?:0|[1-9]\d*)`;
@@ -91,9 +91,9 @@ const valueFields = {
 };
 const oneValueMessage = 'exactly one value must be specified';
 
-const checkValue: ObjectValidator = (attribute, at) => {
+const checkValue: ObjectValidator = (attribute, ctx) => {
   const present = Object.values(valueFields).filter((field) => isSet(attribute, field));
-  if (present.length === 0) at.invalid('', '', oneValueMessage);
+  if (present.length === 0) ctx.invalid('', '', oneValueMessage);
   if (present.length < 2) return;
   // kube-apiserver shows the value with Go field names.
   const goEntries = Object.entries(valueFields).map(([name, field]) => [
@@ -101,7 +101,7 @@ const checkValue: ObjectValidator = (attribute, at) => {
     attribute[field] ?? null,
   ]);
   // Safe because all entries are JSON values.
-  at.invalid('', Object.fromEntries(goEntries) as JsonObject, oneValueMessage);
+  ctx.invalid('', Object.fromEntries(goEntries) as JsonObject, oneValueMessage);
 };
 
 const attribute = objectValidator(
@@ -119,17 +119,17 @@ const attribute = objectValidator(
 
 const maxAttributesAndCapacities = 32;
 
-const checkAttributes: ObjectValidator = (device, at) => {
+const checkAttributes: ObjectValidator = (device, ctx) => {
   const attributes = getObject(device, 'attributes') ?? {};
   const names = Object.keys(attributes);
   const count = names.length + Object.keys(getObject(device, 'capacity') ?? {}).length;
   if (count > maxAttributesAndCapacities)
-    at.invalid(
+    ctx.invalid(
       '',
       count,
       `the total number of attributes and capacities must not exceed ${maxAttributesAndCapacities}`,
     );
-  else for (const name of names) at.check(`attributes[${name}]`, attributes[name], attribute);
+  else for (const name of names) ctx.check(`attributes[${name}]`, attributes[name], attribute);
 };
 
 const taint = {
@@ -157,18 +157,18 @@ const device = all(
  * A slice may have fewer devices if any of them has taints or consumes counters, since those are
  * larger.
  */
-const checkDevices: ObjectValidator = (spec, at) => {
+const checkDevices: ObjectValidator = (spec, ctx) => {
   const advancedFields = ['taints', 'consumesCounters'];
   const usesAdvancedFields = getObjects(spec, 'devices').some((each) =>
     advancedFields.some((field) => getObjects(each, field).length > 0),
   );
-  at.check(
+  ctx.check(
     'devices',
     spec['devices'],
     firstError(maxItems(usesAdvancedFields ? 64 : 128), list(device)),
   );
   if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
-    at.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
+    ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 
 const spec = objectValidator(

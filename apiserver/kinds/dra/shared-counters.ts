@@ -26,10 +26,10 @@ import { dnsLabel, maxItems } from '../validation/value-validators.js';
 const maxCounters = 32;
 
 const counters = mustBeNonEmpty(
-  firstError((value, at) => {
+  firstError((value, ctx) => {
     const count = isJsonObject(value) ? Object.keys(value).length : 0;
-    if (count === 0) at.required();
-    if (count > maxCounters) at.tooMany('', count, maxCounters);
+    if (count === 0) ctx.required();
+    if (count > maxCounters) ctx.tooMany('', count, maxCounters);
   }, keys(dnsLabel)),
 );
 
@@ -48,21 +48,21 @@ const isGreater = (a: Quantity, b: Quantity): boolean => compareQuantities(a, b)
 
 /** Validates a request policy against the device's total capacity. */
 const requestPolicyValidator = (total: Quantity): FieldValidator =>
-  objectValidator((policy, at) => {
+  objectValidator((policy, ctx) => {
     const hasValues = !isEmpty(policy['validValues']);
     const hasRange = isSet(policy, 'validRange');
     const field = hasValues ? 'validValues' : 'validRange';
     const defaultValue = asQuantity(policy['default']);
     if (hasValues && hasRange)
-      at.forbidden(
+      ctx.forbidden(
         '',
         'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
       );
     else if (!hasValues && !hasRange) return;
     else if (defaultValue === undefined)
-      at.required('default', `required when ${field} is defined`);
+      ctx.required('default', `required when ${field} is defined`);
     else
-      at.check(
+      ctx.check(
         field,
         policy[field],
         hasValues
@@ -75,23 +75,27 @@ const maxValidValues = 10;
 
 const validValuesValidator =
   (total: Quantity, defaultValue: Quantity): FieldValidator =>
-  (value, at) => {
+  (value, ctx) => {
     const options = (Array.isArray(value) ? value : []).flatMap((item) => asQuantity(item) ?? []);
     if (options.length > maxValidValues) {
-      at.tooMany('', options.length, maxValidValues);
+      ctx.tooMany('', options.length, maxValidValues);
       return;
     }
     for (const [index, option] of options.entries()) {
       const [field, formatted, before] = [`[${index}]`, formatValue(option), options[index - 1]];
       if (before !== undefined && isGreater(before, option))
-        at.invalid(field, formatted, 'values must be sorted in ascending order');
+        ctx.invalid(field, formatted, 'values must be sorted in ascending order');
       if (isGreater(option, total))
-        at.invalid(field, formatted, `option is larger than capacity value: ${formatValue(total)}`);
+        ctx.invalid(
+          field,
+          formatted,
+          `option is larger than capacity value: ${formatValue(total)}`,
+        );
       if (options.slice(0, index).some((each) => quantityValue(each) === quantityValue(option)))
-        at.duplicate(field, String(quantityValue(option)));
+        ctx.duplicate(field, String(quantityValue(option)));
     }
     if (!options.some((option) => compareQuantities(option, defaultValue) === 0))
-      at.invalid(
+      ctx.invalid(
         '',
         formatValue(defaultValue),
         'default value is not valid according to the requestPolicy',
@@ -99,24 +103,32 @@ const validValuesValidator =
   };
 
 const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldValidator =>
-  objectValidator((range, at) => {
+  objectValidator((range, ctx) => {
     const [min, max, step] = ['min', 'max', 'step'].map((field) => asQuantity(range[field]));
     if (min === undefined) {
-      at.required('min', 'required when validRange is defined');
+      ctx.required('min', 'required when validRange is defined');
       return;
     }
     const formattedTotal = formatValue(total);
     if (isGreater(min, total))
-      at.invalid('min', formatValue(min), `min is larger than capacity value: ${formattedTotal}`);
+      ctx.invalid('min', formatValue(min), `min is larger than capacity value: ${formattedTotal}`);
     if (isGreater(min, defaultValue))
-      at.invalid('min', formatValue(defaultValue), `default is less than min: ${formatValue(min)}`);
+      ctx.invalid(
+        'min',
+        formatValue(defaultValue),
+        `default is less than min: ${formatValue(min)}`,
+      );
     if (max !== undefined) {
       if (isGreater(min, max))
-        at.invalid('max', formatValue(min), `min is larger than max: ${formatValue(max)}`);
+        ctx.invalid('max', formatValue(min), `min is larger than max: ${formatValue(max)}`);
       if (isGreater(max, total))
-        at.invalid('max', formatValue(max), `max is larger than capacity value: ${formattedTotal}`);
+        ctx.invalid(
+          'max',
+          formatValue(max),
+          `max is larger than capacity value: ${formattedTotal}`,
+        );
       if (isGreater(defaultValue, max))
-        at.invalid(
+        ctx.invalid(
           'max',
           formatValue(defaultValue),
           `default is more than max: ${formatValue(max)}`,
@@ -125,7 +137,7 @@ const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldVali
     if (step === undefined) return;
     const afterOneStep = addQuantities(min, step);
     if (isGreater(afterOneStep, total))
-      at.invalid(
+      ctx.invalid(
         'step',
         formatValue(step),
         `one step ${formatValue(afterOneStep)} is larger than capacity value: ${formattedTotal}`,
@@ -133,7 +145,7 @@ const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldVali
     const size = quantityValue(step);
     for (const value of max === undefined ? [defaultValue] : [defaultValue, max])
       if (size === 0n || (quantityValue(value) - quantityValue(min)) % size !== 0n)
-        at.invalid(
+        ctx.invalid(
           'step',
           formatValue(value),
           `value is not a multiple of a given step (${formatValue(step)}) from (${formatValue(min)})`,
@@ -141,14 +153,14 @@ const validRangeValidator = (total: Quantity, defaultValue: Quantity): FieldVali
   });
 
 /** Validates request policies, which are allowed only with `allowMultipleAllocations`. */
-export const checkRequestPolicies: ObjectValidator = (device, at) => {
+export const checkRequestPolicies: ObjectValidator = (device, ctx) => {
   for (const [name, capacity] of Object.entries(getObject(device, 'capacity') ?? {})) {
     if (!isJsonObject(capacity) || !isSet(capacity, 'requestPolicy')) continue;
     const field = `capacity[${name}].requestPolicy`;
     const total = asQuantity(capacity['value']);
     if (!getBool(device, 'allowMultipleAllocations'))
-      at.forbidden(field, 'allowMultipleAllocations must be true');
+      ctx.forbidden(field, 'allowMultipleAllocations must be true');
     else if (total !== undefined)
-      at.check(field, capacity['requestPolicy'], ifSet(requestPolicyValidator(total)));
+      ctx.check(field, capacity['requestPolicy'], ifSet(requestPolicyValidator(total)));
   }
 };

@@ -139,7 +139,7 @@ export function expectedBootstrapSpec(
 /** Rejects a spec that differs from the bootstrap spec if the object is mandatory. */
 export const checkMandatorySpec =
   (kind: string): ObjectValidator =>
-  (object, at) => {
+  (object, ctx) => {
     const name = getString(object, 'metadata', 'name');
     if (!mandatoryNames.has(name)) return;
     const matches = (candidate: KubeObject): boolean =>
@@ -153,7 +153,7 @@ export const checkMandatorySpec =
     const exception = getObject(bootstrap, 'spec', 'exempt')
       ? " except the 'spec.exempt' field"
       : '';
-    at.invalid('spec', object['spec'], `spec of '${name}'${exception} must equal the fixed value`);
+    ctx.invalid('spec', object['spec'], `spec of '${name}'${exception} must equal the fixed value`);
   };
 
 const buildMetadata = (name: string): ObjectMeta => ({ name, annotations });

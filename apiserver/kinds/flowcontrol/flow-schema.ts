@@ -57,10 +57,10 @@ const verbs = [
 
 const ruleVerbs = objectValidator(
   { verbs: mustBeNonEmpty('verbs must contain at least one value', wildcardAlone('verbs')) },
-  (rule, at) => {
+  (rule, ctx) => {
     const listedVerbs = getStrings(rule, 'verbs');
     if (!listedVerbs.includes('*') && listedVerbs.some((verb) => !verbs.includes(verb)))
-      at.errors.push(notSupported(at.path('verbs'), [...listedVerbs], verbs));
+      ctx.errors.push(notSupported(ctx.path('verbs'), [...listedVerbs], verbs));
   },
 );
 
@@ -76,9 +76,9 @@ const resourceRule = objectValidator(
       wildcardAlone('resources'),
     ),
   },
-  (rule, at) => {
+  (rule, ctx) => {
     if (getStrings(rule, 'namespaces').length === 0 && !getBool(rule, 'clusterScope'))
-      at.required(
+      ctx.required(
         'namespaces',
         'resource rules that are not cluster scoped must supply at least one namespace',
       );
@@ -86,8 +86,8 @@ const resourceRule = objectValidator(
   {
     namespaces: [
       wildcardAlone('namespaces'),
-      list((namespace, at) => {
-        if (namespace !== '*') dnsLabel(namespace, at);
+      list((namespace, ctx) => {
+        if (namespace !== '*') dnsLabel(namespace, ctx);
       }),
     ],
   },
@@ -105,11 +105,11 @@ const invalidPathPatterns: readonly (readonly [found: RegExp, why: string])[] = 
   [/\*.|[^/]\*/, 'wildcard can only do suffix matching'],
 ];
 
-const urlPath: FieldValidator = (value, at) => {
+const urlPath: FieldValidator = (value, ctx) => {
   const path = asString(value);
   const match =
     path === '*' ? undefined : invalidPathPatterns.find(([pattern]) => pattern.test(path));
-  if (match !== undefined) at.invalid('', path, match[1]);
+  if (match !== undefined) ctx.invalid('', path, match[1]);
 };
 
 const urlRule = objectValidator(ruleVerbs, {
@@ -133,21 +133,21 @@ const subjectKinds: Readonly<Record<string, readonly [field: string, type: Field
   Group: ['group', objectValidator({ name: mustBeNonEmpty() })],
 };
 
-const checkSubject: ObjectValidator = (subject, at) => {
+const checkSubject: ObjectValidator = (subject, ctx) => {
   const kind = getString(subject, 'kind');
   if (!Object.hasOwn(subjectKinds, kind)) {
-    at.unsupported('kind', kind, Object.keys(subjectKinds).sort());
+    ctx.unsupported('kind', kind, Object.keys(subjectKinds).sort());
     return;
   }
   for (const [name, [field, validator]] of Object.entries(subjectKinds)) {
     if (name === kind)
-      at.check(
+      ctx.check(
         field,
         subject[field],
         mustBeSet(`${field} is required when subject kind is '${name}'`, validator),
       );
     else if (isSet(subject, field))
-      at.forbidden(field, `${field} is forbidden when subject kind is not '${name}'`);
+      ctx.forbidden(field, `${field} is forbidden when subject kind is not '${name}'`);
   }
 };
 
@@ -158,18 +158,18 @@ const rule = objectValidator(
       list(objectValidator(checkSubject)),
     ),
   },
-  (rule, at) => {
+  (rule, ctx) => {
     if (isEmpty(rule['resourceRules']) && isEmpty(rule['nonResourceRules']))
-      at.required('', 'at least one of resourceRules and nonResourceRules has to be non-empty');
+      ctx.required('', 'at least one of resourceRules and nonResourceRules has to be non-empty');
   },
   { resourceRules: list(resourceRule), nonResourceRules: list(urlRule) },
 );
 
 const schema = objectValidator(
-  (schema, at) => {
+  (schema, ctx) => {
     const precedence = getInt(schema, 'spec', 'matchingPrecedence');
     if (precedence === 1 && getString(schema, 'metadata', 'name') !== 'exempt')
-      at.invalid(
+      ctx.invalid(
         'spec.matchingPrecedence',
         precedence,
         "only the schema named 'exempt' may have matchingPrecedence 1",

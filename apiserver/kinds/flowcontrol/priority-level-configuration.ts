@@ -34,13 +34,13 @@ function hasEnoughEntropy(queues: number, handSize: number): boolean {
 const queuing = objectValidator(
   { queueLengthLimit: positive, queues: positive, handSize: positive },
   { queues: atMost(10_000_000, 'must not be greater than 10000000') },
-  (queuing, at) => {
+  (queuing, ctx) => {
     const queues = getInt(queuing, 'queues');
     const handSize = getInt(queuing, 'handSize');
     if (handSize > queues)
-      at.invalid('handSize', handSize, `should not be greater than queues (${queues})`);
+      ctx.invalid('handSize', handSize, `should not be greater than queues (${queues})`);
     else if (!hasEnoughEntropy(queues, handSize))
-      at.invalid(
+      ctx.invalid(
         'handSize',
         handSize,
         `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${maxEntropyBits}`,
@@ -77,10 +77,10 @@ const limited = objectValidator(
 );
 
 const level = objectValidator(
-  (level, at) => {
+  (level, ctx) => {
     const type = getString(level, 'spec', 'type');
     if ((getString(level, 'metadata', 'name') === 'exempt') !== (type === 'Exempt'))
-      at.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'");
+      ctx.invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'");
   },
   {
     spec: objectValidator(

@@ -36,11 +36,11 @@ function formatParameters(ingressClass: JsonObject): string {
 }
 
 /** Rejects changes to `spec.controller`. A removed value is reported as '' rather than null. */
-const validateControllerUnchanged = createUpdateValidator((ingressClass, at) => {
+const validateControllerUnchanged = createUpdateValidator((ingressClass, ctx) => {
   const getController = (object: JsonObject): string => getString(object, 'spec', 'controller');
   const controller = getController(ingressClass);
-  if (controller !== getController(at.scope))
-    at.invalid('spec.controller', controller, 'field is immutable');
+  if (controller !== getController(ctx.scope))
+    ctx.invalid('spec.controller', controller, 'field is immutable');
 });
 
 export const ingressClass: Kind = {

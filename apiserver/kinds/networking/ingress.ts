@@ -47,12 +47,12 @@ export const typedObjectReference = objectValidator({
 });
 
 /** Requires either a port name or a port number. Errors are reported on the backend. */
-const portNameOrNumber: ObjectValidator = reportAbove(1, (service, at) => {
+const portNameOrNumber: ObjectValidator = reportAbove(1, (service, ctx) => {
   const port = getObject(service, 'port');
   const isNamed = getString(port, 'name') !== '';
   const isNumbered = getInt(port, 'number') !== 0;
-  if (isNamed && isNumbered) at.invalid('', '', 'cannot set both port name & port number');
-  if (!isNamed && !isNumbered) at.required('', 'port name or number is required');
+  if (isNamed && isNumbered) ctx.invalid('', '', 'cannot set both port name & port number');
+  if (!isNamed && !isNumbered) ctx.required('', 'port name or number is required');
 });
 
 const service = objectValidator(
@@ -64,12 +64,12 @@ const service = objectValidator(
 
 const backend = struct(
   firstError(
-    objectValidator((backend, at) => {
+    objectValidator((backend, ctx) => {
       const isService = isSet(backend, 'service');
       const isResource = isSet(backend, 'resource');
       if (isService && isResource)
-        at.invalid('', '', 'cannot set both resource and service backends');
-      if (!isService && !isResource) at.invalid('', '', 'resource or service backend is required');
+        ctx.invalid('', '', 'cannot set both resource and service backends');
+      if (!isService && !isResource) ctx.invalid('', '', 'resource or service backend is required');
     }),
     { resource: typedObjectReference, service },
   ),
@@ -80,27 +80,27 @@ const httpPath = format(isHttpPath);
 const path = firstError(
   { pathType: mustBeSet('pathType must be specified') },
   objectValidator(
-    (path, at) => {
+    (path, ctx) => {
       const type = getString(path, 'pathType');
       const value = getString(path, 'path');
-      if (type === 'Exact' || type === 'Prefix') at.check('path', value, httpPath);
+      if (type === 'Exact' || type === 'Prefix') ctx.check('path', value, httpPath);
       else if (value !== '' && !value.startsWith('/'))
-        at.invalid('path', value, 'must be an absolute path');
+        ctx.invalid('path', value, 'must be an absolute path');
     },
     { backend },
   ),
 );
 
-const host: FieldValidator = (value, at) => {
+const host: FieldValidator = (value, ctx) => {
   const hasWildcard = typeof value === 'string' && value.includes('*');
-  (hasWildcard ? wildcardSubdomain : subdomain)(value, at);
+  (hasWildcard ? wildcardSubdomain : subdomain)(value, ctx);
 };
 const wildcardSubdomain = format(isWildcardDns1123Subdomain);
 
 const spec = objectValidator(
-  (spec, at) => {
+  (spec, ctx) => {
     if (isEmpty(spec['rules']) && !isSet(spec, 'defaultBackend'))
-      at.invalid('', spec['rules'] ?? [], 'either `defaultBackend` or `rules` must be specified');
+      ctx.invalid('', spec['rules'] ?? [], 'either `defaultBackend` or `rules` must be specified');
   },
   {
     defaultBackend: ifSet(backend),
@@ -153,12 +153,12 @@ export const ingress: Kind = {
 
   ...withStatus({ loadBalancer: {} }),
   validate: createValidator({ spec: struct(spec) }),
-  validateCreate: createValidator((ingress, at) => {
+  validateCreate: createValidator((ingress, ctx) => {
     const annotation = getStringMap(ingress, 'metadata', 'annotations')[classAnnotation];
     const name = getOptionalString(ingress, 'spec', 'ingressClassName');
     if (annotation === undefined || name === undefined || annotation === name) return;
     const detail = 'must match `ingressClassName` when both are specified';
-    at.invalid(`annotations.${classAnnotation}`, annotation, detail);
+    ctx.invalid(`annotations.${classAnnotation}`, annotation, detail);
   }),
   validateStatusUpdate: createValidator({ status }),
   warnings: (ingress, old) =>

@@ -26,40 +26,40 @@ import {
   portNumber,
 } from '../validation/value-validators.js';
 
-const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (port, at) => {
+const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (port, ctx) => {
   const number = port['port'];
   const end = getOptionalInt(port, 'endPort');
   if (typeof number === 'number') {
-    at.check('port', number, portNumber);
+    ctx.check('port', number, portNumber);
     if (end === undefined) return;
-    if (end < number) at.invalid('endPort', end, 'must be greater than or equal to `port`');
-    at.check('endPort', end, portNumber);
+    if (end < number) ctx.invalid('endPort', end, 'must be greater than or equal to `port`');
+    ctx.check('endPort', end, portNumber);
     return;
   }
   const reason = number === undefined ? 'not specified' : 'non-numeric';
   if (end !== undefined)
-    at.invalid('endPort', end, `may not be specified when \`port\` is ${reason}`);
-  at.check('port', number, ifSet(portName));
+    ctx.invalid('endPort', end, `may not be specified when \`port\` is ${reason}`);
+  ctx.check('port', number, ifSet(portName));
 });
 
-const ipBlock = objectValidator({ cidr: mustBeNonEmpty(cidr) }, (block, at) => {
+const ipBlock = objectValidator({ cidr: mustBeNonEmpty(cidr) }, (block, ctx) => {
   const outer = parseCidr(getString(block, 'cidr'));
-  at.each('except', getStrings(block, 'except'), (except, at) => {
-    cidr(except, at);
+  ctx.each('except', getStrings(block, 'except'), (except, ctx) => {
+    cidr(except, ctx);
     const inner = parseCidr(except);
     if (outer === undefined || inner === undefined) return;
     if (!cidrContains(outer, inner.address) || outer.bits >= inner.bits)
-      at.invalid('', except, 'must be a strict subset of `cidr`');
+      ctx.invalid('', except, 'must be a strict subset of `cidr`');
   });
 });
 
 const peer = objectValidator(
   { podSelector: labelSelector, namespaceSelector: labelSelector, ipBlock },
-  (peer, at) => {
+  (peer, ctx) => {
     const hasSelector = isSet(peer, 'podSelector') || isSet(peer, 'namespaceSelector');
-    if (!hasSelector && !isSet(peer, 'ipBlock')) at.required('', 'must specify a peer');
+    if (!hasSelector && !isSet(peer, 'ipBlock')) ctx.required('', 'must specify a peer');
     if (hasSelector && isSet(peer, 'ipBlock'))
-      at.forbidden('', 'may not specify both ipBlock and another peer');
+      ctx.forbidden('', 'may not specify both ipBlock and another peer');
   },
 );
 

@@ -42,16 +42,16 @@ export const serviceCidr: Kind = {
   ...withStatus(),
   validate: createValidator({ spec: struct({ cidrs }) }),
   validateCreate: createValidator({ spec: struct({ cidrs: list(canonicalCidr) }) }),
-  validateUpdate: createUpdateValidator((next, at) => {
+  validateUpdate: createUpdateValidator((next, ctx) => {
     const after = getStrings(next, 'spec', 'cidrs');
-    const before = getStrings(at.scope, 'spec', 'cidrs');
+    const before = getStrings(ctx.scope, 'spec', 'cidrs');
     // A range of the second IP family may be added later.
     if (after.length !== before.length && !(before.length === 1 && after.length === 2)) {
-      at.invalid('spec.cidrs', [...after], 'field is immutable');
+      ctx.invalid('spec.cidrs', [...after], 'field is immutable');
       return;
     }
     for (const [index, cidr] of before.entries())
       if (after[index] !== cidr)
-        at.invalid(`spec.cidrs[${index}]`, after[index] ?? '', 'field is immutable');
+        ctx.invalid(`spec.cidrs[${index}]`, after[index] ?? '', 'field is immutable');
   }),
 };

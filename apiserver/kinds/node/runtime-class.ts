@@ -20,14 +20,14 @@ import { canonicalResourceList } from '../validation/quantities.js';
 import { dnsLabel, labels } from '../validation/value-validators.js';
 
 /** Rejects a toleration that is identical to an earlier one in the list. */
-const uniqueToleration: FieldValidator = (toleration, at) => {
-  if (isRepeated(stringifyJson(toleration ?? null), at)) at.duplicate('', toleration ?? null);
+const uniqueToleration: FieldValidator = (toleration, ctx) => {
+  if (isRepeated(stringifyJson(toleration ?? null), ctx)) ctx.duplicate('', toleration ?? null);
 };
 
 const runtime = objectValidator({
   handler: dnsLabel,
-  overhead: objectValidator((overhead, at) => {
-    resourceLimits(overhead['podFixed'], at);
+  overhead: objectValidator((overhead, ctx) => {
+    resourceLimits(overhead['podFixed'], ctx);
   }),
   scheduling: { nodeSelector: labels, tolerations: list(all(toleration, uniqueToleration)) },
 });

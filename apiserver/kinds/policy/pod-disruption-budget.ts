@@ -12,9 +12,9 @@ import { budgetFromV1beta1 } from './v1beta1-conversion.js';
 const podCount = [intOrPercent, atMost100Percent];
 
 const spec = objectValidator(
-  (spec, at) => {
+  (spec, ctx) => {
     if (isSet(spec, 'minAvailable') && isSet(spec, 'maxUnavailable'))
-      at.invalid('', spec, 'minAvailable and maxUnavailable cannot be both set');
+      ctx.invalid('', spec, 'minAvailable and maxUnavailable cannot be both set');
   },
   { minAvailable: podCount, maxUnavailable: podCount, selector: labelSelector },
 );

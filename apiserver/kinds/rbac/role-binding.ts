@@ -49,9 +49,9 @@ const binding = (isNamespaced: boolean): FieldValidator =>
  * `roleRef` is immutable, so that permission to edit a binding cannot be used to grant another
  * role.
  */
-const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, at) => {
-  if (!semanticDeepEqual(binding['roleRef'], at.scope['roleRef']))
-    at.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
+const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, ctx) => {
+  if (!semanticDeepEqual(binding['roleRef'], ctx.scope['roleRef']))
+    ctx.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
 };
 
 /** kube-apiserver shows its internal type in this error, which has Go field names. */

@@ -13,14 +13,14 @@ import { labelSelector } from '../validation/value-validators.js';
 const policyRule = (isNamespaced: boolean): FieldValidator =>
   objectValidator(
     { verbs: mustBeNonEmpty('verbs must contain at least one value') },
-    (rule, at) => {
+    (rule, ctx) => {
       const urls = getStrings(rule, 'nonResourceURLs');
       if (urls.length === 0) {
-        at.check('', rule, resourceRule);
+        ctx.check('', rule, resourceRule);
         return;
       }
       const reject = (detail: string): void => {
-        at.invalid('nonResourceURLs', [...urls], detail);
+        ctx.invalid('nonResourceURLs', [...urls], detail);
       };
       if (isNamespaced) reject('namespaced rules cannot apply to non-resource URLs');
       if (['apiGroups', 'resources', 'resourceNames'].some((field) => !isEmpty(rule[field])))

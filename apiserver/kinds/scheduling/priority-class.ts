@@ -19,7 +19,7 @@ const systemClasses: Readonly<Record<string, number>> = {
   'system-node-critical': 2_000_001_000,
 };
 
-const checkPriority: ObjectValidator = (priority, at) => {
+const checkPriority: ObjectValidator = (priority, ctx) => {
   const name = getString(priority, 'metadata', 'name');
   if (name.startsWith('system-')) {
     const error = validateSystemClass(
@@ -28,12 +28,15 @@ const checkPriority: ObjectValidator = (priority, at) => {
       getBool(priority, 'globalDefault'),
     );
     if (error !== undefined)
-      at.forbidden(
+      ctx.forbidden(
         'metadata.name',
         `priority class names with 'system-' prefix are reserved for system use only. error: ${error}`,
       );
   } else if (getInt(priority, 'value') > maxUserPriority)
-    at.forbidden('value', `maximum allowed value of a user defined priority is ${maxUserPriority}`);
+    ctx.forbidden(
+      'value',
+      `maximum allowed value of a user defined priority is ${maxUserPriority}`,
+    );
 };
 
 function validateSystemClass(name: string, value: number, isDefault: boolean): string | undefined {
@@ -43,9 +46,9 @@ function validateSystemClass(name: string, value: number, isDefault: boolean): s
   return isDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }
 
-const checkValueUnchanged: ObjectValidator<KubeObject> = (priority, at) => {
-  if (getInt(priority, 'value') !== getInt(at.scope, 'value'))
-    at.forbidden('value', 'may not be changed in an update.');
+const checkValueUnchanged: ObjectValidator<KubeObject> = (priority, ctx) => {
+  if (getInt(priority, 'value') !== getInt(ctx.scope, 'value'))
+    ctx.forbidden('value', 'may not be changed in an update.');
 };
 
 export const priorityClass: Kind = {

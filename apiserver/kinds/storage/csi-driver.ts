@@ -42,11 +42,11 @@ const driver = objectValidator(
       volumeLifecycleModes: list(reportAtList(oneOf('Persistent', 'Ephemeral'))),
     },
   },
-  (driver, at) => {
+  (driver, ctx) => {
     const field = 'serviceAccountTokenInSecrets';
     const value = getObject(driver, 'spec')?.[field];
     if (typeof value === 'boolean' && getObjects(driver, 'spec', 'tokenRequests').length === 0)
-      at.invalid(`spec.${field}`, value, `${field} is set but no tokenRequests are specified`);
+      ctx.invalid(`spec.${field}`, value, `${field} is set but no tokenRequests are specified`);
   },
 );
 

@@ -37,26 +37,28 @@ const driver = objectValidator(
     // Errors are reported on the driver entry, not on the key.
     topologyKeys: list(reportAbove(2, mustBeNonEmpty(qualifiedName))),
   },
-  (driver, at) => {
+  (driver, ctx) => {
     const seen = new Set<string>();
     for (const key of getStrings(driver, 'topologyKeys')) {
-      if (seen.has(key)) at.duplicate('', key);
+      if (seen.has(key)) ctx.duplicate('', key);
       seen.add(key);
     }
   },
 );
 
 /** Drivers may be added or removed, but only `allocatable` may change in an existing entry. */
-const checkDriverUpdates: ObjectValidator<KubeObject> = (node, at) => {
+const checkDriverUpdates: ObjectValidator<KubeObject> = (node, ctx) => {
   const getDrivers = (object: JsonObject) => getObjects(object, 'spec', 'drivers');
-  const before = new Map(getDrivers(at.scope).map((driver) => [getString(driver, 'name'), driver]));
-  at.each('spec.drivers', getDrivers(node), (driver) => {
+  const before = new Map(
+    getDrivers(ctx.scope).map((driver) => [getString(driver, 'name'), driver]),
+  );
+  ctx.each('spec.drivers', getDrivers(node), (driver) => {
     const oldDriver = before.get(getString(driver, 'name'));
     if (
       oldDriver !== undefined &&
       !semanticDeepEqual({ ...driver, allocatable: oldDriver['allocatable'] }, oldDriver)
     )
-      at.invalid('', driver, 'field is immutable');
+      ctx.invalid('', driver, 'field is immutable');
   });
 };
 

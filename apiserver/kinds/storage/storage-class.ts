@@ -32,27 +32,27 @@ const maxParametersBytes = 256 * 1024;
 const maxParameters = 512;
 
 /** Validates the parameters that are passed to a storage driver. */
-export const storageParameters: FieldValidator = (value, at) => {
+export const storageParameters: FieldValidator = (value, ctx) => {
   const entries = Object.entries(asStringMap(value));
   if (entries.length > maxParameters) {
-    at.tooLong('', maxParameters);
+    ctx.tooLong('', maxParameters);
     return;
   }
   let bytes = 0;
   for (const [key, parameterValue] of entries) {
-    if (key === '') at.invalid('', key, 'field can not be empty.');
+    if (key === '') ctx.invalid('', key, 'field can not be empty.');
     bytes += Buffer.byteLength(key) + Buffer.byteLength(parameterValue);
   }
-  if (bytes > maxParametersBytes) at.tooLong('', maxParametersBytes);
+  if (bytes > maxParametersBytes) ctx.tooLong('', maxParametersBytes);
 };
 
 /** Rejects changes to these fields, with the error message that the storage.k8s.io group uses. */
 export const updatesForbidden =
   (...fields: readonly string[]): ObjectValidator<KubeObject> =>
-  (object, at) => {
+  (object, ctx) => {
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], at.scope[field]))
-        at.forbidden(field, `updates to ${field} are forbidden.`);
+      if (!semanticDeepEqual(object[field], ctx.scope[field]))
+        ctx.forbidden(field, `updates to ${field} are forbidden.`);
   };
 
 const topology = objectValidator({
@@ -63,13 +63,13 @@ const topology = objectValidator({
 });
 
 /** Rejects empty and duplicate terms. Like kube-apiserver, it reports both as duplicates. */
-const uniqueTerms: FieldValidator = (value, at) => {
+const uniqueTerms: FieldValidator = (value, ctx) => {
   if (!Array.isArray(value)) return;
   const seen = new Set(['']);
-  at.items(value, (term, at) => {
+  ctx.items(value, (term, ctx) => {
     const expressions = isJsonObject(term) ? term['matchLabelExpressions'] : undefined;
     const termKey = isEmpty(expressions) ? '' : stringifyJson(expressions ?? '');
-    if (seen.size === seen.add(termKey).size) at.duplicate('matchLabelExpressions', '');
+    if (seen.size === seen.add(termKey).size) ctx.duplicate('matchLabelExpressions', '');
   });
 };
 

@@ -18,11 +18,11 @@ import { withStatus } from '../validation/status.js';
 import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
 
 const source = firstError(
-  objectValidator((source, at) => {
+  objectValidator((source, ctx) => {
     const isNamed = isSet(source, 'persistentVolumeName');
     const detail = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
-    if (isNamed && isSet(source, 'inlineVolumeSpec')) at.forbidden('', detail);
-    if (!isNamed && !isSet(source, 'inlineVolumeSpec')) at.required('', detail);
+    if (isNamed && isSet(source, 'inlineVolumeSpec')) ctx.forbidden('', detail);
+    if (!isNamed && !isSet(source, 'inlineVolumeSpec')) ctx.required('', detail);
   }),
   {
     persistentVolumeName: ifSet(

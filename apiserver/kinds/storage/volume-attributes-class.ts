@@ -12,9 +12,9 @@ import { classNameColumn, storageParameters, updatesForbidden } from './storage-
 
 const attributesClass = objectValidator({
   driverName: csiDriverName,
-  parameters: (value, at) => {
-    if (isEmpty(value)) at.required('', 'must contain at least one key/value pair');
-    storageParameters(value, at);
+  parameters: (value, ctx) => {
+    if (isEmpty(value)) ctx.required('', 'must contain at least one key/value pair');
+    storageParameters(value, ctx);
   },
 });
 

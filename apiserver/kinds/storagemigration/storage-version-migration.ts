@@ -38,20 +38,20 @@ const formatState = (migration: JsonObject): string =>
     .map((condition) => getString(condition, 'type'))
     .findLast((type) => ['Running', 'Succeeded', 'Failed'].includes(type)) ?? 'Unknown';
 
-const checkStatus: ObjectValidator<JsonObject> = (migration, at) => {
+const checkStatus: ObjectValidator<JsonObject> = (migration, ctx) => {
   const status = getObject(migration, 'status');
   const version = getString(status, 'resourceVersion');
   const field = 'status.resourceVersion';
   if (version !== '' && !/^[1-9][0-9]*$/.test(version))
-    at.invalid(field, version, `resource version is not well formed: ${version}`);
-  at.enter('status');
-  at.check('conditions', status?.['conditions'], metaConditions);
-  at.leave();
-  const before = getString(at.scope, 'status', 'resourceVersion');
-  if (before !== '' && before !== version) at.invalid(field, version, 'field is immutable');
+    ctx.invalid(field, version, `resource version is not well formed: ${version}`);
+  ctx.enter('status');
+  ctx.check('conditions', status?.['conditions'], metaConditions);
+  ctx.leave();
+  const before = getString(ctx.scope, 'status', 'resourceVersion');
+  if (before !== '' && before !== version) ctx.invalid(field, version, 'field is immutable');
   const conditions: Json = status?.['conditions'] ?? null;
   const reject = (detail: string): void => {
-    at.invalid('status.conditions', conditions, detail);
+    ctx.invalid('status.conditions', conditions, detail);
   };
   const [hasSucceeded, hasFailed] = terminalConditions.map(({ type }) =>
     isConditionTrue(migration, type),
@@ -59,7 +59,7 @@ const checkStatus: ObjectValidator<JsonObject> = (migration, at) => {
   if (hasSucceeded === true && hasFailed === true)
     reject('Both success and failed conditions cannot be true at the same time');
   for (const { type, name } of terminalConditions)
-    if (isConditionTrue(at.scope, type) && !isConditionTrue(migration, type))
+    if (isConditionTrue(ctx.scope, type) && !isConditionTrue(migration, type))
       reject(`${name} condition cannot be set to false once it is true`);
 };
 

@@ -7,8 +7,8 @@ import { format, notNegative } from './value-validators.js';
 
 const percent = format(isPercent);
 
-export const intOrPercent = skipsAbsent((value, at) => {
-  (typeof value === 'string' ? percent : notNegative)(value, at);
+export const intOrPercent = skipsAbsent((value, ctx) => {
+  (typeof value === 'string' ? percent : notNegative)(value, ctx);
 });
 
 /** Returns undefined if the value is not a percentage. */
@@ -17,8 +17,8 @@ const parsePercent = (value: Json | undefined): number | undefined =>
     ? Number.parseInt(value, 10)
     : undefined;
 
-export const atMost100Percent = skipsAbsent((value, at) => {
-  if ((parsePercent(value) ?? 0) > 100) at.invalid('', value, 'must not be greater than 100%');
+export const atMost100Percent = skipsAbsent((value, ctx) => {
+  if ((parsePercent(value) ?? 0) > 100) ctx.invalid('', value, 'must not be greater than 100%');
 });
 
 export const isZeroIntOrPercent = (value: Json | undefined): boolean =>

@@ -21,10 +21,10 @@ import { format } from './value-validators.js';
 export function checkResourceQuantity(
   name: string,
   quantity: Quantity,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   const reject = (detail: string): void => {
-    at.invalid('', formatQuantity(quantity), detail);
+    ctx.invalid('', formatQuantity(quantity), detail);
   };
   if (isNegative(quantity)) reject('must be greater than or equal to 0');
   // The quantity is checked first, because checking the name is slower.
@@ -33,20 +33,20 @@ export function checkResourceQuantity(
 
 /** Builds a ResourceList validator. `validateName` checks each resource name. */
 export const resourceList = (validateName: FieldValidator): FieldValidator =>
-  skipsAbsent((list, at) => {
+  skipsAbsent((list, ctx) => {
     if (!isJsonObject(list)) return;
     for (const key of Object.keys(list)) {
       const quantity = asQuantity(list[key]);
       if (quantity === undefined) continue;
-      if (at.isFull) return;
-      at.enter(`[${key}]`);
-      validateName(key, at);
-      checkResourceQuantity(key, quantity, at);
+      if (ctx.isFull) return;
+      ctx.enter(`[${key}]`);
+      validateName(key, ctx);
+      checkResourceQuantity(key, quantity, ctx);
       if (isHugePages(key) && !isMultipleOfPage(key, quantity)) {
         const formatted = formatQuantity(quantity);
-        at.invalid('', formatted, `${formatted} is not positive integer multiple of ${key}`);
+        ctx.invalid('', formatted, `${formatted} is not positive integer multiple of ${key}`);
       }
-      at.leave();
+      ctx.leave();
     }
   });
 

@@ -9,24 +9,24 @@ export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet'
 /** Allows for the longest domain, a slash, and five labels separated by dots. */
 const maxSignerNameBytes = 571;
 
-export const signerName: FieldValidator = mustBeNonEmpty((value, at) => {
+export const signerName: FieldValidator = mustBeNonEmpty((value, ctx) => {
   const signer = asString(value);
   const segments = signer.split('/');
   const [domain = '', path = ''] = segments;
   if (segments.length !== 2) {
     const message =
       "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-    at.invalid('', signer, message);
+    ctx.invalid('', signer, message);
     return;
   }
   const reject = (part: string, label: string, errors: readonly string[]): void => {
     for (const detail of errors)
-      at.invalid('', part, `validating label ${JSON.stringify(label)}: ${detail}`);
+      ctx.invalid('', part, `validating label ${JSON.stringify(label)}: ${detail}`);
   };
   for (const label of domain.split('.', maxSignerNameBytes))
     reject(domain, label, isDns1123Label(label));
   if (!domain.includes('.'))
-    at.invalid('', domain, 'should be a domain with at least two segments separated by dots');
+    ctx.invalid('', domain, 'should be a domain with at least two segments separated by dots');
   reject(path, path, isDns1123Subdomain(path));
-  if (Buffer.byteLength(signer) > maxSignerNameBytes) at.tooLong('', maxSignerNameBytes);
+  if (Buffer.byteLength(signer) > maxSignerNameBytes) ctx.tooLong('', maxSignerNameBytes);
 });

@@ -37,16 +37,16 @@ export function statusCountersValidator(
   bounds: readonly CounterBound[] = [],
 ) {
   const counters = objectValidator(Object.fromEntries(fields.map((field) => [field, notNegative])));
-  return createUpdateValidator((object, at) => {
-    at.check('status', object['status'], counters);
+  return createUpdateValidator((object, ctx) => {
+    ctx.check('status', object['status'], counters);
     const status = getObject(object, 'status');
     for (const [field, total, detail] of bounds)
       if (getInt(status, field) > getInt(status, total))
-        at.invalid(`status.${field}`, getInt(status, field), detail);
+        ctx.invalid(`status.${field}`, getInt(status, field), detail);
     const collisions = getInt(status, 'collisionCount');
-    const before = getOptionalInt(at.scope, 'status', 'collisionCount');
+    const before = getOptionalInt(ctx.scope, 'status', 'collisionCount');
     if (status !== undefined && before !== undefined && collisions < before)
-      at.invalid('status.collisionCount', collisions, 'cannot be decremented');
+      ctx.invalid('status.collisionCount', collisions, 'cannot be decremented');
   });
 }
 

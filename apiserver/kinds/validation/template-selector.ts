@@ -7,27 +7,27 @@ import { labelSelector } from './value-validators.js';
 /** `kind` is spelled as in kube-apiserver's error message, such as `daemonset`. */
 export const selectsTemplate =
   (kind: string): ObjectValidator =>
-  (spec, at) => {
+  (spec, ctx) => {
     const selector = getObject(spec, 'selector');
     if (selector === undefined) {
       // A missing selector matches nothing, so it does not match the template either. For a
       // DaemonSet, kube-apiserver reports only the mismatch.
-      if (kind !== 'daemonset') at.required('selector');
-      checkSelectorMatchesTemplate(spec, at);
+      if (kind !== 'daemonset') ctx.required('selector');
+      checkSelectorMatchesTemplate(spec, ctx);
       return;
     }
-    const before = at.errors.length;
-    at.check('selector', selector, labelSelector);
+    const before = ctx.errors.length;
+    ctx.check('selector', selector, labelSelector);
     if (isEmpty(selector['matchLabels']) && isEmpty(selector['matchExpressions']))
-      at.invalid('selector', selector, `empty selector is invalid for ${kind}`);
-    else if (at.errors.length === before) checkSelectorMatchesTemplate(spec, at);
+      ctx.invalid('selector', selector, `empty selector is invalid for ${kind}`);
+    else if (ctx.errors.length === before) checkSelectorMatchesTemplate(spec, ctx);
   };
 
-export const checkSelectorMatchesTemplate: ObjectValidator = (spec, at) => {
+export const checkSelectorMatchesTemplate: ObjectValidator = (spec, ctx) => {
   const labels = getStringMap(spec, 'template', 'metadata', 'labels');
   if (labelSelectorFrom(getObject(spec, 'selector')).matches(labels)) return;
   const reportedLabels = Object.keys(labels).length === 0 ? null : { ...labels };
-  at.invalid(
+  ctx.invalid(
     'template.metadata.labels',
     reportedLabels,
     '`selector` does not match template `labels`',

@@ -14,22 +14,22 @@ const hasField = (object: JsonObject, field: string): boolean =>
 /** Requires at least one of the fields. The error is reported on the first one. */
 export const atLeastOneOf =
   (fields: readonly [string, ...string[]], detail: string): ObjectValidator =>
-  (object, at) => {
-    if (!fields.some((field) => hasField(object, field))) at.required(fields[0], detail);
+  (object, ctx) => {
+    if (!fields.some((field) => hasField(object, field))) ctx.required(fields[0], detail);
   };
 
 /** Forbids setting both fields. The error is reported on the first one. */
 export const notBoth =
   (fields: readonly [string, string], detail: string): ObjectValidator =>
-  (object, at) => {
-    if (fields.every((field) => hasField(object, field))) at.forbidden(fields[0], detail);
+  (object, ctx) => {
+    if (fields.every((field) => hasField(object, field))) ctx.forbidden(fields[0], detail);
   };
 
 /** Forbids each of the fields. */
 export const noneOf =
   (fields: readonly string[], detail: string): ObjectValidator =>
-  (object, at) => {
-    for (const field of fields) if (hasField(object, field)) at.forbidden(field, detail);
+  (object, ctx) => {
+    for (const field of fields) if (hasField(object, field)) ctx.forbidden(field, detail);
   };
 
 /**
@@ -44,8 +44,8 @@ export function dependingOn<Scope>(
   const validators = new Map(
     Object.entries(cases).map(([value, spec]) => [value, objectValidator(spec)]),
   );
-  return (object, at) => {
-    (validators.get(asString(object[field])) ?? validators.get('otherwise'))?.(object, at);
+  return (object, ctx) => {
+    (validators.get(asString(object[field])) ?? validators.get('otherwise'))?.(object, ctx);
   };
 }
 
@@ -70,17 +70,17 @@ export function exactlyOneOf<Scope>(
       { field, rank, validator: toValidator(spec) },
     ]),
   );
-  return (object, at) => {
+  return (object, ctx) => {
     const present = [];
     for (const field in object) {
       const member = members.get(field);
       if (member !== undefined && isJsonObject(object[field])) present.push(member);
     }
-    if (present.length === 0) at.required('', none);
+    if (present.length === 0) ctx.required('', none);
     if (present.length > 1) present.sort((a, b) => a.rank - b.rank);
     present.forEach(({ field, validator }, index) => {
-      if (index === 0) at.check(field, object[field], validator);
-      else at.forbidden(reportedAs[field] ?? field, more);
+      if (index === 0) ctx.check(field, object[field], validator);
+      else ctx.forbidden(reportedAs[field] ?? field, more);
     });
   };
 }

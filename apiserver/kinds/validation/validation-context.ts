@@ -65,7 +65,7 @@ export class ValidationContext<Scope = unknown> {
   check<Value extends Json | undefined>(
     field: string,
     value: Value,
-    validator: (value: Value, at: ValidationContext<Scope>) => void,
+    validator: (value: Value, ctx: ValidationContext<Scope>) => void,
   ): void {
     this.enter(field);
     validator(value, this);
@@ -75,7 +75,7 @@ export class ValidationContext<Scope = unknown> {
   /** Validates each item of the list at the current path. */
   items<Item extends Json>(
     items: readonly Item[],
-    check: (item: Item, at: ValidationContext<Scope>, index: number) => void,
+    check: (item: Item, ctx: ValidationContext<Scope>, index: number) => void,
   ): void {
     const outerSeen = this.seen;
     this.seen = undefined;
@@ -93,7 +93,7 @@ export class ValidationContext<Scope = unknown> {
   each<Item extends Json>(
     field: string,
     items: readonly Item[],
-    check: (item: Item, at: ValidationContext<Scope>, index: number) => void,
+    check: (item: Item, ctx: ValidationContext<Scope>, index: number) => void,
   ): void {
     this.enter(field);
     this.items(items, check);

@@ -31,13 +31,13 @@ import { ValidationContext } from './validation-context.js';
 
 /** Validates one value and reports errors to `at`, which points at that value. */
 export interface FieldValidator<Scope = unknown> {
-  (value: Json | undefined, at: ValidationContext<Scope>): void;
+  (value: Json | undefined, ctx: ValidationContext<Scope>): void;
   /** If true, the validator is not called for unset fields. Most fields are unset. */
   readonly skipsAbsent?: boolean;
 }
 /** Validates several fields of an object together. */
 export interface ObjectValidator<Scope = unknown> {
-  (object: JsonObject, at: ValidationContext<Scope>): void;
+  (object: JsonObject, ctx: ValidationContext<Scope>): void;
   /** The validator is skipped if the object has none of these fields. See `ifAnySet`. */
   readonly triggers?: readonly string[];
   /** The arguments of `objectValidator`, which an enclosing one merges with its own. */
@@ -59,17 +59,17 @@ export function objectValidator<Scope = unknown>(
   ...parts: readonly ObjectPart<Scope>[]
 ): FieldValidator<Scope> {
   let plan: Plan<Scope> | undefined;
-  const validator: FieldValidator<Scope> = (object, at) => {
+  const validator: FieldValidator<Scope> = (object, ctx) => {
     if (!isJsonObject(object)) return;
     const { bits, steps } = (plan ??= compilePlan(parts));
     let present = always;
     if (bits.size > 0) for (const field in object) present |= bits.get(field) ?? 0;
     for (const { field, check, mask } of steps) {
       if ((mask & present) === 0) continue;
-      if (field === undefined) check(object, at);
+      if (field === undefined) check(object, ctx);
       else {
         const value = object[field];
-        if (value !== undefined || mask === always) at.check(field, value, check);
+        if (value !== undefined || mask === always) ctx.check(field, value, check);
       }
     }
   };
@@ -145,8 +145,8 @@ export function all<Scope>(...specs: readonly ValidatorSpec<Scope>[]): FieldVali
   const validators = specs.map(toValidator);
   const [only] = validators;
   if (only !== undefined && validators.length === 1) return only;
-  const validator: FieldValidator<Scope> = (value, at) => {
-    for (const each of validators) each(value, at);
+  const validator: FieldValidator<Scope> = (value, ctx) => {
+    for (const each of validators) each(value, ctx);
   };
   return validators.every((each) => each.skipsAbsent === true) ? skipsAbsent(validator) : validator;
 }
@@ -156,11 +156,11 @@ export function firstError<Scope>(
   ...specs: readonly ValidatorSpec<Scope>[]
 ): FieldValidator<Scope> {
   const validators = specs.map(toValidator);
-  return (value, at) => {
-    const before = at.errors.length;
+  return (value, ctx) => {
+    const before = ctx.errors.length;
     for (const validator of validators) {
-      validator(value, at);
-      if (at.errors.length > before) return;
+      validator(value, ctx);
+      if (ctx.errors.length > before) return;
     }
   };
 }
@@ -177,25 +177,25 @@ export function mustBeNonEmpty<Scope = unknown>(
 ): FieldValidator<Scope> {
   const detail = args.find((arg) => typeof arg === 'string');
   const validate = all(...args.filter((arg) => typeof arg !== 'string'));
-  return (value, at) => {
-    if (isZero(value)) at.required('', detail);
-    else validate(value, at);
+  return (value, ctx) => {
+    if (isZero(value)) ctx.required('', detail);
+    else validate(value, ctx);
   };
 }
 
 /** Runs the validators unless the field is unset or a zero value. */
 export function ifNonEmpty<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
   const validate = all(...args);
-  return skipsAbsent((value, at) => {
-    if (!isZero(value)) validate(value, at);
+  return skipsAbsent((value, ctx) => {
+    if (!isZero(value)) validate(value, ctx);
   });
 }
 
 /** Runs the validators if the field is set, even to a zero value. Use it for Go pointer fields. */
 export function ifSet<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
   const validate = all(...args);
-  return skipsAbsent((value, at) => {
-    if (!isAbsent(value)) validate(value, at);
+  return skipsAbsent((value, ctx) => {
+    if (!isAbsent(value)) validate(value, ctx);
   });
 }
 
@@ -205,88 +205,88 @@ export function mustBeSet<Scope = unknown>(
 ): FieldValidator<Scope> {
   const detail = args.find((arg) => typeof arg === 'string');
   const validate = all(...args.filter((arg) => typeof arg !== 'string'));
-  return (value, at) => {
-    if (isAbsent(value)) at.required('', detail);
-    else validate(value, at);
+  return (value, ctx) => {
+    if (isAbsent(value)) ctx.required('', detail);
+    else validate(value, ctx);
   };
 }
 
 /** Validates an unset object as an empty one. Use it for non-pointer Go structs. */
 export function struct<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const validate = toValidator(spec);
-  return (value, at) => {
-    validate(isJsonObject(value) ? value : {}, at);
+  return (value, ctx) => {
+    validate(isJsonObject(value) ? value : {}, ctx);
   };
 }
 
 /** Validates every item of a list. */
 export function list<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const item = toValidator(spec);
-  return skipsAbsent((value, at) => {
-    if (Array.isArray(value) && value.length > 0) at.items(value, item);
+  return skipsAbsent((value, ctx) => {
+    if (Array.isArray(value) && value.length > 0) ctx.items(value, item);
   });
 }
 
 /** Validates every key of a map. Errors are reported on the entry, such as `data[key]`. */
 export const keys = <Scope>(key: FieldValidator<Scope>): FieldValidator<Scope> =>
-  skipsAbsent((value, at) => {
+  skipsAbsent((value, ctx) => {
     if (!isJsonObject(value)) return;
     for (const name of Object.keys(value)) {
-      if (at.isFull) return;
-      at.check(`[${name}]`, name, key);
+      if (ctx.isFull) return;
+      ctx.check(`[${name}]`, name, key);
     }
   });
 
 /**
  * Records the value and returns true if an earlier item of the enclosing list had it in this field.
  */
-export function isRepeated(value: Json = '', at: ValidationContext): boolean {
-  const step = typeof at.step === 'number' ? '' : at.step;
-  at.seen ??= new Map<string, Set<Json | undefined>>();
-  const seen = at.seen.get(step) ?? new Set();
-  at.seen.set(step, seen);
+export function isRepeated(value: Json = '', ctx: ValidationContext): boolean {
+  const step = typeof ctx.step === 'number' ? '' : ctx.step;
+  ctx.seen ??= new Map<string, Set<Json | undefined>>();
+  const seen = ctx.seen.get(step) ?? new Set();
+  ctx.seen.set(step, seen);
   return seen.size === seen.add(value).size;
 }
 
 /** Requires the value to be unique among the items of the enclosing list. */
-export const unique: FieldValidator = (value, at) => {
-  if (isRepeated(value, at)) at.duplicate('', value ?? '');
+export const unique: FieldValidator = (value, ctx) => {
+  if (isRepeated(value, ctx)) ctx.duplicate('', value ?? '');
 };
 
 /** Requires a field to be unique among list items, and reports the error on the whole item. */
 export const uniqueBy =
   (field: string): ObjectValidator =>
-  (item, at) => {
-    unique(item[field], at);
+  (item, ctx) => {
+    unique(item[field], ctx);
   };
 
 /** Reports errors under another field name, to match kube-apiserver's spelling (or typo). */
 export const reportAs =
   <Value, Scope>(
     step: string | number,
-    check: (value: Value, at: ValidationContext<Scope>) => void,
+    check: (value: Value, ctx: ValidationContext<Scope>) => void,
   ) =>
-  (value: Value, at: ValidationContext<Scope>): void => {
-    const original = at.step;
-    at.leave();
-    at.enter(step);
-    check(value, at);
-    at.leave();
-    at.enter(original);
+  (value: Value, ctx: ValidationContext<Scope>): void => {
+    const original = ctx.step;
+    ctx.leave();
+    ctx.enter(step);
+    check(value, ctx);
+    ctx.leave();
+    ctx.enter(original);
   };
 
 /** Reports errors `steps` levels above the value, as kube-apiserver does for some fields. */
 export const reportAbove =
-  <Value, Scope>(steps: number, check: (value: Value, at: ValidationContext<Scope>) => void) =>
-  (value: Value, at: ValidationContext<Scope>): void => {
-    const removed = at.leaveAll(steps);
-    check(value, at);
-    for (const step of removed) at.enter(step);
+  <Value, Scope>(steps: number, check: (value: Value, ctx: ValidationContext<Scope>) => void) =>
+  (value: Value, ctx: ValidationContext<Scope>): void => {
+    const removed = ctx.leaveAll(steps);
+    check(value, ctx);
+    for (const step of removed) ctx.enter(step);
   };
 
 /** Reports the errors of a list item on the list itself. */
 export const reportAtList = <Value, Scope>(
-  check: (value: Value, at: ValidationContext<Scope>) => void,
+  check: (value: Value, ctx: ValidationContext<Scope>) => void,
 ) => reportAbove(1, check);
 
 /** Builds a strategy's `validate` function from field tables and cross-field checks. */
@@ -295,9 +295,9 @@ export function createValidator(
 ): (object: KubeObject) => FieldError[] {
   const validate = objectValidator(...args);
   return (object) => {
-    const at = new ValidationContext(undefined);
-    validate(object, at);
-    return at.errors;
+    const ctx = new ValidationContext(undefined);
+    validate(object, ctx);
+    return ctx.errors;
   };
 }
 
@@ -308,9 +308,9 @@ export function createValidator(
 export const createUpdateValidator =
   (...validators: readonly ObjectValidator<KubeObject>[]) =>
   (object: KubeObject, old: KubeObject): FieldError[] => {
-    const at = new ValidationContext(old);
-    for (const validate of validators) validate(object, at);
-    return at.errors;
+    const ctx = new ValidationContext(old);
+    for (const validate of validators) validate(object, ctx);
+    return ctx.errors;
   };
 
 /** A field path, optionally paired with the path that kube-apiserver reports for it. */
@@ -322,11 +322,11 @@ export function immutableFields(...fields: readonly ImmutablePath[]): ObjectVali
     const [path, reportedPath] = typeof field === 'string' ? [field, field] : field;
     return { keys: path.split('.'), shown: reportedPath };
   });
-  return (object, at) => {
+  return (object, ctx) => {
     for (const { keys, shown: reportedPath } of entries) {
       const value = valueAt(object, keys);
-      if (!semanticDeepEqual(value, valueAt(at.scope, keys)))
-        at.invalid(reportedPath, value ?? null, 'field is immutable');
+      if (!semanticDeepEqual(value, valueAt(ctx.scope, keys)))
+        ctx.invalid(reportedPath, value ?? null, 'field is immutable');
     }
   };
 }
@@ -347,10 +347,10 @@ export interface ValidationStep<Scope> {
 
 export const shortCircuit =
   <Scope>(...steps: readonly ValidationStep<Scope>[]): ObjectValidator<Scope> =>
-  (object, at) => {
+  (object, ctx) => {
     for (const { rule, stopsOnError } of steps) {
-      const before = at.errors.length;
-      rule(object, at);
-      if (stopsOnError && at.errors.length > before) return;
+      const before = ctx.errors.length;
+      rule(object, ctx);
+      if (stopsOnError && ctx.errors.length > before) return;
     }
   };

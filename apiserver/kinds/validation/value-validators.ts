@@ -18,9 +18,9 @@ import { isNegative, asQuantity } from './quantities.js';
 
 /** Builds a string validator from a function that returns error messages. */
 export function format(check: names.NameCheck): FieldValidator {
-  const validator: FieldValidator = (value, at) => {
-    if (at.isFull) return;
-    for (const detail of check(asString(value))) at.invalid('', asString(value), detail);
+  const validator: FieldValidator = (value, ctx) => {
+    if (ctx.isFull) return;
+    for (const detail of check(asString(value))) ctx.invalid('', asString(value), detail);
   };
   return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
@@ -48,9 +48,9 @@ export const interfaceAddress = format(isInterfaceAddress);
 const predicateValidator =
   <Value extends Json>(read: (value: Json | undefined) => Value) =>
   (predicate: (value: Value) => boolean, detail: string): FieldValidator => {
-    const validator: FieldValidator = (value, at) => {
+    const validator: FieldValidator = (value, ctx) => {
       const actual = read(value);
-      if (!predicate(actual)) at.invalid('', actual, detail);
+      if (!predicate(actual)) ctx.invalid('', actual, detail);
     };
     return predicate(read(undefined)) ? skipsAbsent(validator) : validator;
   };
@@ -86,8 +86,8 @@ export const notNegative = atLeast(0);
 export const portNumber = between(1, 65_535);
 
 /** Validates an IntOrString port: a port number or a port name. */
-export const port: FieldValidator = (value, at) => {
-  (typeof value === 'string' ? portName : portNumber)(value, at);
+export const port: FieldValidator = (value, ctx) => {
+  (typeof value === 'string' ? portName : portNumber)(value, ctx);
 };
 
 /**
@@ -95,32 +95,32 @@ export const port: FieldValidator = (value, at) => {
  */
 export const forbidden =
   (detail: string): FieldValidator =>
-  (_value, at) => {
-    at.forbidden('', detail);
+  (_value, ctx) => {
+    ctx.forbidden('', detail);
   };
 
 /** Like `forbidden`, but reports an Invalid error. */
 export const alwaysInvalid =
   (detail: string): FieldValidator =>
-  (value, at) => {
-    at.invalid('', value, detail);
+  (value, ctx) => {
+    ctx.invalid('', value, detail);
   };
 
 /** Validates an enum. Pass the values in the order of kube-apiserver's message (usually sorted). */
 export const oneOf =
   (...supported: readonly string[]): FieldValidator =>
-  (value, at) => {
-    if (!supported.includes(asString(value))) at.unsupported('', asString(value), supported);
+  (value, ctx) => {
+    if (!supported.includes(asString(value))) ctx.unsupported('', asString(value), supported);
   };
 
 export const maxBytes = (max: number): FieldValidator =>
-  skipsAbsent((value, at) => {
-    if (Buffer.byteLength(asString(value)) > max) at.tooLong('', max);
+  skipsAbsent((value, ctx) => {
+    if (Buffer.byteLength(asString(value)) > max) ctx.tooLong('', max);
   });
 
 export const maxItems = (max: number): FieldValidator =>
-  skipsAbsent((value, at) => {
-    if (Array.isArray(value) && value.length > max) at.tooMany('', value.length, max);
+  skipsAbsent((value, ctx) => {
+    if (Array.isArray(value) && value.length > max) ctx.tooMany('', value.length, max);
   });
 
 /** Validates the name under which a CSI driver registers. */
@@ -130,29 +130,29 @@ export const csiDriverName = all(
   format((name) => names.isDns1123Subdomain(name.toLowerCase())),
 );
 
-export const quantityNotNegative: FieldValidator = (value, at) => {
+export const quantityNotNegative: FieldValidator = (value, ctx) => {
   const quantity = asQuantity(value);
   if (quantity !== undefined && isNegative(quantity))
-    at.invalid('', formatQuantity(quantity), 'must be greater than or equal to 0');
+    ctx.invalid('', formatQuantity(quantity), 'must be greater than or equal to 0');
 };
 
 export const positiveQuantity =
   (detail: string): FieldValidator =>
-  (value, at) => {
+  (value, ctx) => {
     const quantity = asQuantity(value);
     if (quantity !== undefined && quantity.nano <= 0n)
-      at.invalid('', formatQuantity(quantity), detail);
+      ctx.invalid('', formatQuantity(quantity), detail);
   };
 
 /** Validates label keys and values, also in a `nodeSelector` or a Service's selector. */
-export const labels = skipsAbsent((value, at) => {
-  at.errors.push(...validateLabels(asStringMap(value), at.path()));
+export const labels = skipsAbsent((value, ctx) => {
+  ctx.errors.push(...validateLabels(asStringMap(value), ctx.path()));
 });
 
-export const annotations = skipsAbsent((value, at) => {
-  at.errors.push(...validateAnnotations(asStringMap(value), at.path()));
+export const annotations = skipsAbsent((value, ctx) => {
+  ctx.errors.push(...validateAnnotations(asStringMap(value), ctx.path()));
 });
 
-export const labelSelector = skipsAbsent((value, at) => {
-  at.errors.push(...validateLabelSelector(value, at.path()));
+export const labelSelector = skipsAbsent((value, ctx) => {
+  ctx.errors.push(...validateLabelSelector(value, ctx.path()));
 });

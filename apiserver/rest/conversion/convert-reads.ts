@@ -35,28 +35,28 @@ const cachedResult = (
   result instanceof Promise ? result : result?.bytes;
 
 export async function handleConvertedRead(
-  rest: RestDeps,
+  deps: RestDeps,
   handler: Rest,
-  call: RestRequest,
+  request: RestRequest,
   converter: Converter,
 ): Promise<RestReply> {
-  const { resource } = call;
-  const convert: Convert = (entries) => convertAll(rest, resource, converter, entries);
-  const { query, selects } = fieldsAfterConversion(resource, call.query);
+  const { resource } = request;
+  const convert: Convert = (entries) => convertAll(deps, resource, converter, entries);
+  const { query, selects } = fieldsAfterConversion(resource, request.query);
   const storedRequest = {
     resource: converter.stored,
     subresource: undefined,
     query,
     isAsStored: true,
   };
-  const reply = await handler.handle(withRequestChanges(call, storedRequest));
+  const reply = await handler.handle(withRequestChanges(request, storedRequest));
   switch (reply.type) {
     case 'object': {
       const [entry = reply.entry] = (await convert([reply.entry])) ?? [];
       return { ...reply, entry };
     }
     case 'list': {
-      const entries = await convertList(call, reply.page.entries, convert, selects);
+      const entries = await convertList(request, reply.page.entries, convert, selects);
       if (selects === undefined) return { ...reply, page: { ...reply.page, entries } };
       // Omit remainingItemCount, because the number of remaining matches is unknown.
       const { revision, continueToken } = reply.page;
@@ -64,8 +64,8 @@ export async function handleConvertedRead(
       return { ...reply, page: { revision, entries, ...rest } };
     }
     case 'watch': {
-      await ensureConvertible(handler, call, converter, convert);
-      const { codec } = cacheOf(rest, resource).kind;
+      await ensureConvertible(handler, request, converter, convert);
+      const { codec } = cacheOf(deps, resource).kind;
       const convertAndTrack: Convert = (entries) => {
         const converting = convert(entries);
         converting?.catch(() => convertibleNamespaces.delete(resource));
@@ -93,19 +93,21 @@ const maxNamespaces = 1000;
 /** Rejects a watch up front, with the reason, if its first event would fail to convert. */
 async function ensureConvertible(
   handler: Rest,
-  call: RestRequest,
+  request: RestRequest,
   { stored }: Converter,
   convert: Convert,
 ): Promise<void> {
-  const { resource, namespace = '' } = call;
+  const { resource, namespace = '' } = request;
   const known = convertibleNamespaces.get(resource);
   if (known?.has('') === true || known?.has(namespace) === true) return;
   const query = new URLSearchParams({ resourceVersion: '0' });
   const all = { verb: 'list', resource: stored, subresource: undefined, name: undefined } as const;
-  const reply = await handler.handle(withRequestChanges(call, { ...all, query, isAsStored: true }));
+  const reply = await handler.handle(
+    withRequestChanges(request, { ...all, query, isAsStored: true }),
+  );
   if (reply.type !== 'list') return;
   try {
-    await convertList(call, reply.page.entries, convert, undefined);
+    await convertList(request, reply.page.entries, convert, undefined);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const what = `${apiVersionOf(resource.group, resource.version)}, Kind=${resource.kind}`;
@@ -153,12 +155,12 @@ async function convertList(
 }
 
 function convertAll(
-  rest: RestDeps,
+  deps: RestDeps,
   resource: Resource,
   converter: Converter,
   entries: readonly Converted[],
 ): ReturnType<Convert> {
-  const { codec } = cacheOf(rest, resource).kind;
+  const { codec } = cacheOf(deps, resource).kind;
   const isStored = converter.stored === resource;
   const needsNoConversion = (bytes: Uint8Array): boolean => isStored && codec.isServedForm(bytes);
   const all = entries.map(({ bytes }) => bytes);

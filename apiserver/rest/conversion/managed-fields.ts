@@ -33,7 +33,7 @@ export async function updateOtherVersionManagers(
   next: KubeObject,
   ownership: 'record' | 'applied',
 ): Promise<void> {
-  const { rest, resource, yielder } = write;
+  const { deps, resource, yielder } = write;
   const { converter, group, plural } = resource;
   const entries = next.metadata.managedFields;
   if (converter === undefined || entries === undefined || hasSameContent(old, next)) return;
@@ -41,11 +41,11 @@ export async function updateOtherVersionManagers(
   const [before, after] = [withoutManagedFields(old), withoutManagedFields(next)];
   for (const apiVersion of versions) {
     const { version } = parseApiVersion(apiVersion ?? '');
-    const otherResource = rest.catalog.find(group, version, plural);
+    const otherResource = deps.resources.find(group, version, plural);
     if (apiVersion === undefined || otherResource === undefined || version === resource.version)
       continue;
     const pending = converter.convert([before, after], apiVersion, {
-      fairnessKey: fairnessKey(write.call.user),
+      fairnessKey: fairnessKey(write.request.user),
     });
     // As in upstream, an update never fails because managedFields could not be computed.
     const converted = await (ownership === 'applied' ? pending : pending.catch(() => []));
@@ -53,7 +53,7 @@ export async function updateOtherVersionManagers(
     if (theirOld === undefined || theirNext === undefined) continue;
     if (converted.some(isMarkedLarge)) yielder.expect(Infinity);
     await yielder.next();
-    const type = typeOf(otherResource.schema, rest.types);
+    const type = typeOf(otherResource.schema, deps.types);
     await yielder.run(
       updateManagers(write, next, { type, old: theirOld, next: theirNext }, ownership),
     );

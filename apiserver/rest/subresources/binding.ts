@@ -42,33 +42,33 @@ const rules: UpdateRules = {
   countsNothing: true,
 };
 
-export async function bindPod(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const binding = await readBinding(rest, call);
-  checkParentName(call, binding, 'Binding');
-  return bind(rest, call, call.resource, binding);
+export async function bindPod(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const binding = await readBinding(deps, request);
+  checkParentName(request, binding, 'Binding');
+  return bind(deps, request, request.resource, binding);
 }
 
 /** POST /api/v1/namespaces/x/bindings */
 export async function bindByBody(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   pods: Resource,
 ): Promise<RestReply> {
-  const binding = await readBinding(rest, call);
+  const binding = await readBinding(deps, request);
   // Admission sees this request as the resource `bindings`, not as a subresource of pods.
-  return bind(rest, call, pods, binding, { resource: call.resource, subresource: undefined });
+  return bind(deps, request, pods, binding, { resource: request.resource, subresource: undefined });
 }
 
-async function readBinding(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
-  const { fieldValidation } = writeParameters(call.query, 'CreateOptions');
-  const binding = await readBody(rest, call, bindingKind, fieldValidation);
-  ensureNamespaceMatches(call, binding);
+async function readBinding(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
+  const { fieldValidation } = writeParameters(request.query, 'CreateOptions');
+  const binding = await readBody(deps, request, bindingKind, fieldValidation);
+  ensureNamespaceMatches(request, binding);
   return binding;
 }
 
 async function bind(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   pods: Resource,
   binding: KubeObject,
   admissionOverrides: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
@@ -81,12 +81,12 @@ async function bind(
     uid: getOptionalString(binding, 'metadata', 'uid'),
     resourceVersion: getOptionalString(binding, 'metadata', 'resourceVersion'),
   };
-  const parameters = writeParameters(call.query, 'CreateOptions');
+  const parameters = writeParameters(request.query, 'CreateOptions');
   const write = createWriteContext(
-    rest,
-    call.subresource === 'binding'
-      ? call
-      : withRequestChanges(call, { resource: pods, subresource: 'binding' }),
+    deps,
+    request.subresource === 'binding'
+      ? request
+      : withRequestChanges(request, { resource: pods, subresource: 'binding' }),
     parameters,
     pods,
   );
@@ -98,7 +98,7 @@ async function bind(
         operation: 'CREATE',
         object,
         oldObject: undefined,
-        options: () => toAdmissionOptions('CreateOptions', call.query),
+        options: () => toAdmissionOptions('CreateOptions', request.query),
       },
       applyMutations: () => {
         const spec = next['spec'] as JsonObject; // Safe because a stored Pod always has a spec.
@@ -108,8 +108,8 @@ async function bind(
       },
     };
   };
-  await rest.objects.update(
-    storageTarget(rest, pods, call.namespace, name),
+  await deps.objects.update(
+    storageTarget(deps, pods, request.namespace, name),
     (current) => {
       if (current === undefined) throw notFound(pods, name);
       checkPreconditions(pods, current.object, preconditions);
@@ -123,7 +123,7 @@ async function bind(
       }
       return updateObject(write, current, next, { ...rules, viewOf: () => viewOf(next) });
     },
-    { dryRun: parameters.isDryRun, request: call.id, user: call.user.name },
+    { dryRun: parameters.isDryRun, request: request.id, user: request.user.name },
   );
   return { type: 'status', code: 201, status: created };
 }

@@ -21,18 +21,19 @@ import { checkLogOptions } from './log-options.js';
 
 const loadTargets = loadOnDemand(() => import('./proxy-targets.js'));
 
-export async function connect(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, subresource } = call;
-  if (subresource === 'log') checkLogOptions(call.name ?? '', call.query);
-  const options = subresource === 'log' ? connectionOptions(call) : await admit(rest, call);
-  if (call.verb === 'get' && streams.has(subresource)) await requireCreatePermission(rest, call);
+export async function connect(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, subresource } = request;
+  if (subresource === 'log') checkLogOptions(request.name ?? '', request.query);
+  const options = subresource === 'log' ? connectionOptions(request) : await admit(deps, request);
+  if (request.verb === 'get' && streams.has(subresource))
+    await requireCreatePermission(deps, request);
   const { name, ...endpoint } =
     subresource === 'proxy'
-      ? parseProxyTarget(call)
-      : { scheme: '', name: call.name ?? '', port: '' };
+      ? parseProxyTarget(request)
+      : { scheme: '', name: request.name ?? '', port: '' };
   const object = await findObject(
-    rest,
-    withRequestChanges(call, { name, query: new URLSearchParams() }),
+    deps,
+    withRequestChanges(request, { name, query: new URLSearchParams() }),
   );
   if (resource.plural === 'services') checkServicePort(object, endpoint.port);
   if (resource.plural === 'pods') {
@@ -42,12 +43,12 @@ export async function connect(rest: RestDeps, call: RestRequest): Promise<RestRe
       if (subresource === 'log') return { type: 'nothing' };
       throw badRequest(`pod ${name} does not have a host assigned`);
     }
-    const simulated = await rest.simulation?.connectToPod(rest, call, object);
+    const simulated = await deps.simulation?.connectToPod(deps, request, object);
     if (simulated !== undefined) return simulated;
   }
-  const { proxy } = rest;
-  const request = { rest, call, object, options, ...endpoint };
-  const target = proxy && (await (await loadTargets()).findTarget({ ...request, proxy }));
+  const { proxy } = deps;
+  const targetRequest = { deps, request, object, options, ...endpoint };
+  const target = proxy && (await (await loadTargets()).findTarget({ ...targetRequest, proxy }));
   if (target === undefined) throw unreachableError(resource.plural, object);
   return { type: 'proxy', target };
 }
@@ -72,12 +73,12 @@ function checkServicePort(service: KubeObject, port: string): void {
 const streams: ReadonlySet<string | undefined> = new Set(['exec', 'attach', 'portforward']);
 
 /** A WebSocket upgrade is a GET, but it can run commands, so it also requires the `create` verb. */
-async function requireCreatePermission(rest: RestDeps, call: RestRequest): Promise<void> {
-  const { resource, subresource = '', namespace = '', name = '', user } = call;
+async function requireCreatePermission(deps: RestDeps, request: RestRequest): Promise<void> {
+  const { resource, subresource = '', namespace = '', name = '', user } = request;
   const { group, version, plural } = resource;
   const attributes = { group, version, plural, subresource, namespace, name };
-  const action = { user, verb: 'create', resource: attributes, path: '', waiter: call };
-  const decision = await withImpersonatorCheck(rest.authorizer).authorize(action);
+  const action = { user, verb: 'create', resource: attributes, path: '', waiter: request };
+  const decision = await withImpersonatorCheck(deps.authorizer).authorize(action);
   if (decision.allowed) return;
   throw decision.error === undefined
     ? forbidden(resource, name, decision.reason)
@@ -119,8 +120,8 @@ function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
  * Runs admission before the Pod is looked up, so that webhooks and policies can deny a CONNECT.
  * Returns the admitted options.
  */
-async function admit(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
-  const options = connectionOptions(call);
+async function admit(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
+  const options = connectionOptions(request);
   const {
     resource,
     subresource = '',
@@ -131,8 +132,8 @@ async function admit(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
     annotate,
     signal,
     id,
-  } = call;
-  const request: AdmissionRequest = {
+  } = request;
+  const attributes: AdmissionRequest = {
     operation: 'CONNECT',
     resource,
     subresource,
@@ -149,16 +150,16 @@ async function admit(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
     id,
     guards: [],
   };
-  await rest.admission.mutate(request);
-  await rest.admission.validate(request);
-  return request.object ?? options;
+  await deps.admission.mutate(attributes);
+  await deps.admission.validate(attributes);
+  return attributes.object ?? options;
 }
 
 const booleanOptions = ['stdin', 'stdout', 'stderr', 'tty'];
 
 /** Builds PodExecOptions or a similar options object from the request. */
-function connectionOptions(call: RestRequest): KubeObject {
-  const { resource, subresource = '', query, subpath = '' } = call;
+function connectionOptions(request: RestRequest): KubeObject {
+  const { resource, subresource = '', query, subpath = '' } = request;
   const kind = resource.subresources[subresource]?.kind.kind ?? '';
   const options: KubeObject = { kind, apiVersion: 'v1', metadata: {} };
   // The query of a proxy request belongs to its backend.

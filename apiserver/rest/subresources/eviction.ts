@@ -35,26 +35,26 @@ const evictionKind = {
   olderVersion: 'policy/v1beta1',
 };
 
-export async function evict(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const parameters = writeParameters(call.query, 'CreateOptions');
-  const eviction = await readBody(rest, call, evictionKind, parameters.fieldValidation);
-  ensureNamespaceMatches(call, eviction);
-  const { name = '', namespace } = call;
-  checkParentName(call, eviction, 'Eviction');
-  const requested = await deletionOf(call, eviction);
+export async function evict(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const parameters = writeParameters(request.query, 'CreateOptions');
+  const eviction = await readBody(deps, request, evictionKind, parameters.fieldValidation);
+  ensureNamespaceMatches(request, eviction);
+  const { name = '', namespace } = request;
+  checkParentName(request, eviction, 'Eviction');
+  const requested = await deletionOf(request, eviction);
   const options = { ...requested, isDryRun: requested.isDryRun || parameters.isDryRun };
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
   const guards = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
-    pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(rest, call, pod);
+    pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(deps, request, pod);
   const asked = {
     operation: 'CREATE' as const,
     subresource: 'eviction',
     object: eviction,
     oldObject: undefined,
-    options: () => toAdmissionOptions('CreateOptions', call.query),
+    options: () => toAdmissionOptions('CreateOptions', request.query),
   };
   const removal = { namespace, name, options, onMarked: note, admissionOverrides: asked };
-  await removeObject(rest, withRequestChanges(call, { guards }), removal);
+  await removeObject(deps, withRequestChanges(request, { guards }), removal);
   return {
     type: 'status',
     code: 201,
@@ -79,9 +79,11 @@ const note = (pod: KubeObject, now: string): void => {
   pod['status'] = { ...status, conditions: [...others, disruption] };
 };
 
-function deletionOf(call: RestRequest, eviction: KubeObject): Promise<DeleteOptions> {
+function deletionOf(request: RestRequest, eviction: KubeObject): Promise<DeleteOptions> {
   const options = eviction['deleteOptions'];
-  return deleteOptions(withRequestChanges(call, { value: isJsonObject(options) ? options : {} }));
+  return deleteOptions(
+    withRequestChanges(request, { value: isJsonObject(options) ? options : {} }),
+  );
 }
 
 /** Evicting a finished, pending or terminating Pod is not a disruption. */
@@ -98,18 +100,18 @@ function mayIgnoreBudgets(pod: KubeObject): boolean {
 
 /** Returns the preconditions and the write that decrement the Pod's PDB along with the deletion. */
 async function spendBudget(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   pod: KubeObject,
 ): Promise<readonly WritePrecondition[]> {
-  const budgets = rest.catalog.find('policy', 'v1', 'poddisruptionbudgets');
+  const budgets = deps.resources.find('policy', 'v1', 'poddisruptionbudgets');
   if (budgets === undefined) return [];
-  const cache = cacheOf(rest, budgets);
+  const cache = cacheOf(deps, budgets);
   await cache.ready({ type: 'fresh' });
   // A PDB that is created or changed concurrently may match the Pod.
-  const below = rest.layout.prefix(budgets, call.namespace);
+  const below = deps.layout.prefix(budgets, request.namespace);
   const asSeen: Condition = { below, revision: cache.revision };
-  const [entry, another] = await findMatchingBudgets(cache.all(call.namespace), pod);
+  const [entry, another] = await findMatchingBudgets(cache.all(request.namespace), pod);
   if (entry === undefined) return [requireUnchanged(asSeen)];
   if (another !== undefined) {
     throw new ApiError(
@@ -122,7 +124,7 @@ async function spendBudget(
   const budget = entry.parse();
   const precondition = requireUnchanged(asSeen, { key, revision });
   if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
-  decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(rest)));
+  decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(deps)));
   const value = cache.kind.codec.encode(budget);
   return [{ ...precondition, also: [{ type: 'put', key: encodeKey(key), value }] }];
 }

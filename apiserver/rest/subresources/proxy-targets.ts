@@ -12,10 +12,10 @@ import { readBoolean } from '../query-options.js';
 import type { ProxyDeps, RestDeps } from '../rest-deps.js';
 import type { ProxyTarget, RestRequest } from '../rest-request.js';
 
-export interface TargetRequest {
-  readonly rest: RestDeps;
+export interface TargetQuery {
+  readonly deps: RestDeps;
   readonly proxy: ProxyDeps;
-  readonly call: RestRequest;
+  readonly request: RestRequest;
   /** The Node, Pod or Service. */
   readonly object: KubeObject;
   /** PodExecOptions or a similar object, after admission. */
@@ -28,24 +28,24 @@ export interface TargetRequest {
 type Address = Pick<ProxyTarget, 'host' | 'port' | 'transport' | 'serverName'>;
 
 /** Returns undefined if there is nothing to connect to. */
-export async function findTarget(request: TargetRequest): Promise<ProxyTarget | undefined> {
-  const { call, options } = request;
-  if (call.subresource !== 'proxy') return kubeletTarget(request);
-  const { plural } = call.resource;
+export async function findTarget(query: TargetQuery): Promise<ProxyTarget | undefined> {
+  const { request, options } = query;
+  if (request.subresource !== 'proxy') return kubeletTarget(query);
+  const { plural } = request.resource;
   const find = plural === 'nodes' ? nodeAddress : plural === 'pods' ? podAddress : serviceAddress;
-  const address = await find(request);
+  const address = await find(query);
   if (address === undefined) return undefined;
   if (!isGlobalUnicast(address.host)) throw badRequest('address not allowed');
   const path = getString(options, 'path');
-  return { ...address, type: 'proxy', path, search: call.search ?? '' };
+  return { ...address, type: 'proxy', path, search: request.search ?? '' };
 }
 
 const readCore = async (
-  { catalog, caches }: RestDeps,
+  { resources, caches }: RestDeps,
   plural: string,
   path: string,
 ): Promise<KubeObject | undefined> =>
-  (await createEntryGetter(catalog, caches)({ group: '', version: 'v1', plural }, path))?.read();
+  (await createEntryGetter(resources, caches)({ group: '', version: 'v1', plural }, path))?.read();
 
 const isSimulated = async ({ services }: ProxyDeps, host: string): Promise<boolean> =>
   (await services.simulated?.includes(host)) === true;
@@ -74,27 +74,27 @@ async function kubeletAddress(proxy: ProxyDeps, node: KubeObject): Promise<Addre
   return { host, port, serverName, transport: 'kubelet' };
 }
 
-async function kubeletTarget(request: TargetRequest): Promise<ProxyTarget | undefined> {
-  const { rest, proxy, call, object: pod, options } = request;
+async function kubeletTarget(query: TargetQuery): Promise<ProxyTarget | undefined> {
+  const { deps, proxy, request, object: pod, options } = query;
   const nodeName = getString(pod, 'spec', 'nodeName');
-  const node = await readCore(rest, 'nodes', nodeName);
+  const node = await readCore(deps, 'nodes', nodeName);
   const address = node && (await kubeletAddress(proxy, node));
   if (address === undefined) return undefined;
-  const podPath = `${call.namespace ?? ''}/${call.name ?? ''}`;
+  const podPath = `${request.namespace ?? ''}/${request.name ?? ''}`;
   const container =
     getString(options, 'container') || getString(getObjects(pod, 'spec', 'containers')[0], 'name');
-  if (call.subresource === 'log')
+  if (request.subresource === 'log')
     return {
       ...address,
       type: 'log',
       path: `/containerLogs/${podPath}/${container}`,
-      search: logQuery(call.query),
-      skipsVerification: readBoolean(call.query, 'insecureSkipTLSVerifyBackend'),
+      search: logQuery(request.query),
+      skipsVerification: readBoolean(request.query, 'insecureSkipTLSVerifyBackend'),
     };
   const path =
-    call.subresource === 'portforward'
+    request.subresource === 'portforward'
       ? `/portForward/${podPath}`
-      : `/${call.subresource ?? ''}/${podPath}/${container}`;
+      : `/${request.subresource ?? ''}/${podPath}/${container}`;
   return { ...address, type: 'stream', path, search: streamQuery(options) };
 }
 
@@ -130,8 +130,8 @@ function parsePort(text: string): number {
   throw badRequest(`invalid port ${JSON.stringify(text)}`);
 }
 
-async function nodeAddress(request: TargetRequest): Promise<Address | undefined> {
-  const { proxy, object, scheme, port } = request;
+async function nodeAddress(query: TargetQuery): Promise<Address | undefined> {
+  const { proxy, object, scheme, port } = query;
   const kubelet = await kubeletAddress(proxy, object);
   if (kubelet === undefined || port === '' || parsePort(port) === kubelet.port) return kubelet;
   return { host: kubelet.host, port: parsePort(port), transport: transportOf(scheme) };
@@ -142,8 +142,8 @@ const podIps = (pod: KubeObject | undefined): string[] => [
   ...getObjects(pod, 'status', 'podIPs').map((each) => getString(each, 'ip')),
 ];
 
-async function podAddress(request: TargetRequest): Promise<Address | undefined> {
-  const { proxy, object: pod, scheme, port } = request;
+async function podAddress(query: TargetQuery): Promise<Address | undefined> {
+  const { proxy, object: pod, scheme, port } = query;
   const host = podIps(pod).find((ip) => ip !== '') ?? '';
   if (await isSimulated(proxy, host)) return undefined;
   const [first] = getObjects(pod, 'spec', 'containers').flatMap((one) => getObjects(one, 'ports'));
@@ -151,18 +151,18 @@ async function podAddress(request: TargetRequest): Promise<Address | undefined> 
   return { host, port: port === '' ? fallback : parsePort(port), transport: transportOf(scheme) };
 }
 
-async function serviceAddress(request: TargetRequest): Promise<Address | undefined> {
-  const { rest, proxy, object: service, scheme, port } = request;
+async function serviceAddress(query: TargetQuery): Promise<Address | undefined> {
+  const { deps, proxy, object: service, scheme, port } = query;
   const { namespace = '', name = '' } = service.metadata;
   const numbered = getObjects(service, 'spec', 'ports').find(
     (each) => String(getInt(each, 'port')) === port,
   );
   const slices = await proxy.services.endpointSlices(namespace, name);
   const ready = [...readyEndpoints(slices, numbered ? getString(numbered, 'name') : port)];
-  const start = Math.floor(rest.random() * ready.length);
+  const start = Math.floor(deps.random() * ready.length);
   for (const { address, podName } of [...ready.slice(start), ...ready.slice(0, start)]) {
     // Anyone who may write Endpoints could otherwise reach any host through this server.
-    const pod = await readCore(rest, 'pods', `${namespace}/${podName}`);
+    const pod = await readCore(deps, 'pods', `${namespace}/${podName}`);
     if (podIps(pod).includes(address.host) && !(await isSimulated(proxy, address.host)))
       return { ...address, transport: transportOf(scheme) };
   }

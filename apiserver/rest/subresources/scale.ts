@@ -34,19 +34,19 @@ const scaleKind = {
   schemaName: 'io.k8s.api.autoscaling.v1.Scale',
 };
 
-export async function scale(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  switch (call.verb) {
+export async function scale(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  switch (request.verb) {
     case 'get':
-      return reply(scaleOf(await findObject(rest, call), call.resource));
+      return reply(scaleOf(await findObject(deps, request), request.resource));
     case 'update': {
-      const parameters = writeParameters(call.query, 'UpdateOptions');
-      const desired = await readBody(rest, call, scaleKind, parameters.fieldValidation);
-      return change(createWriteContext(rest, call, parameters), () => desired);
+      const parameters = writeParameters(request.query, 'UpdateOptions');
+      const desired = await readBody(deps, request, scaleKind, parameters.fieldValidation);
+      return change(createWriteContext(deps, request, parameters), () => desired);
     }
     case 'patch':
-      return patch(rest, call);
+      return patch(deps, request);
     default:
-      throw methodNotSupported(call.resource, call.verb);
+      throw methodNotSupported(request.resource, request.verb);
   }
 }
 
@@ -56,14 +56,14 @@ const reply = (scaled: KubeObject): RestReply => ({
   entry: { bytes: new TextEncoder().encode(stringifyJson(scaled)) },
 });
 
-async function patch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const type = patchType(call, rest.types.isBuiltIn(call.resource.schema));
-  const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
-  const write = createWriteContext(rest, call, parameters);
-  const patching = await readPatch(call, type);
+async function patch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const type = patchType(request, deps.types.isBuiltIn(request.resource.schema));
+  const parameters = writeParameters(request.query, 'PatchOptions', type === 'apply');
+  const write = createWriteContext(deps, request, parameters);
+  const patching = await readPatch(request, type);
   if (type !== 'apply')
     return change(write, (scaled) => write.yielder.run(patchScale(write, scaled, type, patching)));
-  checkConfiguration(call, patching.value, scaleKind);
+  checkConfiguration(request, patching.value, scaleKind);
   return change(
     write,
     (scaled) => write.yielder.run(applyTo(write, scaled, patching, scaleKind)),
@@ -77,8 +77,8 @@ async function change(
   toDesired: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
   ownership: UpdateRules['ownership'] = 'record',
 ): Promise<RestReply> {
-  const { rest, call, resource } = write;
-  const { namespace, name = '' } = call;
+  const { deps, request, resource } = write;
+  const { namespace, name = '' } = request;
   const viewOf = (next: KubeObject, old: KubeObject): AdmissionView => {
     const object = scaleOf(next, resource);
     const before = scaleForUpdate(old, resource);
@@ -93,13 +93,13 @@ async function change(
       },
     };
   };
-  const written = await rest.objects.update(
-    storageTarget(rest, resource, namespace, name, call.user),
+  const written = await deps.objects.update(
+    storageTarget(deps, resource, namespace, name, request.user),
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
       const desired = await toDesired(scaleWithSentinel(current.object, resource));
-      ensureNamespaceMatches(call, desired);
-      checkName(call, desired);
+      ensureNamespaceMatches(request, desired);
+      checkName(request, desired);
       const next = cloneJson(current.object);
       const { uid, resourceVersion } = desired.metadata;
       next.metadata.uid = uid ?? '';
@@ -112,9 +112,9 @@ async function change(
     },
     {
       dryRun: write.parameters.isDryRun,
-      isInTurn: call.isInTurn,
-      request: call.id,
-      user: call.user.name,
+      isInTurn: request.isInTurn,
+      request: request.id,
+      user: request.user.name,
     },
   );
   const revision =
@@ -124,18 +124,18 @@ async function change(
 }
 
 function* patchScale(
-  { rest, call, yielder, parameters: { fieldValidation } }: WriteContext,
+  { deps, request, yielder, parameters: { fieldValidation } }: WriteContext,
   scaled: KubeObject,
   type: Exclude<PatchType, 'apply'>,
   { value, duplicates }: ReadPatch,
 ): Incremental<KubeObject> {
-  if (type === 'json') yielder.expect(maxPatchedBytes(value, call.body.length));
-  const result = yield* applyPatch(scaled, type, value, typeOf(scaleKind.schemaName, rest.types));
+  if (type === 'json') yielder.expect(maxPatchedBytes(value, request.body.length));
+  const result = yield* applyPatch(scaled, type, value, typeOf(scaleKind.schemaName, deps.types));
   const copy = cloneJson(result) as JsonObject; // Safe because the patched object is checked next.
   const patched = { target: scaled, isStrategic: type === 'strategic', patch: value, result: copy };
   return yield* readPatched(
     patched,
-    toTypedObject(rest, call, scaleKind, { value: copy, duplicates, fieldValidation }),
+    toTypedObject(deps, request, scaleKind, { value: copy, duplicates, fieldValidation }),
   );
 }
 

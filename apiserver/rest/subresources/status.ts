@@ -6,8 +6,8 @@ import type { RestDeps } from '../rest-deps.js';
 import { metadataFields, metadataPreservedByStatus } from '../status-fields.js';
 import type { UpdateRules } from '../update-pipeline.js';
 
-export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
-  const preserved = rest.types.isBuiltIn(resource.schema)
+export function statusRules(deps: RestDeps, resource: Resource): UpdateRules {
+  const preserved = deps.types.isBuiltIn(resource.schema)
     ? metadataPreservedByStatus(resource.plural)
     : metadataFields;
   const writable = metadataFields.filter((field) => !preserved.includes(field));

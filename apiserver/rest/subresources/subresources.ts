@@ -18,14 +18,14 @@ import { scale } from './scale.js';
 import { statusRules } from './status.js';
 import { createToken } from './token-request.js';
 
-type Handler = (rest: RestDeps, call: RestRequest) => Promise<RestReply>;
+type Handler = (deps: RestDeps, request: RestRequest) => Promise<RestReply>;
 
 const handlers: Readonly<Record<string, Handler>> = {
-  status: (rest, call) => handleView(rest, call, statusRules(rest, call.resource)),
-  approval: (rest, call) => handleView(rest, call, approvalRules),
-  finalize: (rest, call) => handleView(rest, call, finalizeRules),
-  ephemeralcontainers: (rest, call) => handleView(rest, call, ephemeralContainersRules),
-  resize: (rest, call) => handleView(rest, call, resizeRules),
+  status: (deps, request) => handleView(deps, request, statusRules(deps, request.resource)),
+  approval: (deps, request) => handleView(deps, request, approvalRules),
+  finalize: (deps, request) => handleView(deps, request, finalizeRules),
+  ephemeralcontainers: (deps, request) => handleView(deps, request, ephemeralContainersRules),
+  resize: (deps, request) => handleView(deps, request, resizeRules),
   scale,
   binding: bindPod,
   eviction: evict,
@@ -37,8 +37,8 @@ const handlers: Readonly<Record<string, Handler>> = {
   proxy: connect,
 };
 
-export async function handleSubresource(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, subresource: name = '', verb } = call;
+export async function handleSubresource(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, subresource: name = '', verb } = request;
   const subresource = ownValue(resource.subresources, name);
   const handler = ownValue(handlers, name);
   if (subresource === undefined || handler === undefined) {
@@ -48,22 +48,22 @@ export async function handleSubresource(rest: RestDeps, call: RestRequest): Prom
   if (!verbs.includes('connect') && !verbs.includes(verb)) {
     throw methodNotSupported({ group: resource.group, plural: `${resource.plural}/${name}` }, verb);
   }
-  return handler(rest, call);
+  return handler(deps, request);
 }
 
 async function handleView(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   rules: UpdateRules,
 ): Promise<RestReply> {
-  switch (call.verb) {
+  switch (request.verb) {
     case 'get':
-      return get(rest, call);
+      return get(deps, request);
     case 'update':
-      return update(rest, call, rules);
+      return update(deps, request, rules);
     case 'patch':
-      return patch(rest, call, rules);
+      return patch(deps, request, rules);
     default:
-      throw methodNotSupported(call.resource, call.verb);
+      throw methodNotSupported(request.resource, request.verb);
   }
 }

@@ -22,19 +22,19 @@ const plurals: Readonly<Record<string, string>> = { Pod: 'pods', Secret: 'secret
 
 /** Reads a core/v1 object with a consistent read. */
 export async function findCore(
-  rest: RestDeps,
+  deps: RestDeps,
   plural: string,
   namespace: string,
   name: string,
 ): Promise<KubeObject | undefined> {
-  const resource = rest.catalog.find('', 'v1', plural);
+  const resource = deps.resources.find('', 'v1', plural);
   if (resource === undefined) return undefined;
   const path = pathOf(resource, namespace, name);
-  return (await cacheOf(rest, resource).get(path, { type: 'fresh' }))?.read();
+  return (await cacheOf(deps, resource).get(path, { type: 'fresh' }))?.read();
 }
 
 export async function boundObjects(
-  rest: RestDeps,
+  deps: RestDeps,
   { name: account = '', namespace = '' }: RestRequest,
   ref: JsonObject | undefined,
 ): Promise<BoundObjects> {
@@ -45,7 +45,7 @@ export async function boundObjects(
   if (plural === undefined)
     throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
   if (name === '') throw badRequest('Name parameter required.');
-  const found = await findCore(rest, plural, namespace, name);
+  const found = await findCore(deps, plural, namespace, name);
   if (found === undefined) throw notFound({ group, plural }, name);
   if (kind === 'Pod' && getString(found, 'spec', 'serviceAccountName') !== account)
     throw badRequest(
@@ -62,13 +62,13 @@ export async function boundObjects(
   const bound = { name, uid };
   if (kind === 'Secret') return { secret: bound };
   if (kind === 'Node') return { node: bound };
-  return { pod: bound, ...(await nodeOf(rest, found)) };
+  return { pod: bound, ...(await nodeOf(deps, found)) };
 }
 
 /** Returns the Pod's Node. Its UID is empty if the Node does not exist. */
-async function nodeOf(rest: RestDeps, pod: KubeObject): Promise<Pick<BoundObjects, 'node'>> {
+async function nodeOf(deps: RestDeps, pod: KubeObject): Promise<Pick<BoundObjects, 'node'>> {
   const name = getOptionalString(pod, 'spec', 'nodeName') ?? '';
   if (name === '') return {};
-  const node = await findCore(rest, 'nodes', '', name);
+  const node = await findCore(deps, 'nodes', '', name);
   return { node: { name, uid: node?.metadata.uid ?? '' } };
 }

@@ -29,34 +29,34 @@ const maxSeconds = 2 ** 32;
 const projectedTokenSeconds = hourSeconds + 7;
 const yearSeconds = 365 * 24 * hourSeconds;
 
-export async function createToken(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { fieldValidation, isDryRun } = writeParameters(call.query, 'CreateOptions');
-  const request = await readBody(rest, call, tokenRequest, fieldValidation);
-  ensureNamespaceMatches(call, request);
+export async function createToken(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { fieldValidation, isDryRun } = writeParameters(request.query, 'CreateOptions');
+  const body = await readBody(deps, request, tokenRequest, fieldValidation);
+  ensureNamespaceMatches(request, body);
   // Safe because the request was checked against its schema.
-  const spec = (request['spec'] ??= {}) as JsonObject;
+  const spec = (body['spec'] ??= {}) as JsonObject;
   spec['expirationSeconds'] ??= hourSeconds;
-  const admitted = admissionOf(call, request, isDryRun);
-  await rest.admission.mutate(admitted);
-  const { name = '', namespace = '' } = call;
-  throwIfError(nameError(request, name), name);
-  const account = await findCore(rest, 'serviceaccounts', namespace, name);
-  if (account === undefined) throw notFound(call.resource, name);
+  const admitted = admissionOf(request, body, isDryRun);
+  await deps.admission.mutate(admitted);
+  const { name = '', namespace = '' } = request;
+  throwIfError(nameError(body, name), name);
+  const account = await findCore(deps, 'serviceaccounts', namespace, name);
+  if (account === undefined) throw notFound(request.resource, name);
   const { uid = '' } = account.metadata;
-  checkUid(request, name, uid);
+  checkUid(body, name, uid);
   if (getStrings(spec, 'audiences').length === 0)
-    spec['audiences'] = [...rest.accountTokens.rules.audiences];
-  const nowMs = rest.clock.now();
+    spec['audiences'] = [...deps.accountTokens.rules.audiences];
+  const nowMs = deps.clock.now();
   spec['boundObjectRef'] ??= null;
   const identity = { name, namespace, uid, creationTimestamp: formatTime(nowMs) };
-  request.metadata = { ...request.metadata, ...identity };
+  body.metadata = { ...body.metadata, ...identity };
   throwIfError(secondsError(getInt(spec, 'expirationSeconds')), '');
-  await rest.admission.validate(admitted);
-  const bound = await boundObjects(rest, call, getObject(spec, 'boundObjectRef'));
-  const token = await issue(rest, call, account, spec, bound);
+  await deps.admission.validate(admitted);
+  const bound = await boundObjects(deps, request, getObject(spec, 'boundObjectRef'));
+  const token = await issue(deps, request, account, spec, bound);
   const expiresMs = nowMs + getInt(spec, 'expirationSeconds') * 1000;
   const status = { token, expirationTimestamp: formatTime(expiresMs) };
-  const { kind, apiVersion, metadata } = request;
+  const { kind, apiVersion, metadata } = body;
   const response = { kind, apiVersion, metadata, spec, status };
   const bytes = new TextEncoder().encode(stringifyJson(response));
   return { type: 'object', code: 201, entry: { bytes } };

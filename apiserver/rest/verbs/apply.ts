@@ -27,7 +27,7 @@ export interface Configuration {
 }
 
 /** Checks that the configuration's apiVersion, kind and name match the URL. */
-export function checkConfiguration(call: RestRequest, value: Json, { gvk }: BodyKind): void {
+export function checkConfiguration(request: RestRequest, value: Json, { gvk }: BodyKind): void {
   if (!isJsonObject(value))
     throw badRequest(
       `error decoding YAML: error unmarshaling JSON: while decoding JSON: ${notAMapMessage(value)}`,
@@ -46,9 +46,9 @@ export function checkConfiguration(call: RestRequest, value: Json, { gvk }: Body
     );
   }
   const name = metadata?.['name'];
-  if (typeof name === 'string' && name !== '' && name !== call.name) {
+  if (typeof name === 'string' && name !== '' && name !== request.name) {
     throw badRequest(
-      `the name of the object (${name}) does not match the name on the URL (${call.name ?? ''})`,
+      `the name of the object (${name}) does not match the name on the URL (${request.name ?? ''})`,
     );
   }
 }
@@ -60,20 +60,20 @@ export function* applyTo(
   { value, duplicates }: Configuration,
   kind: BodyKind,
 ): Incremental<KubeObject> {
-  const { rest, call, parameters, manager, now } = write;
+  const { deps, request, parameters, manager, now } = write;
   yield;
-  rejectOversizedObject(value, call.body.length);
+  rejectOversizedObject(value, request.body.length);
   // Safe because checkConfiguration verified that the value is an object.
   const configuration = cloneJson(value) as JsonObject as KubeObject;
   const metadata = isJsonObject(configuration['metadata']) ? configuration.metadata : {};
   configuration.metadata = metadata;
-  metadata.name ??= call.name ?? '';
-  if (call.namespace !== undefined) metadata.namespace ??= call.namespace;
+  metadata.name ??= request.name ?? '';
+  if (request.namespace !== undefined) metadata.namespace ??= request.namespace;
   reportDuplicates(write, duplicates, kind);
   const steps = applyConfiguration({
     live,
     applied: configuration,
-    type: typeOf(kind.schemaName, rest.types),
+    type: typeOf(kind.schemaName, deps.types),
     manager,
     force: parameters.force,
     now,
@@ -86,17 +86,17 @@ export function* applyTo(
   yield;
   const { fieldValidation } = parameters;
   const untyped = { value: copy, duplicates: [], fieldValidation, keepsNulls: true };
-  return yield* toTypedObject(rest, call, kind, untyped);
+  return yield* toTypedObject(deps, request, kind, untyped);
 }
 
 function reportDuplicates(
-  { call, parameters }: WriteContext,
+  { request, parameters }: WriteContext,
   duplicates: readonly string[],
   { gvk: { kind, version } }: BodyKind,
 ): void {
   if (duplicates.length === 0 || parameters.fieldValidation === 'Ignore') return;
   if (parameters.fieldValidation === 'Warn') {
-    for (const text of duplicates) call.warn(text);
+    for (const text of duplicates) request.warn(text);
     return;
   }
   throw badRequest(

@@ -35,17 +35,20 @@ import {
 import type { Stage } from '../write-yielder.js';
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 
-export async function create(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const write = createWriteContext(rest, call, writeParameters(call.query, 'CreateOptions'));
+export async function create(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const write = createWriteContext(deps, request, writeParameters(request.query, 'CreateOptions'));
   const written = await createObject(write, readNew, 'record');
   return { type: 'object', code: 201, entry: written };
 }
 
-const readNew: ReadNew = ({ rest, call, parameters }) =>
-  andThen(readBody(rest, call, ownKind(call.resource), parameters.fieldValidation), (object) => {
-    ensureNamespaceMatches(call, object);
-    return object;
-  });
+const readNew: ReadNew = ({ deps, request, parameters }) =>
+  andThen(
+    readBody(deps, request, ownKind(request.resource), parameters.fieldValidation),
+    (object) => {
+      ensureNamespaceMatches(request, object);
+      return object;
+    },
+  );
 
 /** Returns a fresh copy of the request's object, because each attempt mutates its own. */
 export type ReadNew = (write: WriteContext) => Promise<KubeObject> | KubeObject;
@@ -56,11 +59,11 @@ export async function createObject(
   read: ReadNew,
   ownership: 'record' | 'applied',
 ): Promise<WriteResult> {
-  const { rest, call, resource, parameters } = write;
+  const { deps, request, resource, parameters } = write;
   for (let tries = 1; ; tries++) {
     const object = await read(write);
     let cachedSuffix: string | undefined;
-    const suffix = (): string => (cachedSuffix ??= nameSuffix(rest.random));
+    const suffix = (): string => (cachedSuffix ??= nameSuffix(deps.random));
     const first = await prepare(write, object, ownership, suffix);
     // Admission may have changed the name.
     const { namespace, name = '', generateName = '' } = object.metadata;
@@ -74,10 +77,10 @@ export async function createObject(
     };
     const make = (attempt: number): MaybePromise<GuardedWrite> =>
       attempt === 0 ? first : prepareAgain();
-    const target = storageTarget(rest, resource, namespace, name, call.user);
+    const target = storageTarget(deps, resource, namespace, name, request.user);
     try {
-      const options = { dryRun: parameters.isDryRun, request: call.id, user: call.user.name };
-      return await rest.objects.create(target, make, options);
+      const options = { dryRun: parameters.isDryRun, request: request.id, user: request.user.name };
+      return await deps.objects.create(target, make, options);
     } catch (error) {
       const isCollision = error instanceof ApiError && error.reason === 'AlreadyExists';
       if (!isGenerated || !isCollision || tries >= maxGenerateNameAttempts) throw error;
@@ -94,14 +97,14 @@ export async function createMissing(
   read: ReadNew,
   ownership: 'record' | 'applied',
 ): Promise<RestReply> {
-  const { rest, resource, call } = write;
+  const { deps, resource, request } = write;
   const { group, version, plural } = resource;
-  const { user, namespace = '', name = '' } = call;
+  const { user, namespace = '', name = '' } = request;
   const attributes = { group, version, plural, subresource: '', namespace, name };
   const readPermitted: ReadNew = async () => {
     // Read first, so that a UID conflict takes precedence over the authorization error.
     const object = await read(write);
-    await requireAuthorized(rest.authorizer, {
+    await requireAuthorized(deps.authorizer, {
       user,
       verb: 'create',
       resource: attributes,
@@ -133,7 +136,7 @@ const stages: readonly Stage<CreateAttempt>[] = [
   addPreconditions,
   ({ write, admission }) => {
     rejectIfCrdTerminating(write.resource, admission.name);
-    return write.rest.admission.mutate(admission);
+    return write.deps.admission.mutate(admission);
   },
   setServerFields,
   validateStructure,
@@ -143,7 +146,7 @@ const stages: readonly Stage<CreateAttempt>[] = [
   emitWarnings,
   ({ write, admission, object }) => {
     admission.name ||= object.metadata.name ?? '';
-    return write.rest.admission.validate(admission);
+    return write.deps.admission.validate(admission);
   },
   rejectResourceVersion,
   allocate,
@@ -178,14 +181,14 @@ function prepare(
 
 /** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
 function setServerFields({ write, object, suffix }: CreateAttempt): void {
-  const { rest, call, resource, context, now } = write;
+  const { deps, request, resource, context, now } = write;
   wipeMetadata(object);
   const { metadata } = object;
-  metadata.uid = rest.newUid();
+  metadata.uid = deps.newUid();
   metadata.creationTimestamp = now;
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = generatedName(generateName, suffix());
-  ensureNamespaceMatches(call, object);
+  ensureNamespaceMatches(request, object);
   resource.strategy.prepareForCreate?.(object, context);
   restoreStatusZeros(write, object);
   if (resource.hasGeneration) object.metadata.generation = 1;
@@ -193,7 +196,7 @@ function setServerFields({ write, object, suffix }: CreateAttempt): void {
 
 function validateStructure(attempt: CreateAttempt): void {
   const { write, object } = attempt;
-  attempt.errors = structuralErrors(write.rest, write.resource, object);
+  attempt.errors = structuralErrors(write.deps, write.resource, object);
   attempt.structuralErrors = attempt.errors;
   throwIfTooManyErrors(write.resource, object, attempt.errors);
 }

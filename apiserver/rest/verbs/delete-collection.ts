@@ -22,21 +22,21 @@ import { inParallel } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export async function removeCollection(
-  rest: RestDeps,
+  deps: RestDeps,
   handler: Rest,
-  call: RestRequest,
+  request: RestRequest,
 ): Promise<RestReply> {
-  const options = await deleteOptions(call);
-  warnOfOrphans(call, options);
-  const { converter } = call.resource;
+  const options = await deleteOptions(request);
+  warnOfOrphans(request, options);
+  const { converter } = request.resource;
   const page = await (converter === undefined
-    ? storedPage(rest, call)
-    : convertedPage(handler, call));
+    ? storedPage(deps, request)
+    : convertedPage(handler, request));
   const { entries } = page;
   const isRemoved = new Array<boolean>(entries.length).fill(false);
   await inParallel(entries.entries(), async ([index, entry]) => {
     await yieldBeforeItem(entry.sizeBytes);
-    call.signal.throwIfAborted();
+    request.signal.throwIfAborted();
     try {
       const { namespace: entryNamespace, name } = entry;
       // The request has no name, so admission receives an empty one.
@@ -46,7 +46,7 @@ export async function removeCollection(
         options,
         admissionOverrides: { name: '' },
       };
-      await removeObject(rest, call, removal);
+      await removeObject(deps, request, removal);
       isRemoved[index] = true;
     } catch (error) {
       if (!(error instanceof ApiError && error.reason === 'NotFound')) throw error;
@@ -65,12 +65,12 @@ interface Found extends Omit<ListPage, 'entries'> {
 }
 
 async function storedPage(
-  rest: RestDeps,
+  deps: RestDeps,
   { resource, namespace, query }: RestRequest,
 ): Promise<Found> {
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);
-  const cache = cacheOf(rest, resource);
+  const cache = cacheOf(deps, resource);
   if (selection.isEmpty) return { revision: cache.revision, entries: [] };
   const page = await listPage(cache, {
     ...selection,
@@ -83,8 +83,8 @@ async function storedPage(
 }
 
 /** Lists through the conversion webhook, so nothing is deleted if conversion fails. */
-async function convertedPage(handler: Rest, call: RestRequest): Promise<Found> {
-  const reply = await handler.handle(withRequestChanges(call, { verb: 'list' }));
+async function convertedPage(handler: Rest, request: RestRequest): Promise<Found> {
+  const reply = await handler.handle(withRequestChanges(request, { verb: 'list' }));
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);
   const entries = reply.page.entries.map(({ bytes }) => {
     // Safe because the bytes are a serialized object.

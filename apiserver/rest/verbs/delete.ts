@@ -19,13 +19,13 @@ import { objectTimeMs, storageTarget, type RestDeps } from '../rest-deps.js';
 import { WriteYielder } from '../write-yielder.js';
 import { isReadyForRemoval } from '../update-pipeline.js';
 
-export async function remove(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, namespace, name = '' } = call;
-  const options = await deleteOptions(call);
+export async function remove(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, namespace, name = '' } = request;
+  const options = await deleteOptions(request);
   const whyKept = resource.strategy.undeletableReason?.(name);
   if (whyKept !== undefined) throw forbidden(resource, name, whyKept);
-  warnOfOrphans(call, options);
-  const written = await removeObject(rest, call, { namespace, name, options });
+  warnOfOrphans(request, options);
+  const written = await removeObject(deps, request, { namespace, name, options });
   const isGone = written.type === 'deleted';
   if (isGone && resource.returnsDeletedObject !== true) {
     return { type: 'status', code: 200, status: success(resource, name, written.object) };
@@ -54,17 +54,17 @@ export interface Removal {
 }
 
 export async function removeObject(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   { namespace, name, options, onMarked, admissionOverrides }: Removal,
 ): Promise<WriteResult> {
-  const { resource } = call;
-  const target = storageTarget(rest, resource, namespace, name, call.user);
-  return rest.objects.update(
+  const { resource } = request;
+  const target = storageTarget(deps, resource, namespace, name, request.user);
+  return deps.objects.update(
     target,
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
-      const guards = [...((await call.guards?.(current.object)) ?? [])];
+      const guards = [...((await request.guards?.(current.object)) ?? [])];
       const admitted = {
         operation: 'DELETE' as const,
         resource,
@@ -73,30 +73,30 @@ export async function removeObject(
         name,
         object: undefined,
         oldObject: current.object,
-        user: call.user,
+        user: request.user,
         isDryRun: options.isDryRun,
         options: () => toAdmissionDeleteOptions(options),
-        warn: call.warn,
-        annotate: call.annotate,
-        signal: call.signal,
-        id: call.id,
+        warn: request.warn,
+        annotate: request.annotate,
+        signal: request.signal,
+        id: request.id,
         guards,
         ...admissionOverrides,
       };
-      await rest.admission.mutate(admitted);
+      await deps.admission.mutate(admitted);
       // Check preconditions first, so that validating admission only sees the intended object.
       checkPreconditions(resource, current.object, options);
-      await rest.admission.validate(admitted);
-      const yielder = new WriteYielder(current.sizeBytes, call);
+      await deps.admission.validate(admitted);
+      const yielder = new WriteYielder(current.sizeBytes, request);
       await yielder.next();
-      const nowMs = objectTimeMs(rest);
+      const nowMs = objectTimeMs(deps);
       const outcome = decideRemoval(resource, current, options, nowMs);
       if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
       await yielder.next();
       const isKept = outcome.type === 'put';
-      return guardedBy(isKept ? [...guards, ...crdPreconditions(rest, resource)] : guards, outcome);
+      return guardedBy(isKept ? [...guards, ...crdPreconditions(deps, resource)] : guards, outcome);
     },
-    { dryRun: options.isDryRun, request: call.id, user: call.user.name },
+    { dryRun: options.isDryRun, request: request.id, user: request.user.name },
   );
 }
 

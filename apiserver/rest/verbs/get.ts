@@ -13,26 +13,26 @@ import { listParameters, parseResourceVersion } from '../query-options.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
-export async function get(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  return { type: 'object', code: 200, entry: await findEntry(rest, call) };
+export async function get(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  return { type: 'object', code: 200, entry: await findEntry(deps, request) };
 }
 
 /** Throws 404 if the object does not exist. */
-export async function findEntry(rest: RestDeps, call: RestRequest): Promise<StoredEntry> {
-  const { resource, namespace, name = '', query } = call;
-  const cache = cacheOf(rest, resource);
+export async function findEntry(deps: RestDeps, request: RestRequest): Promise<StoredEntry> {
+  const { resource, namespace, name = '', query } = request;
+  const cache = cacheOf(deps, resource);
   const entry = await cache.get(pathOf(resource, namespace, name), versionOf(query));
   if (entry === undefined) throw notFound(resource, name);
   return entry;
 }
 
 /** Returns the object in the requested version. The caller must not mutate it. */
-export async function findObject(rest: RestDeps, call: RestRequest): Promise<KubeObject> {
-  const { resource } = call;
+export async function findObject(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
+  const { resource } = request;
   const { converter } = resource;
   const asStored =
-    converter === undefined ? call : withRequestChanges(call, { resource: converter.stored });
-  const entry = await findEntry(rest, asStored);
+    converter === undefined ? request : withRequestChanges(request, { resource: converter.stored });
+  const entry = await findEntry(deps, asStored);
   const { sizeBytes } = entry;
   // Yield first: 40 concurrent /scale reads of a large object would block the loop for a second.
   await (sizeBytes > largeObjectBytes ? yieldToEventLoop() : yieldIfOverBudget(sizeBytes));
@@ -41,7 +41,7 @@ export async function findObject(rest: RestDeps, call: RestRequest): Promise<Kub
   const [object = stored] = await converter.convert(
     [stored],
     apiVersionOf(resource.group, resource.version),
-    { fairnessKey: fairnessKey(call.user) },
+    { fairnessKey: fairnessKey(request.user) },
   );
   return object;
 }

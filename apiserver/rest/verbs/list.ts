@@ -7,11 +7,11 @@ import type { RestRequest, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
-export async function list(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, namespace, query } = call;
+export async function list(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, namespace, query } = request;
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);
-  const cache = cacheOf(rest, resource);
+  const cache = cacheOf(deps, resource);
   const version = listVersion(parameters);
   if (selection.isEmpty) {
     await cache.ready(version.type === 'exact' ? { type: 'fresh' } : version);
@@ -25,7 +25,7 @@ export async function list(rest: RestDeps, call: RestRequest): Promise<RestReply
     limit: Math.max(limit, 0),
     continueToken,
     onUnreadable: ({ message }) => {
-      call.warn(`the list is incomplete: ${message}`);
+      request.warn(`the list is incomplete: ${message}`);
     },
   });
   return { type: 'list', page };

@@ -61,21 +61,23 @@ export interface ReadPatch {
   readonly duplicates: readonly string[];
 }
 
-export const readPatch = (call: RestRequest, type: PatchType): MaybePromise<ReadPatch> =>
-  andThen(decodePatch(call, type), (read) => {
-    call.noteBody?.(read.value);
+export const readPatch = (request: RestRequest, type: PatchType): MaybePromise<ReadPatch> =>
+  andThen(decodePatch(request, type), (read) => {
+    request.noteBody?.(read.value);
     return read;
   });
 
 const decoder = new TextDecoder();
 
-function decodePatch(call: RestRequest, type: PatchType): MaybePromise<ReadPatch> {
-  if (call.value !== undefined) return { type, value: call.value, duplicates: [] };
-  if (type === 'apply') return readConfiguration(call);
-  rejectOversizedBody(call.body, call.contentType);
+function decodePatch(request: RestRequest, type: PatchType): MaybePromise<ReadPatch> {
+  if (request.value !== undefined) return { type, value: request.value, duplicates: [] };
+  if (type === 'apply') return readConfiguration(request);
+  rejectOversizedBody(request.body, request.contentType);
   const seen = new Set<string>();
   try {
-    const value = parseJson(decoder.decode(call.body), { onDuplicate: (path) => seen.add(path) });
+    const value = parseJson(decoder.decode(request.body), {
+      onDuplicate: (path) => seen.add(path),
+    });
     const duplicates = Array.from(seen, (path) => `duplicate field ${JSON.stringify(path)}`);
     return { type, value, duplicates };
   } catch (error) {
@@ -87,10 +89,10 @@ function decodePatch(call: RestRequest, type: PatchType): MaybePromise<ReadPatch
   }
 }
 
-async function readConfiguration(call: RestRequest): Promise<ReadPatch> {
-  rejectOversizedBody(call.body, 'application/yaml');
+async function readConfiguration(request: RestRequest): Promise<ReadPatch> {
+  rejectOversizedBody(request.body, 'application/yaml');
   try {
-    const read = parseLargeYaml(call) ?? decodeValue(call.body, 'application/yaml');
+    const read = parseLargeYaml(request) ?? decodeValue(request.body, 'application/yaml');
     const { value, duplicates } = await read;
     return { type: 'apply', value: value ?? {}, duplicates };
   } catch (error) {
@@ -101,30 +103,30 @@ async function readConfiguration(call: RestRequest): Promise<ReadPatch> {
 }
 
 export async function patch(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   rules: UpdateRules = mainRules,
 ): Promise<RestReply> {
-  const { resource, namespace, name = '' } = call;
-  const type = patchType(call, rest.types.isBuiltIn(resource.schema));
-  const parameters = writeParameters(call.query, 'PatchOptions', type === 'apply');
-  const write = createWriteContext(rest, call, parameters);
+  const { resource, namespace, name = '' } = request;
+  const type = patchType(request, deps.types.isBuiltIn(resource.schema));
+  const parameters = writeParameters(request.query, 'PatchOptions', type === 'apply');
+  const write = createWriteContext(deps, request, parameters);
   const { yielder } = write;
-  const patching = await andThen(yielder.next(), () => readPatch(call, type));
-  const target = storageTarget(rest, resource, namespace, name, call.user);
+  const patching = await andThen(yielder.next(), () => readPatch(request, type));
+  const target = storageTarget(deps, resource, namespace, name, request.user);
   const isApply = type === 'apply';
   if (isApply) {
-    checkConfiguration(call, patching.value, ownKind(resource));
-    if (rules.isMain && (await rest.objects.read(target)) === undefined) {
+    checkConfiguration(request, patching.value, ownKind(resource));
+    if (rules.isMain && (await deps.objects.read(target)) === undefined) {
       const created = await createByApply(write, patching);
       if (created !== undefined) return created;
     }
   }
-  const written = await rest.objects.update(
+  const written = await deps.objects.update(
     target,
     (current) => {
       // The request may have waited behind many other writes.
-      throwIfAborted(call);
+      throwIfAborted(request);
       if (current === undefined) throw notFound(resource, name);
       yielder.expect(current.sizeBytes);
       const steps =
@@ -132,8 +134,8 @@ export async function patch(
           ? applyTo(write, current.object, patching, ownKind(resource))
           : patched(write, current, type, patching);
       return andThen(yielder.run(steps), (next) => {
-        ensureNamespaceMatches(call, next);
-        checkName(call, next);
+        ensureNamespaceMatches(request, next);
+        checkName(request, next);
         return updateObject(
           write,
           current,
@@ -142,32 +144,33 @@ export async function patch(
         );
       });
     },
-    { dryRun: parameters.isDryRun, request: call.id, user: call.user.name },
+    { dryRun: parameters.isDryRun, request: request.id, user: request.user.name },
   );
   return { type: 'object', code: 200, entry: written };
 }
 
 function* patched(
-  { rest, call, resource, parameters, yielder }: WriteContext,
+  { deps, request, resource, parameters, yielder }: WriteContext,
   { object: target, sizeBytes }: StoredObject,
   type: Exclude<PatchType, 'apply'>,
   { value: patch, duplicates }: ReadPatch,
 ): Incremental<KubeObject> {
   yield;
-  if (type === 'json') yielder.expect(maxPatchedBytes(patch, sizeBytes + call.body.length));
+  if (type === 'json') yielder.expect(maxPatchedBytes(patch, sizeBytes + request.body.length));
   const isStrategic = type === 'strategic';
   const applied = isStrategic && isJsonObject(patch) ? withoutKind(patch) : patch;
-  const result = yield* applyPatch(target, type, applied, typeOf(resource.schema, rest.types));
+  const result = yield* applyPatch(target, type, applied, typeOf(resource.schema, deps.types));
   yield;
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
-  rejectOversizedObject(result, call.body.length);
+  rejectOversizedObject(result, request.body.length);
   // The patch result shares unchanged values with the stored object, so copy it before mutating.
   // Untouched managedFields need no copying or decoding, and neither does the spec on /status.
   const owners = target.metadata.managedFields;
   const { metadata, spec } = result;
   const keepsOwners =
     owners !== undefined && isJsonObject(metadata) && metadata['managedFields'] === owners;
-  const keepsSpec = call.subresource === 'status' && isJsonObject(spec) && spec === target['spec'];
+  const keepsSpec =
+    request.subresource === 'status' && isJsonObject(spec) && spec === target['spec'];
   const changed = { ...result };
   if (keepsOwners) changed['metadata'] = { ...metadata, managedFields: undefined };
   if (keepsSpec) changed['spec'] = {};
@@ -175,7 +178,7 @@ function* patched(
   yield;
   const { fieldValidation } = parameters;
   const untyped = { value, duplicates, fieldValidation, storedSpec: keepsSpec ? spec : undefined };
-  const read = toTypedObject(rest, call, ownKind(resource), untyped);
+  const read = toTypedObject(deps, request, ownKind(resource), untyped);
   const next = yield* readPatched({ target, isStrategic, patch, result }, read);
   if (keepsOwners) next.metadata.managedFields = owners;
   return next;
@@ -201,8 +204,8 @@ async function createByApply(
     const object = await write.yielder.run(
       applyTo(write, undefined, patching, ownKind(write.resource)),
     );
-    ensureNamespaceMatches(write.call, object);
-    checkName(write.call, object);
+    ensureNamespaceMatches(write.request, object);
+    checkName(write.request, object);
     rejectUid(write.resource, object.metadata);
     return object;
   };

@@ -10,37 +10,37 @@ import { storageTarget, createWriteContext, type RestDeps } from '../rest-deps.j
 import { mainRules, uidMismatch, updateObject, type UpdateRules } from '../update-pipeline.js';
 
 export async function update(
-  rest: RestDeps,
-  call: RestRequest,
+  deps: RestDeps,
+  request: RestRequest,
   rules: UpdateRules = mainRules,
 ): Promise<RestReply> {
-  const { resource, namespace, name = '' } = call;
-  const parameters = writeParameters(call.query, 'UpdateOptions');
-  const object = await readBody(rest, call, ownKind(resource), parameters.fieldValidation);
-  ensureNamespaceMatches(call, object);
-  checkName(call, object);
-  const write = createWriteContext(rest, call, parameters);
-  const target = storageTarget(rest, resource, namespace, name, call.user);
+  const { resource, namespace, name = '' } = request;
+  const parameters = writeParameters(request.query, 'UpdateOptions');
+  const object = await readBody(deps, request, ownKind(resource), parameters.fieldValidation);
+  ensureNamespaceMatches(request, object);
+  checkName(request, object);
+  const write = createWriteContext(deps, request, parameters);
+  const target = storageTarget(deps, resource, namespace, name, request.user);
   const hasResourceVersion = !['', '0'].includes(object.metadata.resourceVersion ?? '');
   const options = {
     dryRun: parameters.isDryRun,
-    isInTurn: hasResourceVersion || call.isInTurn,
-    request: call.id,
-    user: call.user.name,
+    isInTurn: hasResourceVersion || request.isInTurn,
+    request: request.id,
+    user: request.user.name,
   };
   if (rules.isMain && resource.strategy.allowCreateOnUpdate === true) {
-    const existing = await rest.objects.read(target);
+    const existing = await deps.objects.read(target);
     if (existing === undefined)
-      return createMissing(write, () => prepareCreateOnUpdate(call, object), 'record');
+      return createMissing(write, () => prepareCreateOnUpdate(request, object), 'record');
   }
   // With a resourceVersion, a lost race is final, unless it was over an allocation or the CRD.
   const hasOtherPreconditions =
     resource.strategy.claims !== undefined || resource.definition !== undefined;
   const isSingleAttempt = hasResourceVersion && !hasOtherPreconditions;
-  const written = await rest.objects.update(
+  const written = await deps.objects.update(
     target,
     (current, attempt) => {
-      throwIfAborted(call);
+      throwIfAborted(request);
       if (current === undefined) throw notFound(resource, name);
       // The pipeline mutates its input, so the body is used without copying only for a single
       // attempt.

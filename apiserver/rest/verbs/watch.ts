@@ -7,8 +7,8 @@ import type { RestRequest, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
-export async function watch(rest: RestDeps, call: RestRequest): Promise<RestReply> {
-  const { resource, namespace, name, query } = call;
+export async function watch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
+  const { resource, namespace, name, query } = request;
   const parameters = listParameters(query, true);
   // The legacy path /watch/<resource>/<name> selects one object.
   const selectors =
@@ -20,10 +20,10 @@ export async function watch(rest: RestDeps, call: RestRequest): Promise<RestRepl
   // The default timeout is random, so that clients do not reconnect together.
   const timeoutMs =
     timeoutSeconds === undefined || timeoutSeconds <= 0
-      ? Math.round(rest.minWatchTimeoutMs * (1 + rest.random()))
+      ? Math.round(deps.minWatchTimeoutMs * (1 + deps.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
-  const cache = cacheOf(rest, resource);
+  const cache = cacheOf(deps, resource);
   const selected = { ...filter, ...(isEmpty ? { selects: () => false } : {}) };
   const from = watchStart(parameters);
   const isHistorical = from.type === 'state' && cache.store.isHistorical === true;

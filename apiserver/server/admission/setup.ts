@@ -44,7 +44,7 @@ import { isControllerEnabled } from '../enabled-controllers.js';
 import type { ServerContext } from '../server-context.js';
 
 export interface AdmissionSetupDeps {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly types: TypeRegistry;
   readonly validator: Validator;
@@ -66,15 +66,15 @@ export function createAdmission(
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
   const { log, trace, admissionSetup: choice, clock, random } = context;
-  const { catalog, caches, webhookClients } = deps;
+  const { resources, caches, webhookClients } = deps;
   const authorizer = withImpersonatorCheck(deps.authorizer);
-  const look = createEntryGetter(catalog, caches);
+  const look = createEntryGetter(resources, caches);
   const registered = <T>(
     plural: string,
     read: (object: KubeObject) => Incremental<T>,
-  ): ConfigurationCache<T> => new ConfigurationCache(catalog, caches, plural, read);
+  ): ConfigurationCache<T> => new ConfigurationCache(resources, caches, plural, read);
   const namespace = async (name: string) => (await look(namespaces, name))?.read();
-  const shared = { authorizer, equivalents: equivalentResourceMapper(catalog) };
+  const shared = { authorizer, equivalents: equivalentResourceMapper(resources) };
   const webhooks: WebhookPluginDeps = {
     ...shared,
     mutating: registered('mutatingwebhookconfigurations', readWebhooks),
@@ -85,7 +85,7 @@ export function createAdmission(
     pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
   };
-  const policyDeps = { ...shared, params: { catalog, caches }, namespace };
+  const policyDeps = { ...shared, params: { resources, caches }, namespace };
   const validatingPolicies = {
     policies: registered('validatingadmissionpolicies', readValidatingPolicy),
     bindings: registered('validatingadmissionpolicybindings', readBinding),
@@ -105,7 +105,7 @@ export function createAdmission(
   const { plugins, missing } = selectPlugins(
     defaultPlugins(lookups, pluginDeps, readPluginSettings(config, choice)),
     {
-      ...{ ...lookups, catalog, clock, client: deps.client },
+      ...{ ...lookups, resources, clock, client: deps.client },
       ...{ webhooks: webhookClients.client, imagePolicy: choice.webhookConfig.imagePolicy },
     },
     config,
@@ -123,19 +123,19 @@ const hasServiceAccountController = ({ controllers }: Config): boolean =>
 
 /** Checks that are part of the API itself and cannot be disabled by a flag. */
 const mandatoryPlugins = (
-  { authorizer, catalog, rbac }: AdmissionSetupDeps,
+  { authorizer, resources, rbac }: AdmissionSetupDeps,
   look: EntryGetter,
 ): readonly AdmissionPlugin[] => [
   rbacEscalationCheck(authorizer, rbac),
-  policyParamAuthorization({ authorizer, catalog, getEntry: look }),
+  policyParamAuthorization({ authorizer, resources, getEntry: look }),
   csrImpersonationCheck(authorizer),
   draAdminAccess(look),
   resourceClaimStatusAuthorization(authorizer),
 ];
 
-const lookupsOf = ({ catalog, caches }: AdmissionSetupDeps) => ({
-  listObjects: createEntryLister(catalog, caches),
-  iterateNamespace: createNamespaceIterator(catalog, caches),
+const lookupsOf = ({ resources, caches }: AdmissionSetupDeps) => ({
+  listObjects: createEntryLister(resources, caches),
+  iterateNamespace: createNamespaceIterator(resources, caches),
 });
 
 /** Decodes, validates and defaults a mutated object as if a client had sent it. */

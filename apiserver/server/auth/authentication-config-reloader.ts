@@ -23,7 +23,7 @@ import type {
 import { UsageError, type Config } from '../../flags/config.js';
 import type { OidcConfig } from '../../flags/authentication-config.js';
 import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
-import { sleep, type Clock } from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
 import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';

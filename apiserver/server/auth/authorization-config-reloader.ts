@@ -5,7 +5,7 @@ import type {
   UnionAuthorizer,
   NamedAuthorizer,
 } from '../../auth/authorization/union-authorizer.js';
-import { metric, type MetricFamily } from '../../../store/index.js';
+import { metric, type MetricFamily } from '../../../runtime/metrics.js';
 import { watchFiles, readFiles, type FileWatchOptions } from '../file-watcher.js';
 import {
   parseAuthorizationConfiguration,

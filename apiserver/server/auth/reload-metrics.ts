@@ -1,6 +1,7 @@
 // Metrics for reloads of the authentication and authorization configuration, under upstream's
 // names.
-import type { Clock, MetricFamily } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { MetricFamily } from '../../../runtime/metrics.js';
 
 export class ReloadMetrics {
   readonly #prefix: string;

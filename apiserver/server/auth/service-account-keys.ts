@@ -54,8 +54,8 @@ export async function openServiceAccountTokens(
 }
 
 /** Returns a lookup of current core/v1 objects in the watch caches. */
-export function createObjectFinder({ catalog, caches }: RestDeps): FindObject {
-  const look = createEntryGetter(catalog, caches);
+export function createObjectFinder({ resources, caches }: RestDeps): FindObject {
+  const look = createEntryGetter(resources, caches);
   return (plural, path) => look({ group: '', version: 'v1', plural }, path);
 }
 

@@ -1,7 +1,8 @@
 // Publishes a server's CA certificate or public key to the shared store. The entry is permanent if
 // the server has a data directory. Otherwise it is attached to a lease that the server keeps alive.
 import { encodeKey } from '../../storage/keys.js';
-import { sleep, StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
+import { StoreError, type KeyValueStore } from '../../../store/index.js';
 
 export interface PublishOptions {
   readonly store: KeyValueStore;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { servingSans } from '../../pki/serving-sans.js';
 import { openSelfSigned } from '../../pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
-import { systemTimeMs } from '../../../store/index.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
 
 /** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {

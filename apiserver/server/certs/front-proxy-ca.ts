@@ -11,7 +11,7 @@ import {
   openCa,
   validity,
 } from '../../pki/pki.js';
-import { systemTimeMs } from '../../../store/index.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { issueOnDemand } from './client-certificates.js';
 import { caCertificates, publishAndWatch } from './shared-ca-bundle.js';

@@ -2,7 +2,7 @@
 // cluster's injected clock, because TLS verification does too.
 import { formatKubeconfig } from '../../pki/kubeconfig.js';
 import { issueClientCertificate, type Pki } from '../../pki/pki.js';
-import { systemTimeMs } from '../../../store/index.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
 import type { CaBundle } from './ca-bundle.js';
 
 export class Kubeconfigs {

@@ -9,7 +9,8 @@ import { openSelfSigned, type SelfSignedOptions } from '../../pki/self-signed.js
 import { UsageError } from '../../flags/config.js';
 import type { TlsFiles } from '../../flags/member-config.js';
 import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
-import { systemTimeMs, type TlsRules } from '../../../store/index.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+import type { TlsRules } from '../../../runtime/net/listen.js';
 import { readFlagFile, readFlagFileText } from '../flag-files.js';
 import { checkCertificate } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';

@@ -8,7 +8,7 @@ import { normalizeSerial, revokedSerials } from '../../pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
 import { UsageError } from '../../flags/config.js';
 import type { TlsLimits } from '../../flags/member-config.js';
-import type { TlsRules } from '../../../store/index.js';
+import type { TlsRules } from '../../../runtime/net/listen.js';
 
 type CertificateCheck = NonNullable<TlsRules['refusal']>;
 

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { isFresh, openPki, type Pki, type PkiOptions } from '../../pki/pki.js';
-import { sleep, systemTimeMs } from '../../../store/index.js';
+import { sleep, systemTimeMs } from '../../../runtime/clock.js';
 import { watchFiles } from '../file-watcher.js';
 import {
   checkCertificate,

@@ -6,7 +6,8 @@
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
 import { encodeKey } from '../../storage/keys.js';
-import { sleep, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
+import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 import { publishPem } from './ca-publisher.js';
 import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';

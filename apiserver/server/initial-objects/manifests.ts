@@ -11,7 +11,7 @@ import {
   toManifests,
   type SourceManifest,
 } from '../../apimachinery/manifest-reader.js';
-import { formatOptionValue } from '../../../store/index.js';
+import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { expandGlob, findManifestFiles } from './glob.js';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */

@@ -3,7 +3,7 @@ import { createWriteStream } from 'node:fs';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../http/audit/audit-log.js';
 import { compileAuditPolicy, defaultPolicy, parseAuditPolicy } from '../../http/audit/policy.js';
-import { sleep, systemClock } from '../../../store/index.js';
+import { sleep, systemClock } from '../../../runtime/clock.js';
 import type { ServerContext } from '../server-context.js';
 import { readFlagFile, flagFileError } from '../flag-files.js';
 import { keepProcessAlive } from '../keep-process-alive.js';

@@ -104,7 +104,7 @@ export function createConsoleHost(
 interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
   readonly context: ServerContext;
   readonly access: AccessControl;
-  readonly deps: Pick<RestDeps, 'catalog' | 'layout' | 'store'>;
+  readonly deps: Pick<RestDeps, 'resources' | 'layout' | 'store'>;
   readonly keyRoot: string;
   readonly kubeconfigPath: string | undefined;
 }
@@ -123,7 +123,7 @@ export async function openConsole({
     store: deps.store,
     users: {
       authorizer: access.authorizer,
-      resourceOf: createKeyToResource(deps.catalog, deps.layout),
+      resourceOf: createKeyToResource(deps.resources, deps.layout),
       userOfToken: (token) => access.authenticator.userOfToken(token),
     },
     authorOf: (revision) => context.timeline.authorOf(revision)?.user,

@@ -3,7 +3,8 @@
 // certificate from one of the servers' CAs.
 import { UsageError, type Config } from '../../flags/config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
-import { startEtcdApi, type ListenerTls as StoreListenerTls } from '../../../store/index.js';
+import { startEtcdApi } from '../../../store/index.js';
+import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
 import type { Pki } from '../../pki/pki.js';
 import type { ServerContext } from '../server-context.js';
 import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';

@@ -8,7 +8,7 @@ import type { RestDeps } from '../../rest/rest-deps.js';
 
 export function createFlowControl(
   { inFlight, isFair }: Config,
-  { catalog, caches, admission, clock }: RestDeps,
+  { resources, caches, admission, clock }: RestDeps,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {
@@ -19,7 +19,7 @@ export function createFlowControl(
     pendingExternalCalls: () => admission.pendingExternalCalls,
     workStats: {
       objects: ({ group, version, plural, namespace }, max) => {
-        const resource = catalog.find(group, version, plural);
+        const resource = resources.find(group, version, plural);
         if (resource === undefined || resource.virtual) return 0;
         return caches.for(resource).count(namespace === '' ? undefined : namespace, max);
       },
@@ -27,7 +27,7 @@ export function createFlowControl(
         longRunning.size === 0 ? 0 : (longRunning.get(`${group}/${version}/${plural}`) ?? 0),
     },
   });
-  fairness.watchConfig({ catalog, caches, signal });
+  fairness.watchConfig({ resources, caches, signal });
   // Requests that wait for a webhook release their seats, so queued requests can be dispatched.
   admission.onExternalCall = () => {
     fairness.dispatch(clock.monotonic());

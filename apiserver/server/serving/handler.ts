@@ -92,11 +92,11 @@ export function createHandler(
       faultInjector: handlerDeps.faultInjector,
       testHooks: handlerDeps.testHooks,
     },
-    (call) => {
-      if (handlerDeps.isBackup) rejectWriteToBackup(call.info);
-      return call.revision === undefined || isRevisionIndependent(call.info)
-        ? routes(call)
-        : historicalApis.handle(call, call.revision);
+    (context) => {
+      if (handlerDeps.isBackup) rejectWriteToBackup(context.info);
+      return context.revision === undefined || isRevisionIndependent(context.info)
+        ? routes(context)
+        : historicalApis.handle(context, context.revision);
     },
   );
 }
@@ -111,7 +111,7 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
   const { deps, metrics, aggregator } = handlerDeps;
   const resources = new ResourceRoutes(
-    deps.catalog,
+    deps.resources,
     handlerDeps.rest,
     {
       metrics,
@@ -124,29 +124,31 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     handlerDeps.onWarning,
   );
   const paths = createPathRoutes(handlerDeps);
-  const local: Handler = (call) =>
-    call.info.type === 'resource' ? resources.handle(call, call.info) : paths.handle(call);
-  return aggregator === undefined ? local : (call) => aggregator.route(call, local);
+  const local: Handler = (context) =>
+    context.info.type === 'resource'
+      ? resources.handle(context, context.info)
+      : paths.handle(context);
+  return aggregator === undefined ? local : (context) => aggregator.route(context, local);
 }
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   const { config, deps, metrics, auditLog, health, address, node } = handlerDeps;
   let discovery: Discovery | undefined;
   const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
-  const openapi = new OpenApiDocuments(deps.catalog, deps.types, aggregated);
+  const openapi = new OpenApiDocuments(deps.resources, deps.types, aggregated);
   return new CoreRoutes({
     health,
-    discovery: (call) => {
-      discovery ??= new Discovery(deps.catalog, address(), aggregated);
-      const { acceptEncoding, ...request } = documentRequest(call);
+    discovery: (context) => {
+      discovery ??= new Discovery(deps.resources, address(), aggregated);
+      const { acceptEncoding, ...request } = documentRequest(context);
       // Pretty-printed responses are not compressed.
-      const discoveryRequest = prefersPretty(call) ? request : { ...request, acceptEncoding };
-      return prettyPrintIfRequested(call, discovery.serve(call.info.path, discoveryRequest));
+      const discoveryRequest = prefersPretty(context) ? request : { ...request, acceptEncoding };
+      return prettyPrintIfRequested(context, discovery.serve(context.info.path, discoveryRequest));
     },
     app: {
-      openapiV2: async (call) => openapi.v2(documentRequest(call)),
-      openapiV3: async (call) =>
-        openapi.v3(call.info.path, call.query.get('hash'), documentRequest(call)),
+      openapiV2: async (context) => openapi.v2(documentRequest(context)),
+      openapiV3: async (context) =>
+        openapi.v3(context.info.path, context.query.get('hash'), documentRequest(context)),
       openid: {
         issuer: () => deps.accountTokens.rules.issuers[0] ?? '',
         jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,
@@ -165,9 +167,9 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         node,
         lifetime: handlerDeps.lifetime.signal,
       },
-      debugTrace: async (call) => {
+      debugTrace: async (context) => {
         const { debugTrace } = await loadDebugTrace();
-        return debugTrace(call, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
+        return debugTrace(context, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
       },
       consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
       changes: handlerDeps,
@@ -175,7 +177,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       store: handlerDeps.store,
       keyRoot: deps.layout.root,
       apiPaths: () =>
-        servedGroups(deps.catalog, aggregated()).flatMap(({ name, versions }) =>
+        servedGroups(deps.resources, aggregated()).flatMap(({ name, versions }) =>
           name === ''
             ? versions.map((version) => `/api/${version}`)
             : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
@@ -184,23 +186,26 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   });
 }
 
-const documentRequest = (call: RequestContext): DocumentRequest => ({
-  accept: call.request.headers.accept,
-  ifNoneMatch: call.request.headers['if-none-match'],
-  acceptEncoding: call.request.headers['accept-encoding'],
+const documentRequest = (context: RequestContext): DocumentRequest => ({
+  accept: context.request.headers.accept,
+  ifNoneMatch: context.request.headers['if-none-match'],
+  acceptEncoding: context.request.headers['accept-encoding'],
 });
 
-function prettyPrintIfRequested(call: RequestContext, reply: Reply | undefined): Reply | undefined {
-  if (reply?.type !== 'bytes' || reply.code !== 200 || !prefersPretty(call)) return reply;
+function prettyPrintIfRequested(
+  context: RequestContext,
+  reply: Reply | undefined,
+): Reply | undefined {
+  if (reply?.type !== 'bytes' || reply.code !== 200 || !prefersPretty(context)) return reply;
   if (!reply.contentType.startsWith('application/json')) return reply;
   return { ...reply, body: indentBytes(reply.body) };
 }
 
 /** Counts the stored objects of each resource, for /metrics. */
-async function countObjects({ catalog, layout, store }: RestDeps): Promise<Map<string, number>> {
+async function countObjects({ resources, layout, store }: RestDeps): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   const encoder = new TextEncoder();
-  for (const resource of catalog.all()) {
+  for (const resource of resources.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
     if (resource.virtual || counts.has(name)) continue;
     const key = encoder.encode(layout.prefix(resource));

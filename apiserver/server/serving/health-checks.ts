@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../http/endpoints/healthz.js';
-import type { Clock, KeyValueStore } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 
 export class ServerState {

@@ -6,20 +6,20 @@ import type { KeyLayout } from '../../storage/keys.js';
 import type { ResourceOfKey } from '../../../console/viewer-permissions.js';
 
 /** The mapper returns undefined for keys that hold no object, such as IP allocations. */
-export function createKeyToResource(catalog: ResourceRegistry, layout: KeyLayout): ResourceOfKey {
+export function createKeyToResource(resources: ResourceRegistry, layout: KeyLayout): ResourceOfKey {
   let generation = -1;
   const byPath = new Map<string, Resource>();
   const rebuild = (): void => {
-    generation = catalog.generation;
+    generation = resources.generation;
     byPath.clear();
-    for (const resource of catalog.all()) {
+    for (const resource of resources.all()) {
       const path = layout.path(resource);
       // If two groups serve the same objects, the older one wins.
       if (!resource.virtual && !byPath.has(path)) byPath.set(path, resource);
     }
   };
   return (key) => {
-    if (catalog.generation !== generation) rebuild();
+    if (resources.generation !== generation) rebuild();
     const segments = key.slice(layout.root.length + 1).split('/');
     for (const length of [2, 1]) {
       const resource = byPath.get(segments.slice(0, length).join('/'));

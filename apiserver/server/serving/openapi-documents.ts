@@ -14,14 +14,14 @@ interface Documents {
 }
 
 export class OpenApiDocuments {
-  readonly #catalog: ResourceRegistry;
+  readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #aggregated: AggregatedVersions;
   readonly #load = loadOnDemand(() => this.#make());
 
-  constructor(catalog: ResourceRegistry, types: TypeRegistry, aggregated: AggregatedVersions) {
+  constructor(resources: ResourceRegistry, types: TypeRegistry, aggregated: AggregatedVersions) {
     this.#aggregated = aggregated;
-    this.#catalog = catalog;
+    this.#resources = resources;
     this.#types = types;
   }
 
@@ -47,8 +47,8 @@ export class OpenApiDocuments {
     const version = versionInfo()['gitVersion'] ?? '';
     const descriptions = new Descriptions();
     return {
-      v2: new OpenApiV2(this.#catalog, this.#types, descriptions, version, this.#aggregated),
-      v3: new OpenApiV3(this.#catalog, this.#types, descriptions, version, this.#aggregated),
+      v2: new OpenApiV2(this.#resources, this.#types, descriptions, version, this.#aggregated),
+      v3: new OpenApiV3(this.#resources, this.#types, descriptions, version, this.#aggregated),
     };
   }
 }

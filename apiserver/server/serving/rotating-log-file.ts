@@ -7,7 +7,7 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { AuditRotation } from '../../flags/audit-flags.js';
-import type { Clock } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
 

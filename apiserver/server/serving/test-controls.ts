@@ -14,11 +14,11 @@ import { ResetPoint } from '../initial-objects/reset.js';
 import type { ServerContext } from '../server-context.js';
 
 /** Returns a function that starts the log at its first call, and always returns the same log. */
-function lazyRequestLog(rest: RestDeps, hooks: TestHooks): () => Promise<RequestLog> {
+function lazyRequestLog(deps: RestDeps, hooks: TestHooks): () => Promise<RequestLog> {
   let started: Promise<RequestLog> | undefined;
   return () =>
     (started ??= import('../../test-controls/request-log.js').then(({ RequestLog }) => {
-      const log = new RequestLog(rest);
+      const log = new RequestLog(deps);
       hooks.onRequest = (context) => {
         log.track(context);
       };
@@ -64,22 +64,22 @@ export const admin: UserInfo = {
 export async function prepareForTests(
   config: Config,
   context: ServerContext,
-  rest: RestDeps,
+  deps: RestDeps,
   hooks: TestHooks,
 ): Promise<TestSupport> {
-  const client = localClient(rest, admin, { onAnyWarning: context.onWarning });
+  const client = localClient(deps, admin, { onAnyWarning: context.onWarning });
   if (context.initialObjects !== undefined) {
     const { createInitialObjects } = await import('../initial-objects/initial-objects.js');
     await createInitialObjects(client, context.initialObjects, context.starting);
     context.starting.throwIfAborted();
   }
-  const startRequestLog = lazyRequestLog(rest, hooks);
-  const deps = { rest, hooks, startRequestLog, client };
-  return { startRequestLog, testControls: await startTestControls(config, context, deps) };
+  const startRequestLog = lazyRequestLog(deps, hooks);
+  const controlsDeps = { deps, hooks, startRequestLog, client };
+  return { startRequestLog, testControls: await startTestControls(config, context, controlsDeps) };
 }
 
 interface StartTestControlsDeps {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly hooks: TestHooks;
   readonly startRequestLog: () => Promise<RequestLog>;
   /** The administrator's client. */
@@ -90,17 +90,17 @@ interface StartTestControlsDeps {
 async function startTestControls(
   { testControls: { servesRoutes, rulesFile, watchLagMs } }: Config,
   { testRules, alwaysHasTestControls, inMemory, simulation, log, onWarning }: ServerContext,
-  { rest, hooks, startRequestLog, client }: StartTestControlsDeps,
+  { deps, hooks, startRequestLog, client }: StartTestControlsDeps,
 ): Promise<TestControls | undefined> {
   if (testRules === undefined && alwaysHasTestControls !== true) return undefined;
   const requestLog = await startRequestLog();
   const { TestControls } = await import('../../test-controls/test-controls.js');
   const controls = new TestControls({
-    rest,
+    deps,
     requestLog,
     client,
     simulation,
-    resetPoint: inMemory && (await ResetPoint.take(inMemory, rest.caches)),
+    resetPoint: inMemory && (await ResetPoint.take(inMemory, deps.caches)),
     initialRules: testRules ?? noRules,
     onWarning,
     onUnmatched: ({ rule }) => {
@@ -109,7 +109,7 @@ async function startTestControls(
   });
   if (servesRoutes) {
     const { createTestControlRoutes } = await import('../../test-controls/routes.js');
-    hooks.routes = createTestControlRoutes(controls, rest.authorizer, hooks);
+    hooks.routes = createTestControlRoutes(controls, deps.authorizer, hooks);
   }
   if (testRules !== undefined)
     log('test controls are enabled', {

@@ -1,7 +1,8 @@
 // Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
 import type { EncryptedResource } from '../../encryption/value-transformer.js';
 import type { Config } from '../../flags/config.js';
-import type { Clock, KeyValueStore } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/index.js';
 import { watchFiles } from '../file-watcher.js';
 import type { Log } from '../logger.js';
 import { readFlagFileText, flagFileError } from '../flag-files.js';

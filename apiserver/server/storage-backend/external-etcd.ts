@@ -11,9 +11,9 @@ import {
   connectEtcd,
   StoreError,
   EtcdUnreachableError,
-  type Clock,
   type EtcdClientOptions,
 } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectMaxMs = 60_000;

@@ -2,7 +2,8 @@
 // for longer, pending and new requests fail immediately with the names of the unreachable members.
 // A pending write may still be committed.
 import { NoQuorumError } from '../../storage/store-errors.js';
-import { StoreError, type Clock, type MemberApi } from '../../../store/index.js';
+import { StoreError, type MemberApi } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { formatMembers } from '../raft-event-messages.js';
 
 type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { UsageError } from '../../flags/config.js';
 import type { MemberConfig } from '../../flags/member-config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
-import { openPeers, type Clock, type Transport } from '../../../store/index.js';
+import { openPeers, type Transport } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { tlsMaterial } from '../serving/etcd-listener.js';
 import { readKeyPair, readListenerTls } from '../certs/listener-tls.js';
 

@@ -5,7 +5,6 @@ import { StoreDecorator } from '../../storage/store-decorator.js';
 import type { NoLeaderTimeout } from './no-leader-timeout.js';
 import {
   StoreError,
-  type Clock,
   type KeyValueStore,
   type RangeQuery,
   type RangeResult,
@@ -13,6 +12,7 @@ import {
   type Txn,
   type TxnResult,
 } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 
 const maxAttempts = 5;
 const retryDelayMs = 200;

@@ -1,8 +1,8 @@
 // Types shared by the embedded and external storage backends.
 import type { Leadership } from '../../controllers/framework/leader-election.js';
 import type { Log } from '../logger.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type {
-  Clock,
   ClusterEvent,
   KeyValueStore,
   Member,

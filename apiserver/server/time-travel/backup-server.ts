@@ -10,7 +10,8 @@ import { formatKubeconfig } from '../../pki/kubeconfig.js';
 import { openPki } from '../../pki/pki.js';
 import { detectLayout } from '../../storage/detect-layout.js';
 import { Timeline } from '../../storage/revision-timeline.js';
-import { systemClock, systemTimeMs, Trace, type KeyValueStore } from '../../../store/index.js';
+import { systemClock, systemTimeMs } from '../../../runtime/clock.js';
+import { Trace, type KeyValueStore } from '../../../store/index.js';
 import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
 import { createApi, type AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
@@ -87,7 +88,7 @@ export async function startBackupServer(
     await deps.caches.start(signal);
     await serveCrds(deps, signal);
     // The backup's RBAC rules answer `kubectl auth can-i --as`. They do not limit the administrator.
-    authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
+    authorizers.follow({ resources: deps.resources, caches: deps.caches, signal });
     const hosts = servingSans(config.bindAddress, []);
     const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
     const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);

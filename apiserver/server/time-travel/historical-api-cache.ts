@@ -5,7 +5,8 @@ import { badRequest, gone, tooManyRequests, type ApiError } from '../../apimachi
 import { isMaster } from '../../apimachinery/user-info.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { RequestContext, Handler, Reply } from '../../http/request-context.js';
-import { StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
+import { StoreError, type KeyValueStore } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { FixedRevisionStore } from './fixed-revision-store.js';
 import { setMaxListeners } from 'node:events';
 import { serveCrds } from '../../controllers/crd/crd-serving.js';
@@ -58,12 +59,12 @@ export class HistoricalApiCache {
     this.#deps = deps;
   }
 
-  async handle(call: RequestContext, revision: number): Promise<Reply> {
+  async handle(context: RequestContext, revision: number): Promise<Reply> {
     await this.#checkRevision(revision);
-    const entry = this.#getOrOpen(revision, call);
-    this.#enter(entry, call);
+    const entry = this.#getOrOpen(revision, context);
+    this.#enter(entry, context);
     const handler = await entry.handler;
-    return handler(call);
+    return handler(context);
   }
 
   /** Throws an API error if the revision is compacted or in the future. */
@@ -86,17 +87,17 @@ export class HistoricalApiCache {
     }
   }
 
-  #getOrOpen(revision: number, call: RequestContext): CacheEntry {
-    const entry = this.#cached.get(revision) ?? this.#open(revision, call);
+  #getOrOpen(revision: number, context: RequestContext): CacheEntry {
+    const entry = this.#cached.get(revision) ?? this.#open(revision, context);
     this.#cached.delete(revision);
     this.#cached.set(revision, entry);
     return entry;
   }
 
-  #enter(entry: CacheEntry, call: RequestContext): void {
+  #enter(entry: CacheEntry, context: RequestContext): void {
     entry.calls++;
     entry.cancelIdleTimeout();
-    call.onFinish(() => {
+    context.onFinish(() => {
       entry.calls--;
       if (entry.calls > 0) return;
       if (this.#cached.get(entry.revision) !== entry) this.#inMemory.delete(entry);

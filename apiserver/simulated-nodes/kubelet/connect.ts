@@ -22,19 +22,19 @@ export interface ExecScriptSource {
 }
 
 interface ConnectDeps extends Omit<LogDeps, 'pods'> {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly execScripts: ExecScriptSource | undefined;
 }
 
 export async function connectToPod(
-  { rest, execScripts, ...deps }: ConnectDeps,
+  { deps: rest, execScripts, ...deps }: ConnectDeps,
   { resource, subresource = '', query }: RestRequest,
   object: KubeObject,
 ): Promise<RestReply | undefined> {
   // Safe because only Pods reach this function.
   const pod = object as Pod;
   const { nodeName = '' } = pod.spec;
-  const nodes = rest.catalog.find('', 'v1', 'nodes');
+  const nodes = rest.resources.find('', 'v1', 'nodes');
   const entry = nodes && (await cacheOf(rest, nodes).get(nodeName, { type: 'fresh' }));
   // Safe because the cache holds Nodes.
   const node = entry?.read() as Node | undefined;

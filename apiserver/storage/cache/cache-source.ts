@@ -1,7 +1,8 @@
 // The inputs of one kind's watch cache: the shared store watch, the kind and the limits.
 import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
-import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore, Tracer } from '../../../store/index.js';
 
 /** The store watch that feeds all caches. */
 export interface CacheSource {

@@ -15,7 +15,8 @@ import type { ReadVersion, WatchStart } from './read-version.js';
 import { tooLargeVersion } from './version-errors.js';
 import type { Stop, WatchSink } from './watch-cache-types.js';
 import type { WatchFilter, WatchOptions } from './watcher.js';
-import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
 /** A snapshot of objects by path. */
 export interface KnownEntries {

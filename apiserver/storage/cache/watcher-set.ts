@@ -8,7 +8,8 @@ import type { WatchStart } from './read-version.js';
 import type { WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import { Watcher, type WatcherSource, type WatchFilter, type WatchOptions } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
-import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
 /** The maximum number of watcher IDs in a trace event. */
 const maxTracedWatchers = 20;

@@ -6,7 +6,8 @@ import type { ReplayVisitor } from '../store-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import { frame, type Change, type EventHistory, type WatchCursor } from './event-history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
-import type { Clock, Tracer } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { Tracer } from '../../../store/index.js';
 import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface WatchFilter {

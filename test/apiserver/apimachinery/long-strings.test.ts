@@ -36,17 +36,17 @@ describe('parsing a 1 MB string', () => {
   });
 
   it('rejects repeated brackets as a fieldPath', () => {
-    const at = new ValidationContext(undefined);
+    const ctx = new ValidationContext(undefined);
     const fieldPath = `metadata.labels${"['".repeat(longest / 2)}`;
-    envVarDownwardRefs.fieldRef({ apiVersion: 'v1', fieldPath }, at);
-    expect(at.errors).toHaveLength(1);
+    envVarDownwardRefs.fieldRef({ apiVersion: 'v1', fieldPath }, ctx);
+    expect(ctx.errors).toHaveLength(1);
   });
 
   it('rejects repeated IQN prefixes as an iSCSI name', () => {
-    const at = new ValidationContext(undefined, 'iscsi');
+    const ctx = new ValidationContext(undefined, 'iscsi');
     const iqn = 'iqn.2001-04.'.repeat(longest / 12);
-    sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, at);
-    expect(at.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
+    sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, ctx);
+    expect(ctx.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
   });
 
   it('rejects an unterminated JSON string of escaped quotes', () => {

@@ -10,7 +10,7 @@ beforeEach(async () => {
   fixture = new RestFixture();
   await fixture.deps.caches.start(fixture.signal);
   await bootstrap(fixture.deps);
-  await startControllers({ rest: fixture.deps, signal: fixture.signal });
+  await startControllers({ deps: fixture.deps, signal: fixture.signal });
 });
 afterEach(() => fixture.close());
 

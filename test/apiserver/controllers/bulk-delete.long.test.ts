@@ -39,7 +39,7 @@ const instrumentStore = (store: KeyValueStore): KeyValueStore => {
 
 beforeEach(async () => {
   fixture = await new CrdFixture(undefined, instrumentStore).open();
-  await startControllers({ rest: fixture.deps, signal: fixture.signal });
+  await startControllers({ deps: fixture.deps, signal: fixture.signal });
   const body = { metadata: { name: 'full' }, spec: { finalizers: ['kubernetes'] } };
   await fixture.create({ resource: 'namespaces', body });
 });
@@ -126,7 +126,7 @@ describe('objects are deleted concurrently', () => {
     peakInFlight = 0;
     await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
     const isGone = (): boolean =>
-      fixture.deps.catalog.find('example.com', 'v1', 'widgets') === undefined;
+      fixture.deps.resources.find('example.com', 'v1', 'widgets') === undefined;
     expect(await iterationsUntil(isGone)).toBeLessThan(maxIterations);
     expect(peakInFlight).toBeLessThan(defaultConcurrency + 5);
   });

@@ -52,7 +52,7 @@ export class CrdFixture extends RestFixture {
   override async open(): Promise<this> {
     await super.open();
     await serveCrds(this.deps, this.signal);
-    await startControllers({ rest: this.deps, signal: this.signal }, coreControllers);
+    await startControllers({ deps: this.deps, signal: this.signal }, coreControllers);
     return this;
   }
 
@@ -69,14 +69,14 @@ export class CrdFixture extends RestFixture {
 
   /** Merge-patches the spec of a CRD and waits until the change is served. */
   async patchCrd(name: string, spec: unknown): Promise<void> {
-    const before = this.deps.catalog.generation;
+    const before = this.deps.resources.generation;
     await this.request('patch', {
       ...crdResource,
       name,
       contentType: 'application/merge-patch+json',
       body: { spec },
     });
-    await this.until(() => Promise.resolve(this.deps.catalog.generation !== before));
+    await this.until(() => Promise.resolve(this.deps.resources.generation !== before));
   }
 
   widget(name: string, spec?: JsonObject, version = 'v1'): TestRequest {

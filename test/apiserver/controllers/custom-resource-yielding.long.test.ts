@@ -70,7 +70,7 @@ it('expensive CEL rules yield to the event loop and stop when the client disconn
     spec: { n: Array<number>(200).fill(1) },
   };
   const gears = { group: 'example.com', resource: 'gears', body };
-  const left = fixture.rest.handle({
+  const left = fixture.handler.handle({
     ...fixture.call('create', gears),
     signal: abortController.signal,
   });

@@ -12,7 +12,7 @@ beforeEach(async () => {
   fixture = new RestFixture();
   await fixture.deps.caches.start(fixture.signal);
   await bootstrap(fixture.deps);
-  await startControllers({ rest: fixture.deps, signal: fixture.signal });
+  await startControllers({ deps: fixture.deps, signal: fixture.signal });
 });
 afterEach(() => fixture.close());
 
@@ -55,7 +55,7 @@ describe('system objects', () => {
   it('are recreated after deletion', async () => {
     const address = { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 };
     await startControllers(
-      { rest: fixture.deps, signal: fixture.signal, address },
+      { deps: fixture.deps, signal: fixture.signal, address },
       coreControllers,
     );
     for (const target of systemObjects) {
@@ -262,8 +262,8 @@ describe('the garbage collector', () => {
 
 describe('a resource registered at run time', () => {
   it('is garbage collected, even after its descriptor is replaced', async () => {
-    const { catalog } = fixture.deps;
-    const base = catalog.find('', 'v1', 'configmaps')!;
+    const { resources } = fixture.deps;
+    const base = resources.find('', 'v1', 'configmaps')!;
     const descriptor = {
       ...base,
       group: 'example.com',
@@ -277,9 +277,9 @@ describe('a resource registered at run time', () => {
       },
     };
     const widgets = { resource: 'widgets', group: 'example.com' };
-    catalog.put([descriptor]);
+    resources.put([descriptor]);
     for (const replaced of [false, true]) {
-      if (replaced) catalog.put([{ ...descriptor }]);
+      if (replaced) resources.put([{ ...descriptor }]);
       const owner = await createConfigMap('owner');
       const ownerReferences = [ownedBy(owner)];
       await fixture.create({ ...widgets, body: { metadata: { name: 'w', ownerReferences } } });

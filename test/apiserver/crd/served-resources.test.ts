@@ -58,7 +58,7 @@ describe('CRD versions', () => {
 
   it('that are not served are not found', async () => {
     await fixture.createCrd(crd([{}, { name: 'v2', served: false }]));
-    expect(fixture.deps.catalog.find('example.com', 'v2', 'widgets')).toBeUndefined();
+    expect(fixture.deps.resources.find('example.com', 'v2', 'widgets')).toBeUndefined();
     expect(fixture.deps.types.has('com.example.v2.Widget')).toBe(true);
   });
 

@@ -13,10 +13,11 @@ import { kinds } from '../../support/kinds.js';
 export type Tree = { [name: string]: Tree } & Tree[] & string;
 
 export const types = loadBuiltInTypes();
-export const catalog = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
-export const v3 = (rows = catalog(), known = types): OpenApiV3 =>
+export const builtInRegistry = (): ResourceRegistry =>
+  new ResourceRegistry(builtInResources(kinds));
+export const v3 = (rows = builtInRegistry(), known = types): OpenApiV3 =>
   new OpenApiV3(rows, known, new Descriptions(), 'v1.36.0');
-export const v2 = (rows = catalog(), known = types): OpenApiV2 =>
+export const v2 = (rows = builtInRegistry(), known = types): OpenApiV2 =>
   new OpenApiV2(rows, known, new Descriptions(), 'v1.36.0');
 export const read = async (reply: Promise<DocumentReply | undefined>): Promise<Tree> =>
   JSON.parse(Buffer.from((await reply)!.body).toString()) as Tree;
@@ -24,7 +25,7 @@ export const read = async (reply: Promise<DocumentReply | undefined>): Promise<T
 export const schemaName = 'com.example.v1.Widget';
 
 export function withWidget(more: SchemaNode = {}): { rows: ResourceRegistry; known: TypeRegistry } {
-  const rows = catalog();
+  const rows = builtInRegistry();
   const known = loadBuiltInTypes();
   known.put(schemaName, {
     type: 'object',

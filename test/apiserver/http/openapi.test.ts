@@ -5,7 +5,7 @@ import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
 import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import {
-  catalog,
+  builtInRegistry,
   read,
   schemaName,
   type Tree,
@@ -66,7 +66,7 @@ describe('OpenAPI v3', () => {
 
   it('gives every operation a unique ID', async () => {
     const documents = v3();
-    const rows = catalog();
+    const rows = builtInRegistry();
     const ids: string[] = [];
     for (const { name, versions } of rows.groups())
       for (const version of versions) {
@@ -132,18 +132,23 @@ describe('OpenAPI v3', () => {
     const pages = ['/openapi/v3', '/openapi/v3/api/v1'];
     for (const page of pages) {
       opened = 0;
-      const documents = new OpenApiV3(catalog(), types, texts(), 'v1.36.0');
+      const documents = new OpenApiV3(builtInRegistry(), types, texts(), 'v1.36.0');
       await expect(documents.answer(page, null, {})).rejects.toThrow('EMFILE');
       expect((await documents.answer(page, null, {}))!.code).toBe(200);
     }
     opened = 0;
-    const older = new OpenApiV2(catalog(), types, texts(), 'v1.36.0');
+    const older = new OpenApiV2(builtInRegistry(), types, texts(), 'v1.36.0');
     await expect(older.answer({})).rejects.toThrow('EMFILE');
     expect((await older.answer({})).code).toBe(200);
   });
 
   it('explains how to build the descriptions when they are missing', async () => {
-    const bare = new OpenApiV3(catalog(), types, new Descriptions(() => undefined), 'v1.36.0');
+    const bare = new OpenApiV3(
+      builtInRegistry(),
+      types,
+      new Descriptions(() => undefined),
+      'v1.36.0',
+    );
     const document = await read(bare.answer('/openapi/v3/api/v1', null, {}));
     const pod = document['components']!['schemas']!['io.k8s.api.core.v1.Pod']!;
     expect(pod['description']).toContain('"npm run build"');

@@ -74,7 +74,7 @@ async function outcomeOf(verb: Verb, target: TestRequest): Promise<string> {
   const warnings: string[] = [];
   try {
     const call = { ...fixture.call(verb, target), warn: (text: string) => warnings.push(text) };
-    const reply = await fixture.rest.handle(call);
+    const reply = await fixture.handler.handle(call);
     if (reply.type !== 'object') throw new Error(`answered with a ${reply.type}`);
     const object = parse(reply.entry.bytes);
     const cells = fixture.resource(target).columns.map(({ cell }) => cell(object, 0));

@@ -72,7 +72,7 @@ describe('an informer', () => {
   });
 
   it('skips a stored value that is not an object, as do all controllers', async () => {
-    await startControllers({ rest: fixture.deps, signal: fixture.signal });
+    await startControllers({ deps: fixture.deps, signal: fixture.signal });
     const events = recordEvents();
     for (const [index, value] of ['garbage', '[]', '', '"ownerReferences"'].entries()) {
       const key = keyOf(`bad${index}`);
@@ -88,7 +88,7 @@ describe('an informer', () => {
     'continues past an object that a controller cannot process, written %s startup',
     async (when) => {
       const start = (): Promise<void> =>
-        startControllers({ rest: fixture.deps, signal: fixture.signal });
+        startControllers({ deps: fixture.deps, signal: fixture.signal });
       if (when === 'after') await start();
       const events = recordEvents();
       const value = Buffer.from('{"metadata":{"ownerReferences":1}}');
@@ -123,6 +123,6 @@ describe('after a store outage', () => {
   it('a new CRD is established and served', async () => {
     await interrupt();
     await fixture.create({ ...crdResource, body: crd() });
-    await until(() => fixture.deps.catalog.find('example.com', 'v1', 'widgets') !== undefined);
+    await until(() => fixture.deps.resources.find('example.com', 'v1', 'widgets') !== undefined);
   });
 });

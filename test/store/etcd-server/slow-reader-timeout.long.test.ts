@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { systemClock } from '../../../store/index.js';
+import { systemClock } from '../../../runtime/clock.js';
 import { base64, runApi, type RunningApi } from './running-api.js';
 import { RawClient } from './raw-client.js';
 

@@ -3,13 +3,8 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  openMember,
-  systemClock,
-  type Clock,
-  type Member,
-  type MemberOptions,
-} from '../../../store/index.js';
+import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
+import { systemClock, type Clock } from '../../../runtime/clock.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';

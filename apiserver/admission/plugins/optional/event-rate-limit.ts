@@ -3,7 +3,7 @@
 import { getObjects, getInt, getString } from '../../../kinds/validation/field-accessors.js';
 import { ApiError } from '../../../apimachinery/api-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { matchObject } from '../../plugin-helpers.js';
 import { checkConfigurationKind } from './configuration.js';

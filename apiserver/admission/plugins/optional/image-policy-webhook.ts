@@ -17,7 +17,7 @@ import { isResponseTooLarge } from '../../../webhook-client/response-limits.js';
 import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
 

@@ -5,7 +5,7 @@ import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import type { AdmissionPlugin } from '../../chain.js';
 import type { PluginDeps } from '../default-plugins.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
@@ -23,7 +23,7 @@ import { podNodeSelector } from './pod-node-selector.js';
 import { podTolerationRestriction } from './pod-toleration-restriction.js';
 
 export interface OptionalPluginDeps extends PluginDeps {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly clock: Clock;
   /** The loopback client. */
   readonly client: () => LocalClient;
@@ -57,8 +57,8 @@ export const optionalPlugins: Readonly<Record<string, PluginFactory>> = {
   NamespaceAutoProvision: ({ getEntry, client }) => namespaceAutoProvision(getEntry, client),
   NamespaceExists: ({ getEntry }) => namespaceExists(getEntry),
   NodeRestriction: nodeRestriction,
-  OwnerReferencesPermissionEnforcement: ({ authorizer, catalog }) =>
-    ownerReferences(authorizer, catalog),
+  OwnerReferencesPermissionEnforcement: ({ authorizer, resources }) =>
+    ownerReferences(authorizer, resources),
   PodNodeSelector: ({ getEntry }, configuration) => podNodeSelector(getEntry, configuration),
   PodTolerationRestriction: ({ getEntry }, configuration) =>
     podTolerationRestriction(getEntry, configuration),

@@ -24,7 +24,7 @@ interface AccessCheck {
 
 export const ownerReferences = (
   authorizer: Authorizer,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
 ): AdmissionPlugin => ({
   name: 'OwnerReferencesPermissionEnforcement',
   validate: async (request) => {
@@ -59,7 +59,7 @@ export const ownerReferences = (
     for (const owner of blocking) {
       await yieldBeforeItem();
       await requirePermission(
-        finalizersCheck(request, owner, catalog),
+        finalizersCheck(request, owner, resources),
         `cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on`,
       );
     }
@@ -89,10 +89,10 @@ function newlyBlockingOwners(owners: Owners, before: Owners): Owners {
 function finalizersCheck(
   request: AdmissionRequest,
   { apiVersion, kind, name }: OwnerReference,
-  catalog: ResourceRegistry,
+  resources: ResourceRegistry,
 ): AccessCheck {
   const { group, version } = parseApiVersion(apiVersion);
-  const resource = catalog.findKind(group, version, kind);
+  const resource = resources.findKind(group, version, kind);
   if (resource === undefined)
     throw admissionForbidden(
       request,

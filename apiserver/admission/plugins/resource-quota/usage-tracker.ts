@@ -17,20 +17,21 @@ import {
 } from '../../../storage/preconditions.js';
 import type { UsageTracker } from '../../../storage/object-store.js';
 import { encodeKey } from '../../../storage/keys.js';
-import type { Clock, Op } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
+import type { Op } from '../../../../store/index.js';
 import { snapshotCache, cacheKeyPrefix, type ListerSnapshot } from '../../listers.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
 import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
 
 interface UsageTrackerDeps {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly clock: Clock;
 }
 
 /** Returns undefined if no quota can count this resource. `key` is the object's storage key. */
 export function createUsageTracker(
-  { catalog, caches, clock }: UsageTrackerDeps,
+  { resources, caches, clock }: UsageTrackerDeps,
   resource: Resource,
   namespace: string | undefined,
   key: string,
@@ -41,7 +42,7 @@ export function createUsageTracker(
     if (before !== undefined && after !== undefined && !evaluator.changes) return undefined;
     if (guards.some(isWithoutQuotas)) return undefined;
     const { group, version, plural } = resourceQuotas;
-    const quotas = catalog.find(group, version, plural);
+    const quotas = resources.find(group, version, plural);
     if (quotas === undefined) return undefined;
     const cache = caches.for(quotas);
     const nowMs = clock.now();

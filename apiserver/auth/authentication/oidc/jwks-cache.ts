@@ -4,7 +4,8 @@
 import { Agent } from 'node:https';
 import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
-import { clientTlsOptions, sleep, type Clock } from '../../../../store/index.js';
+import { clientTlsOptions } from '../../../../runtime/net/tls-options.js';
+import { sleep, type Clock } from '../../../../runtime/clock.js';
 import { fetchJson } from './fetch-json.js';
 import type { IssuerConfig } from './issuer-config.js';
 

@@ -8,7 +8,7 @@ import {
   type JsonObject,
 } from '../../../apimachinery/kube-object.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import type { TokenNotes } from '../bearer-token.js';
 import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
 import { usernameFromClaims, type ServiceAccountClaims, type BoundObjectRef } from './claims.js';

@@ -4,7 +4,7 @@ import { isJsonObject } from '../../../apimachinery/kube-object.js';
 import { parseTrustedJson } from '../../../apimachinery/json/json.js';
 import { authenticatedGroup, type UserInfo } from '../../../apimachinery/user-info.js';
 import { yieldIfOverBudget } from '../../../../runtime/scheduler/yield.js';
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import { TtlCache } from '../../../../runtime/ttl-cache.js';
 import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';

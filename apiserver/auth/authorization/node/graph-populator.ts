@@ -27,12 +27,12 @@ const updaters: Readonly<Record<string, GraphUpdater>> = {
 /** Starts the informers and resolves when they have synced. */
 export async function populateNodeGraph(
   graph: NodeGraph,
-  { catalog, caches, signal }: AuthorizerInformerDeps,
+  { resources, caches, signal }: AuthorizerInformerDeps,
 ): Promise<void> {
   const syncs = Object.entries(updaters).map(([kind, tell]) => {
     const [plural = '', ...group] = kind.split('.');
     const cache = () => {
-      const resource = catalog.find(group.join('.'), 'v1', plural);
+      const resource = resources.find(group.join('.'), 'v1', plural);
       return resource && caches.for(resource);
     };
     const informer = startInformer({

@@ -45,7 +45,7 @@ export interface EffectiveRules {
 }
 
 export interface AuthorizerInformerDeps {
-  readonly catalog: ResourceRegistry;
+  readonly resources: ResourceRegistry;
   readonly caches: WatchCaches;
   readonly signal: AbortSignal;
 }
@@ -70,9 +70,9 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
       rolebindings: binding,
     };
     const syncs = Object.entries(kinds).map(([plural, tell]) => {
-      const { catalog, caches, signal } = deps;
+      const { resources, caches, signal } = deps;
       const cache = () => {
-        const resource = catalog.find(rbacGroup, 'v1', plural);
+        const resource = resources.find(rbacGroup, 'v1', plural);
         return resource && caches.for(resource);
       };
       return startInformer({ cache, clock: caches.clock, signal, onChange: tell }).synced;

@@ -1,6 +1,6 @@
 // The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
 // request, denies it or has no opinion.
-import type { Clock } from '../../../../store/index.js';
+import type { Clock } from '../../../../runtime/clock.js';
 import { getBool, getString } from '../../../kinds/validation/field-accessors.js';
 import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';

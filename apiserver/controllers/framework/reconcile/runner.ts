@@ -31,7 +31,7 @@ const readsPerPauseMs = 25;
 const minPauseMs = 8;
 
 export interface RunnerDeps {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly clock: SimulatedClock;
   readonly signal: AbortSignal;
   readonly report: (controller: string, error: unknown, key?: string) => void;
@@ -111,7 +111,7 @@ export class Runner {
   };
 
   readonly #dispatch = (kind: Kind, before?: Observed, after?: Observed): void => {
-    const cause = this.#deps.rest.caches.trace.mark && causeOf(before, after);
+    const cause = this.#deps.deps.caches.trace.mark && causeOf(before, after);
     for (const { watch, worker } of this.#watches.get(kind) ?? []) {
       try {
         for (const key of watch.keys(before, after, this.cache)) {
@@ -154,8 +154,8 @@ export class Runner {
   }
 
   #clockFor({ isHeartbeat = false }: Reconciler, label: string): Pick<Clock, 'after'> {
-    const { clock, rest } = this.#deps;
-    if (isHeartbeat) return rest.clock;
+    const { clock, deps } = this.#deps;
+    if (isHeartbeat) return deps.clock;
     return { after: (delayMs, task) => clock.at(clock.now() + delayMs, label, task) };
   }
 
@@ -197,7 +197,7 @@ export class Runner {
 
   async #catchUp({ unconfirmed }: Worker, key: string): Promise<void> {
     unconfirmed.add(key);
-    await catchUp(this.#deps.rest);
+    await catchUp(this.#deps.deps);
     unconfirmed.delete(key);
   }
 
@@ -231,7 +231,7 @@ export class Runner {
       const { cause, identity } = pass;
       if (cause) {
         const { name } = metadata;
-        this.#deps.rest.caches.trace.mark?.('reconciled', {
+        this.#deps.deps.caches.trace.mark?.('reconciled', {
           user: identity.user.name,
           name,
           cause,
@@ -272,7 +272,7 @@ export class Runner {
   }
 
   #setTimer({ name, reconciler, queue, timers }: Worker, key: string, atMs: number): void {
-    const { clock, rest, signal } = this.#deps;
+    const { clock, deps, signal } = this.#deps;
     timers.get(key)?.();
     timers.delete(key);
     if (!Number.isFinite(atMs) || signal.aborted) return;
@@ -282,7 +282,7 @@ export class Runner {
     };
     const cancel =
       reconciler.isHeartbeat === true
-        ? rest.clock.after(Math.max(0, atMs - clock.now()), fire)
+        ? deps.clock.after(Math.max(0, atMs - clock.now()), fire)
         : clock.at(atMs, `${name} ${key}`, fire);
     timers.set(key, cancel);
   }
@@ -290,7 +290,7 @@ export class Runner {
   #clientFor({ user, fieldManager }: Identity): LocalClient {
     const client =
       this.#clients.get(user.name) ??
-      localClient(this.#deps.rest, user, { manager: fieldManager, returnsOnlyMetadata: true });
+      localClient(this.#deps.deps, user, { manager: fieldManager, returnsOnlyMetadata: true });
     this.#clients.set(user.name, client);
     return client;
   }

@@ -10,7 +10,7 @@ import type { ObjectCache } from './object-cache.js';
 import { apiVersions, isKind, type Kind, type Observed } from './objects.js';
 
 export interface SharedInformersOptions {
-  readonly rest: RestDeps;
+  readonly deps: RestDeps;
   readonly cache: ObjectCache;
   readonly signal: AbortSignal;
   readonly onChange: (kind: Kind, before?: Observed, after?: Observed) => void;
@@ -22,13 +22,13 @@ export const observedKinds: readonly Kind[] = Object.keys(apiVersions).filter(is
 
 /** Resolves when the cache holds everything that was written before the call. */
 export async function startSharedInformers(options: SharedInformersOptions): Promise<void> {
-  const { rest, cache, signal, onChange, onStale } = options;
+  const { deps, cache, signal, onChange, onStale } = options;
   const informers = observedKinds.map((kind) => {
     const { group, version } = parseApiVersion(apiVersions[kind]);
-    const resource = rest.catalog.findKind(group, version, kind);
+    const resource = deps.resources.findKind(group, version, kind);
     return startInformer({
-      cache: () => resource && cacheOf(rest, resource),
-      clock: rest.clock,
+      cache: () => resource && cacheOf(deps, resource),
+      clock: deps.clock,
       signal,
       onReset: onStale,
       onChange: ({ path, after: entry }) => {
@@ -38,7 +38,7 @@ export async function startSharedInformers(options: SharedInformersOptions): Pro
     });
   });
   await Promise.all(informers.map(({ synced }) => synced));
-  await catchUp(rest);
+  await catchUp(deps);
 }
 
 /** Resolves when the informers have delivered every write that the store has acknowledged. */

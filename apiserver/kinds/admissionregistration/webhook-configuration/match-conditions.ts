@@ -12,8 +12,8 @@ import { maxItems, qualifiedName } from '../../validation/value-validators.js';
 /** Requires a non-blank string, such as a CEL expression. */
 export const nonBlankExpression =
   (detail?: string): FieldValidator =>
-  (value, at) => {
-    if (typeof value !== 'string' || value.trim() === '') at.required('', detail);
+  (value, ctx) => {
+    if (typeof value !== 'string' || value.trim() === '') ctx.required('', detail);
   };
 
 export const matchConditions = all(

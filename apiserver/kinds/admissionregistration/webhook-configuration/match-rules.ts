@@ -10,18 +10,18 @@ import {
 import { getStrings } from '../../validation/field-accessors.js';
 import { oneOf, wildcardAlone } from '../../validation/value-validators.js';
 
-const checkResources: ObjectValidator = (rule, at) => {
+const checkResources: ObjectValidator = (rule, ctx) => {
   const resources = getStrings(rule, 'resources');
   const wildcardResources = new Set<string>();
   const wildcardSubresources = new Set<string>();
-  at.each('resources', resources, (resource, at) => {
-    if (resource === '') at.required();
+  ctx.each('resources', resources, (resource, ctx) => {
+    if (resource === '') ctx.required();
     const slash = resource.indexOf('/');
     if (slash < 0) return;
     const name = resource.slice(0, slash);
     const sub = resource.slice(slash + 1);
     const rejectEntry = (pattern: string): void => {
-      at.invalid('', resource, `if '${pattern}' is present, must not specify ${resource}`);
+      ctx.invalid('', resource, `if '${pattern}' is present, must not specify ${resource}`);
     };
     if (wildcardResources.has(name)) rejectEntry(`${name}/*`);
     if (wildcardSubresources.has(sub)) rejectEntry(`*/${sub}`);
@@ -29,7 +29,7 @@ const checkResources: ObjectValidator = (rule, at) => {
     if (name === '*') wildcardSubresources.add(sub);
   });
   const rejectList = (detail: string): void => {
-    at.invalid('resources', [...resources], detail);
+    ctx.invalid('resources', [...resources], detail);
   };
   if (resources.length > 1 && resources.includes('*/*'))
     rejectList("if '*/*' is present, must not specify other resources");

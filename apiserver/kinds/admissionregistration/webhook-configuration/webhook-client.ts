@@ -11,22 +11,22 @@ import {
 import { isSet } from '../../validation/field-accessors.js';
 import { between, stringWhere } from '../../validation/value-validators.js';
 
-const url: FieldValidator = (value, at) => {
+const url: FieldValidator = (value, ctx) => {
   const rawUrl = typeof value === 'string' ? value : '';
   const formatHint = '; desired format: https://host[/path]';
   if (!isParsableUrl(rawUrl)) {
-    at.required('', `url must be a valid URL: ${rawUrl}${formatHint}`);
+    ctx.required('', `url must be a valid URL: ${rawUrl}${formatHint}`);
     return;
   }
   const { protocol, host, username, password, hash, search } = new URL(rawUrl);
   if (protocol !== 'https:')
-    at.invalid('', protocol.slice(0, -1), `'https' is the only allowed URL scheme${formatHint}`);
-  if (host === '') at.invalid('', host, `host must be specified${formatHint}`);
+    ctx.invalid('', protocol.slice(0, -1), `'https' is the only allowed URL scheme${formatHint}`);
+  if (host === '') ctx.invalid('', host, `host must be specified${formatHint}`);
   if (username !== '' || password !== '')
-    at.invalid('', username, 'user information is not permitted in the URL');
-  if (hash !== '') at.invalid('', hash.slice(1), 'fragments are not permitted in the URL');
+    ctx.invalid('', username, 'user information is not permitted in the URL');
+  if (hash !== '') ctx.invalid('', hash.slice(1), 'fragments are not permitted in the URL');
   if (search !== '')
-    at.invalid('', search.slice(1), 'query parameters are not permitted in the URL');
+    ctx.invalid('', search.slice(1), 'query parameters are not permitted in the URL');
 };
 
 const service = objectValidator({
@@ -37,9 +37,9 @@ const service = objectValidator({
 });
 
 export const webhookClientConfig = firstError(
-  objectValidator((client, at) => {
+  objectValidator((client, ctx) => {
     if (isSet(client, 'url') === isSet(client, 'service'))
-      at.required('', 'exactly one of url or service is required');
+      ctx.required('', 'exactly one of url or service is required');
   }),
   { url: ifSet(url), service },
 );

@@ -42,9 +42,9 @@ const fullyQualifiedName = firstError(
 );
 
 const reviewVersions = all(
-  list((version, at) => {
-    if (isRepeated(version, at)) at.invalid('', version, 'duplicate version');
-    else dns1035Label(version, at);
+  list((version, ctx) => {
+    if (isRepeated(version, ctx)) ctx.invalid('', version, 'duplicate version');
+    else dns1035Label(version, ctx);
   }),
   listWhere(
     (versions) => acceptedReviewVersions.some((version) => versions.includes(version)),

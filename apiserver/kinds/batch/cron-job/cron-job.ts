@@ -65,9 +65,9 @@ const cronJobSpec = objectValidator({
       objectValidator(
         jobSpec,
         { selector: ifSet(alwaysInvalid('`selector` will be auto-generated')) },
-        (spec, at) => {
+        (spec, ctx) => {
           if (getBool(spec, 'manualSelector'))
-            at.unsupported('manualSelector', true, ['nil', 'false']);
+            ctx.unsupported('manualSelector', true, ['nil', 'false']);
         },
       ),
     ),

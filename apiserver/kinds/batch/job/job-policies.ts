@@ -28,34 +28,34 @@ interface JobScope {
   readonly containers: ReadonlySet<string>;
 }
 
-const containerName: FieldValidator<JobScope> = (value, at) => {
-  if (!at.scope.containers.has(asString(value)))
-    at.invalid(
+const containerName: FieldValidator<JobScope> = (value, ctx) => {
+  if (!ctx.scope.containers.has(asString(value)))
+    ctx.invalid(
       '',
       value,
       'must be one of the container or initContainer names in the pod template',
     );
 };
 
-const checkExitCodes: ObjectValidator = (codes, at) => {
+const checkExitCodes: ObjectValidator = (codes, ctx) => {
   const values = Array.isArray(codes['values']) ? codes['values'] : [];
-  if (values.length === 0) at.invalid('values', [], 'at least one value is required');
-  at.check('values', values, maxItems(255));
-  at.each('values', values, (value) => {
+  if (values.length === 0) ctx.invalid('values', [], 'at least one value is required');
+  ctx.check('values', values, maxItems(255));
+  ctx.each('values', values, (value) => {
     if (value === 0 && getString(codes, 'operator') === 'In')
-      at.invalid('', 0, 'must not be 0 for the In operator');
-    unique(value, at);
+      ctx.invalid('', 0, 'must not be 0 for the In operator');
+    unique(value, ctx);
   });
   const isOrdered = values.every(
     (value, index) => index === 0 || Number(values[index - 1]) <= Number(value),
   );
-  if (!isOrdered) at.invalid('values', values, 'must be ordered');
+  if (!isOrdered) ctx.invalid('values', values, 'must be ordered');
 };
 
 const failureRule = objectValidator<JobScope>(
-  (rule, at) => {
-    if (getString(rule, 'action') === 'FailIndex' && !isSet(at.scope.spec, 'backoffLimitPerIndex'))
-      at.invalid('action', 'FailIndex', 'requires the backoffLimitPerIndex to be set');
+  (rule, ctx) => {
+    if (getString(rule, 'action') === 'FailIndex' && !isSet(ctx.scope.spec, 'backoffLimitPerIndex'))
+      ctx.invalid('action', 'FailIndex', 'requires the backoffLimitPerIndex to be set');
   },
   {
     onExitCodes: objectValidator({ containerName: ifSet(containerName) }, checkExitCodes),
@@ -64,33 +64,33 @@ const failureRule = objectValidator<JobScope>(
       list({ type: qualifiedName, status: oneOf('False', 'True', 'Unknown') }),
     ],
   },
-  (rule, at) => {
+  (rule, ctx) => {
     const hasCodes = isSet(rule, 'onExitCodes');
     const hasConditions = getObjects(rule, 'onPodConditions').length > 0;
     const what = 'OnExitCodes and OnPodConditions is';
     if (hasCodes && hasConditions)
-      at.invalidWithoutValue('', `specifying both ${what} not supported`);
+      ctx.invalidWithoutValue('', `specifying both ${what} not supported`);
     if (!hasCodes && !hasConditions)
-      at.invalidWithoutValue('', `specifying one of ${what} required`);
+      ctx.invalidWithoutValue('', `specifying one of ${what} required`);
   },
 );
 
 const maxRules = 20;
 const podFailurePolicy = objectValidator({ rules: [maxItems(maxRules), list(failureRule)] });
 
-const successRule = objectValidator<JobScope>((rule, at) => {
-  const completions = getInt(at.scope.spec, 'completions');
+const successRule = objectValidator<JobScope>((rule, ctx) => {
+  const completions = getInt(ctx.scope.spec, 'completions');
   const indexes = getOptionalString(rule, 'succeededIndexes');
   const count = getOptionalInt(rule, 'succeededCount');
   if (indexes === undefined && count === undefined)
-    at.required('', 'at least one of succeededCount or succeededIndexes must be specified');
+    ctx.required('', 'at least one of succeededCount or succeededIndexes must be specified');
   const intervals = indexes === undefined ? undefined : parseIndexIntervals(indexes, completions);
   if (typeof intervals === 'string')
-    at.invalid('succeededIndexes', indexes, `error parsing succeededIndexes: ${intervals}`);
+    ctx.invalid('succeededIndexes', indexes, `error parsing succeededIndexes: ${intervals}`);
   if (count === undefined) return;
-  at.check('succeededCount', count, notNegative);
+  ctx.check('succeededCount', count, notNegative);
   const reject = (max: number, what: string): void => {
-    at.invalid(
+    ctx.invalid(
       'succeededCount',
       count,
       `must be less than or equal to ${max} (the number of ${what})`,
@@ -102,9 +102,9 @@ const successRule = objectValidator<JobScope>((rule, at) => {
 });
 
 const successPolicy = objectValidator<JobScope>(
-  (policy, at) => {
-    if (getString(at.scope.spec, 'completionMode') !== 'Indexed')
-      at.invalid('', policy, 'requires indexed completion mode');
+  (policy, ctx) => {
+    if (getString(ctx.scope.spec, 'completionMode') !== 'Indexed')
+      ctx.invalid('', policy, 'requires indexed completion mode');
   },
   {
     rules: [
@@ -117,11 +117,11 @@ const successPolicy = objectValidator<JobScope>(
 
 const policies = objectValidator({ podFailurePolicy, successPolicy });
 
-export const checkJobPolicies: ObjectValidator = (spec, at) => {
+export const checkJobPolicies: ObjectValidator = (spec, ctx) => {
   const pod = getObject(spec, 'template', 'spec');
   const containers = [...getObjects(pod, 'containers'), ...getObjects(pod, 'initContainers')];
   policies(
     spec,
-    at.with({ spec, containers: new Set(containers.map((item) => getString(item, 'name'))) }),
+    ctx.with({ spec, containers: new Set(containers.map((item) => getString(item, 'name'))) }),
   );
 };

@@ -15,52 +15,52 @@ const maxIndexedCount = 100_000;
 const highCompletions = 100_000;
 const maxWithHighCompletions = 10_000;
 
-const checkIndexed: ObjectValidator = (spec, at) => {
+const checkIndexed: ObjectValidator = (spec, ctx) => {
   const completions = getOptionalInt(spec, 'completions');
   const parallelism = getInt(spec, 'parallelism');
   const failed = getOptionalInt(spec, 'maxFailedIndexes');
   const atMostMessage = 'must be less than or equal to';
-  if (completions === undefined) at.required('completions', 'when completion mode is Indexed');
+  if (completions === undefined) ctx.required('completions', 'when completion mode is Indexed');
   if (parallelism > maxIndexedCount)
-    at.invalid(
+    ctx.invalid(
       'parallelism',
       parallelism,
       `${atMostMessage} ${maxIndexedCount} when completion mode is Indexed`,
     );
   if (failed !== undefined && failed > (completions ?? failed))
-    at.invalid('maxFailedIndexes', failed, `${atMostMessage} completions`);
+    ctx.invalid('maxFailedIndexes', failed, `${atMostMessage} completions`);
   if (failed !== undefined && failed > maxIndexedCount)
-    at.invalid('maxFailedIndexes', failed, `${atMostMessage} ${maxIndexedCount}`);
+    ctx.invalid('maxFailedIndexes', failed, `${atMostMessage} ${maxIndexedCount}`);
   if ((completions ?? 0) <= highCompletions || !isSet(spec, 'backoffLimitPerIndex')) return;
   const highCompletionsMessage = `${atMostMessage} ${maxWithHighCompletions} when completions are above ${highCompletions} and used with backoff limit per index`;
   if (failed === undefined)
-    at.required(
+    ctx.required(
       'maxFailedIndexes',
       `must be specified when completions is above ${highCompletions}`,
     );
   else if (failed > maxWithHighCompletions)
-    at.invalid('maxFailedIndexes', failed, highCompletionsMessage);
+    ctx.invalid('maxFailedIndexes', failed, highCompletionsMessage);
   if (parallelism > maxWithHighCompletions)
-    at.invalid('parallelism', parallelism, highCompletionsMessage);
+    ctx.invalid('parallelism', parallelism, highCompletionsMessage);
 };
 
 const onlyIndexed = ifSet(alwaysInvalid('requires indexed completion mode'));
 
-const checkReplacement: ObjectValidator = (spec, at) => {
+const checkReplacement: ObjectValidator = (spec, ctx) => {
   const policy = getString(spec, 'podReplacementPolicy');
   if (isSet(spec, 'podFailurePolicy') && policy !== '' && policy !== 'Failed')
-    at.unsupported('podReplacementPolicy', policy, ['Failed']);
+    ctx.unsupported('podReplacementPolicy', policy, ['Failed']);
 };
 
-const checkRestartPolicy: ObjectValidator = (spec, at) => {
+const checkRestartPolicy: ObjectValidator = (spec, ctx) => {
   const field = 'template.spec.restartPolicy';
   const policy = getString(spec, 'template', 'spec', 'restartPolicy');
   if (policy === 'Always' || policy === '')
-    at.required(field, 'valid values: "OnFailure", "Never"');
+    ctx.required(field, 'valid values: "OnFailure", "Never"');
   else if (policy !== 'OnFailure' && policy !== 'Never')
-    at.unsupported(field, policy, ['OnFailure', 'Never']);
+    ctx.unsupported(field, policy, ['OnFailure', 'Never']);
   else if (isSet(spec, 'podFailurePolicy') && policy !== 'Never')
-    at.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
+    ctx.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
 };
 
 export const jobSpec = objectValidator(
@@ -73,9 +73,9 @@ export const jobSpec = objectValidator(
     backoffLimitPerIndex: notNegative,
     maxFailedIndexes: notNegative,
   },
-  (spec, at) => {
+  (spec, ctx) => {
     if (isSet(spec, 'maxFailedIndexes') && !isSet(spec, 'backoffLimitPerIndex'))
-      at.required('backoffLimitPerIndex', 'when maxFailedIndexes is specified');
+      ctx.required('backoffLimitPerIndex', 'when maxFailedIndexes is specified');
   },
   dependingOn('completionMode', {
     Indexed: checkIndexed,

@@ -27,14 +27,14 @@ export const hasJobCondition = (
     (condition) => getString(condition, 'type') === type && condition['status'] === expected,
   );
 
-export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, at) => {
-  const [status, old] = [getJobStatus(job), getJobStatus(at.scope)];
+export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, ctx) => {
+  const [status, old] = [getJobStatus(job), getJobStatus(ctx.scope)];
   const spec = getObject(job, 'spec');
   const wasRemoved = (type: JobConditionType): boolean =>
     hasJobCondition(old, type) && !hasJobCondition(status, type);
   for (const type of ['Failed', 'Complete', 'FailureTarget'] as const)
     if (wasRemoved(type))
-      at.invalidWithoutValue(
+      ctx.invalidWithoutValue(
         'status.conditions',
         `cannot disable the terminal ${type}=True condition`,
       );
@@ -44,19 +44,19 @@ export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, at) =
     getOptionalInt(spec, 'completions') === getOptionalInt(spec, 'parallelism');
   for (const field of mayShrink ? ['failed'] : ['failed', 'succeeded'])
     if (getInt(status, field) < getInt(old, field))
-      at.invalid(`status.${field}`, getInt(status, field), `cannot decrease the ${field} counter`);
+      ctx.invalid(`status.${field}`, getInt(status, field), `cannot decrease the ${field} counter`);
   const isChanged = (field: string): boolean =>
     isSet(old, field) && !semanticDeepEqual(status[field], old[field]);
   if (isSet(status, 'completionTime') && isChanged('completionTime'))
-    at.invalid('status.completionTime', status['completionTime'], 'field is immutable');
+    ctx.invalid('status.completionTime', status['completionTime'], 'field is immutable');
   const isResumed =
     hasJobCondition(old, 'Suspended') && hasJobCondition(status, 'Suspended', 'False');
   if (isChanged('startTime') && !getBool(spec, 'suspend') && !isResumed) {
     const detail = 'field is immutable for unsuspended job once set';
-    at.invalid('status.startTime', status['startTime'] ?? null, detail);
+    ctx.invalid('status.startTime', status['startTime'] ?? null, detail);
   }
   if (wasRemoved('SuccessCriteriaMet'))
-    at.invalidWithoutValue(
+    ctx.invalidWithoutValue(
       'status.conditions',
       'cannot disable the SuccessCriteriaMet=True condition',
     );
@@ -65,6 +65,6 @@ export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, at) =
   if (completedWithoutCriteria && hasJobCondition(status, 'SuccessCriteriaMet')) {
     const detail =
       'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions';
-    at.invalidWithoutValue('status.conditions', detail);
+    ctx.invalidWithoutValue('status.conditions', detail);
   }
 };

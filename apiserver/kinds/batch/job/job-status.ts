@@ -197,8 +197,8 @@ const rules: readonly StatusRule[] = [
   },
 ];
 
-const checkStatusRules: ObjectValidator<KubeObject> = (job, at) => {
-  const [status, old] = [getJobStatus(job), getJobStatus(at.scope)];
+const checkStatusRules: ObjectValidator<KubeObject> = (job, ctx) => {
+  const [status, old] = [getJobStatus(job), getJobStatus(ctx.scope)];
   const hasChanged = (input: string): boolean => {
     const readInput = derivedInputs[input] ?? ((one: JsonObject) => one[input]);
     return !semanticDeepEqual(readInput(status), readInput(old));
@@ -206,28 +206,28 @@ const checkStatusRules: ObjectValidator<KubeObject> = (job, at) => {
   for (const { about: triggers, field, check } of rules) {
     if (triggers.length > 0 && !triggers.some(hasChanged)) continue;
     const detail = check(status, getObject(job, 'spec') ?? {});
-    if (typeof detail === 'string') reportError(at, status, field, detail);
+    if (typeof detail === 'string') reportError(ctx, status, field, detail);
   }
 };
 
 function reportError(
-  at: ValidationContext<KubeObject>,
+  ctx: ValidationContext<KubeObject>,
   status: JsonObject,
   field: string,
   detail: string,
 ): void {
   const path = `status.${field}`;
-  if (field === 'conditions') at.invalidWithoutValue(path, detail);
-  else if (isSet(status, field)) at.invalid(path, status[field], detail);
-  else at.required(path, detail);
+  if (field === 'conditions') ctx.invalidWithoutValue(path, detail);
+  else if (isSet(status, field)) ctx.invalid(path, status[field], detail);
+  else ctx.required(path, detail);
 }
 
-const checkUncounted: ObjectValidator<KubeObject> = (job, at) => {
+const checkUncounted: ObjectValidator<KubeObject> = (job, ctx) => {
   const seen = new Set<Json>();
   for (const [list, uids] of uncountedPods(getJobStatus(job)))
-    at.each(`status.uncountedTerminatedPods.${list}`, uids, (uid) => {
-      if (uid === '') at.invalid('', uid, 'must not be empty');
-      else if (seen.has(uid)) at.duplicate('', uid);
+    ctx.each(`status.uncountedTerminatedPods.${list}`, uids, (uid) => {
+      if (uid === '') ctx.invalid('', uid, 'must not be empty');
+      else if (seen.has(uid)) ctx.duplicate('', uid);
       seen.add(uid);
     });
 };

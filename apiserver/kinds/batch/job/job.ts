@@ -94,65 +94,65 @@ function generatedLabels(metadata: JsonObject | undefined): Record<string, strin
   return { [nameLabel]: name, [legacyNameLabel]: name, [uidLabel]: uid, [legacyUidLabel]: uid };
 }
 
-const checkGeneratedSelector: ObjectValidator = (job, at) => {
+const checkGeneratedSelector: ObjectValidator = (job, ctx) => {
   const spec = getObject(job, 'spec') ?? {};
   if (getBool(spec, 'manualSelector') || !isSet(spec, 'selector')) return;
   const metadata = getObject(job, 'metadata');
-  if (getString(metadata, 'uid') === '') at.required('metadata.uid');
+  if (getString(metadata, 'uid') === '') ctx.required('metadata.uid');
   const labels = getStringMap(spec, 'template', 'metadata', 'labels');
   const expected = generatedLabels(metadata);
   for (const key of [legacyUidLabel, legacyNameLabel, uidLabel, nameLabel]) {
     const value = expected[key] ?? '';
     const field = `spec.template.metadata.labels[${key}]`;
-    if (labels[key] === undefined) at.required(field, `must be '${value}'`);
-    else if (labels[key] !== value) at.invalid(field, { ...labels }, `must be '${value}'`);
+    if (labels[key] === undefined) ctx.required(field, `must be '${value}'`);
+    else if (labels[key] !== value) ctx.invalid(field, { ...labels }, `must be '${value}'`);
   }
   if (!labelSelectorFrom(spec['selector']).matches(expected))
-    at.invalid('spec.selector', spec['selector'], '`selector` not auto-generated');
+    ctx.invalid('spec.selector', spec['selector'], '`selector` not auto-generated');
 };
 
 /** The Pods of an Indexed Job get the hostname `<job name>-<index>`, which must be a DNS label. */
-const checkPodNames: ObjectValidator = (job, at) => {
+const checkPodNames: ObjectValidator = (job, ctx) => {
   const spec = getObject(job, 'spec');
   const completions = getInt(spec, 'completions');
   const name = getString(job, 'metadata', 'name');
   const host = `${name}-${completions - 1}`;
   if (getString(spec, 'completionMode') !== 'Indexed' || completions <= 0) return;
   if (isDns1123Label(host).length > 0)
-    at.invalid(
+    ctx.invalid(
       'metadata.name',
       name,
       `will not able to create pod with invalid DNS label: ${host}`,
     );
 };
 
-const selectingSpec = objectValidator({ selector: mustBeSet(labelSelector) }, (spec, at) => {
-  if (isSet(spec, 'selector')) checkSelectorMatchesTemplate(spec, at);
+const selectingSpec = objectValidator({ selector: mustBeSet(labelSelector) }, (spec, ctx) => {
+  if (isSet(spec, 'selector')) checkSelectorMatchesTemplate(spec, ctx);
 });
 
 /**
  * An Indexed Job can be resized by changing `completions` and `parallelism` together (KEP-3715).
  */
-const checkCompletions: ObjectValidator<KubeObject> = (job, at) => {
+const checkCompletions: ObjectValidator<KubeObject> = (job, ctx) => {
   const spec = getObject(job, 'spec');
   if (getString(spec, 'completionMode') !== 'Indexed') {
-    immutableFields('spec.completions')(job, at);
+    immutableFields('spec.completions')(job, ctx);
     return;
   }
   const completions = getOptionalInt(spec, 'completions');
-  const isUnchanged = completions === getOptionalInt(at.scope, 'spec', 'completions');
+  const isUnchanged = completions === getOptionalInt(ctx.scope, 'spec', 'completions');
   if (completions === undefined || isUnchanged || completions === getInt(spec, 'parallelism'))
     return;
   const detail = 'can only be modified in tandem with spec.parallelism';
-  at.invalid('spec.completions', completions, detail);
+  ctx.invalid('spec.completions', completions, detail);
 };
 
-const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, at) => {
+const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
   const template = getObject(job, 'spec', 'template');
-  const old = getObject(at.scope, 'spec', 'template');
-  if (!allowsTemplateUpdate(at.scope)) {
+  const old = getObject(ctx.scope, 'spec', 'template');
+  if (!allowsTemplateUpdate(ctx.scope)) {
     if (!semanticDeepEqual(template, old))
-      at.invalid('spec.template', template ?? null, 'field is immutable');
+      ctx.invalid('spec.template', template ?? null, 'field is immutable');
     return;
   }
   const spec = getObject(template, 'spec');
@@ -161,7 +161,7 @@ const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, at) => {
     'spec',
   );
   if (!semanticDeepEqual(spec, withResourcesFrom(allowedSpec, spec)))
-    at.invalid('spec.template.spec', spec ?? null, 'field is immutable');
+    ctx.invalid('spec.template.spec', spec ?? null, 'field is immutable');
 };
 
 /**

@@ -21,9 +21,9 @@ import { eventColumns, eventComponent, eventSelectableFields } from './columns.j
 import { eventFromStored, eventToStored } from './conversion.js';
 
 const maxCharacters = (max: number): FieldValidator =>
-  skipsAbsent((value, at) => {
+  skipsAbsent((value, ctx) => {
     if (typeof value === 'string' && value.length > max)
-      at.invalid('', '', `can have at most ${max} characters`);
+      ctx.invalid('', '', `can have at most ${max} characters`);
   });
 
 const shortRequiredString = all(mustBeNonEmpty(), maxCharacters(128));
@@ -48,7 +48,7 @@ function createEventValidator({
     reason: shortRequiredString,
     [message]: reportAs('message', maxCharacters(1024)),
   });
-  return createValidator((event, at) => {
+  return createValidator((event, ctx) => {
     const hasEventTime = isSet(event, 'eventTime');
     const namespace = getString(event, 'metadata', 'namespace');
     const objectNamespace = getString(event, object, 'namespace');
@@ -57,35 +57,35 @@ function createEventValidator({
         ? namespace === 'default' || (hasEventTime && namespace === 'kube-system')
         : hasEventTime || objectNamespace === namespace;
     if (!isValidNamespace)
-      at.invalid('involvedObject.namespace', objectNamespace, 'does not match event.namespace');
-    if (hasEventTime) newStyleFields(event, at);
+      ctx.invalid('involvedObject.namespace', objectNamespace, 'does not match event.namespace');
+    if (hasEventTime) newStyleFields(event, ctx);
   });
 }
 
-const mustBeUnset: FieldValidator = (_value, at) => {
-  at.invalid('', '', 'needs to be unset');
+const mustBeUnset: FieldValidator = (_value, ctx) => {
+  ctx.invalid('', '', 'needs to be unset');
 };
 
 /** Additional checks for creating an event through events.k8s.io/v1. */
 const newEvent = objectValidator({
   eventTime: mustBeSet(),
-  type: (type, at) => {
+  type: (type, ctx) => {
     if (type !== 'Normal' && type !== 'Warning')
-      at.invalid('', '', `has invalid value: ${typeof type === 'string' ? type : ''}`);
+      ctx.invalid('', '', `has invalid value: ${typeof type === 'string' ? type : ''}`);
   },
   deprecatedFirstTimestamp: reportAs('firstTimestamp', ifSet(mustBeUnset)),
   deprecatedLastTimestamp: reportAs('lastTimestamp', ifSet(mustBeUnset)),
   deprecatedCount: reportAs('count', ifNonEmpty(mustBeUnset)),
   deprecatedSource: reportAs(
     'source',
-    objectValidator((source, at) => {
+    objectValidator((source, ctx) => {
       if (getString(source, 'component') !== '' || getString(source, 'host') !== '')
-        mustBeUnset(source, at);
+        mustBeUnset(source, ctx);
     }),
   ),
   series: {
-    count: (count, at) => {
-      if (Number(count ?? 0) < 2) at.invalid('', '', 'should be at least 2');
+    count: (count, ctx) => {
+      if (Number(count ?? 0) < 2) ctx.invalid('', '', 'should be at least 2');
     },
     lastObservedTime: mustBeNonEmpty(),
   },

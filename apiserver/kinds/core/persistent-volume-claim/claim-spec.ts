@@ -22,34 +22,38 @@ import {
 
 export const positiveStorageQuantity = positiveQuantity('must be greater than zero');
 
-export const compatibleAccessModes: FieldValidator = (value, at) => {
+export const compatibleAccessModes: FieldValidator = (value, ctx) => {
   if (!Array.isArray(value) || !value.includes('ReadWriteOncePod')) return;
   if (value.some((mode) => mode !== 'ReadWriteOncePod'))
-    at.forbidden('', 'may not use ReadWriteOncePod with other access modes');
+    ctx.forbidden('', 'may not use ReadWriteOncePod with other access modes');
 };
 
 const dataSource = objectValidator(
   { name: mustBeNonEmpty(), kind: mustBeNonEmpty(), apiGroup: ifNonEmpty(subdomain) },
-  (source, at) => {
+  (source, ctx) => {
     const kind = getString(source, 'kind');
     if (getString(source, 'apiGroup') === '' && kind !== 'PersistentVolumeClaim')
-      at.invalid('', kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
+      ctx.invalid(
+        '',
+        kind,
+        "must be 'PersistentVolumeClaim' when referencing the default apiGroup",
+      );
   },
 );
 
-const checkSameSource: ObjectValidator = (spec, at) => {
+const checkSameSource: ObjectValidator = (spec, ctx) => {
   const source = getObject(spec, 'dataSource');
   const reference = getObject(spec, 'dataSourceRef');
   if (source === undefined || reference === undefined) return;
-  const dataSourcePath = at.path('dataSource');
+  const dataSourcePath = ctx.path('dataSource');
   if (getString(reference, 'namespace') !== '')
-    at.invalid(
+    ctx.invalid(
       '',
       dataSourcePath,
       'may not be specified when dataSourceRef.namespace is specified',
     );
   else if (['apiGroup', 'kind', 'name'].some((key) => source[key] !== reference[key]))
-    at.invalid('', dataSourcePath, 'must match dataSourceRef');
+    ctx.invalid('', dataSourcePath, 'must match dataSourceRef');
 };
 
 const requestedStorage = mustBeSet(positiveStorageQuantity);
@@ -60,9 +64,9 @@ export const pvcSpec = objectValidator(
     selector: labelSelector,
   },
   { accessModes: compatibleAccessModes },
-  (spec, at) => {
+  (spec, ctx) => {
     const requested = getObject(spec, 'resources', 'requests')?.['storage'];
-    at.check('resources[storage]', requested, requestedStorage);
+    ctx.check('resources[storage]', requested, requestedStorage);
   },
   {
     storageClassName: ifNonEmpty(subdomain),
@@ -74,10 +78,10 @@ export const pvcSpec = objectValidator(
 );
 
 /** The metadata of a PVC template may contain only labels and annotations. */
-const templateMeta = objectValidator({ annotations, labels }, (meta, at) => {
+const templateMeta = objectValidator({ annotations, labels }, (meta, ctx) => {
   for (const [field, value] of Object.entries(meta))
     if (field !== 'labels' && field !== 'annotations' && value !== null && value !== '')
-      at.check(field, meta[field], forbidden('cannot be set'));
+      ctx.check(field, meta[field], forbidden('cannot be set'));
 });
 
 export const pvcTemplate = objectValidator({ metadata: templateMeta, spec: struct(pvcSpec) });

@@ -72,11 +72,11 @@ function isSettingStorageClass(pvc: JsonObject, old: JsonObject): boolean {
  * The legacy class annotation is immutable, because quotas and the permission to expand depend on
  * it. It may only be replaced by `spec.storageClassName`.
  */
-const checkAnnotatedClass: ObjectValidator<KubeObject> = (pvc, at) => {
-  const [next, old] = [annotatedClass(pvc), annotatedClass(at.scope)];
-  if ((next ?? '') === (old ?? '') || (next === undefined && isSettingStorageClass(pvc, at.scope)))
+const checkAnnotatedClass: ObjectValidator<KubeObject> = (pvc, ctx) => {
+  const [next, old] = [annotatedClass(pvc), annotatedClass(ctx.scope)];
+  if ((next ?? '') === (old ?? '') || (next === undefined && isSettingStorageClass(pvc, ctx.scope)))
     return;
-  at.invalid(`metadata.annotations.${storageClassAnnotation}`, next ?? '', 'field is immutable');
+  ctx.invalid(`metadata.annotations.${storageClassAnnotation}`, next ?? '', 'field is immutable');
 };
 
 /** Returns the new spec with its mutable fields reset to their old values. */
@@ -93,29 +93,29 @@ function withoutMutable(pvc: JsonObject, old: JsonObject): JsonObject {
 
 const checkVolumeModeUnchanged = immutableFields(['spec.volumeMode', 'volumeMode']);
 
-const checkUpdate: ObjectValidator<KubeObject> = (pvc, at) => {
-  const oldSpec = getObject(at.scope, 'spec');
-  checkAnnotatedClass(pvc, at);
-  const rest = withoutMutable(pvc, at.scope);
+const checkUpdate: ObjectValidator<KubeObject> = (pvc, ctx) => {
+  const oldSpec = getObject(ctx.scope, 'spec');
+  checkAnnotatedClass(pvc, ctx);
+  const rest = withoutMutable(pvc, ctx.scope);
   if (!semanticDeepEqual(rest, oldSpec))
-    at.forbidden(
+    ctx.forbidden(
       'spec',
       `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${formatDiff(oldSpec, rest)}`,
     );
-  checkSize(pvc, at);
-  checkVolumeModeUnchanged(pvc, at);
-  checkAttributesClass(pvc, at);
+  checkSize(pvc, ctx);
+  checkVolumeModeUnchanged(pvc, ctx);
+  checkAttributesClass(pvc, ctx);
 };
 
 /** Once a VolumeAttributesClass is applied to the volume, it can be replaced but not removed. */
-const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, at) => {
+const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const name = 'volumeAttributesClassName';
-  const [next, old] = [getObject(pvc, 'spec')?.[name], getObject(at.scope, 'spec')?.[name]];
+  const [next, old] = [getObject(pvc, 'spec')?.[name], getObject(ctx.scope, 'spec')?.[name]];
   const current = 'currentVolumeAttributesClassName';
-  if (next === old || !isSet(at.scope, 'status', current)) return;
+  if (next === old || !isSet(ctx.scope, 'status', current)) return;
   const description = next === undefined ? 'nil' : next === '' ? 'empty string' : undefined;
   if (description !== undefined)
-    at.forbidden(
+    ctx.forbidden(
       `spec.${name}`,
       `update to ${description} is forbidden when status.${current} is not nil`,
     );
@@ -124,16 +124,16 @@ const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, at) => {
 /**
  * The request may shrink to recover from a failed expansion, but must exceed the current capacity.
  */
-const checkSize: ObjectValidator<KubeObject> = (pvc, at) => {
+const checkSize: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const requested = getObject(pvc, 'spec', 'resources', 'requests')?.['storage'];
-  const oldRequested = getObject(at.scope, 'spec', 'resources', 'requests')?.['storage'];
+  const oldRequested = getObject(ctx.scope, 'spec', 'resources', 'requests')?.['storage'];
   if (quantitiesEqual(requested, oldRequested)) return;
   const [after, before] = [asQuantity(requested), asQuantity(oldRequested)];
   const capacity =
-    asQuantity(getObject(at.scope, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
+    asQuantity(getObject(ctx.scope, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
   if (after === undefined || before === undefined || capacity === undefined) return;
   if (compareQuantities(after, before) < 0 && compareQuantities(after, capacity) <= 0)
-    at.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
+    ctx.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
 };
 
 const isBound = (pvc: JsonObject): boolean => scalarAt(pvc, 'spec', 'volumeName') !== '';
@@ -147,20 +147,20 @@ const expansionStates = [
 ];
 
 /** The error shows the resource name even if it is the state that is invalid. */
-const checkExpansion: ObjectValidator = (status, at) => {
+const checkExpansion: ObjectValidator = (status, ctx) => {
   const field = 'allocatedResourceStatuses';
   for (const [resource, state] of Object.entries(getObject(status, field) ?? {})) {
-    if (at.isFull) return;
+    if (ctx.isFull) return;
     if (resource !== 'storage' && !resource.includes('/'))
-      at.unsupported(field, resource, ['storage']);
+      ctx.unsupported(field, resource, ['storage']);
     if (!expansionStates.includes(asString(state)))
-      at.unsupported(field, resource, expansionStates);
+      ctx.unsupported(field, resource, expansionStates);
   }
   for (const [resource, quantity] of quantityEntries(getObject(status, 'allocatedResources')))
     if (resource !== 'storage' && !resource.includes('/'))
-      at.unsupported('allocatedResources', resource, ['storage']);
+      ctx.unsupported('allocatedResources', resource, ['storage']);
     else if (isNegative(quantity))
-      at.invalid(
+      ctx.invalid(
         `allocatedResources[${resource}]`,
         formatQuantity(quantity),
         'must be a valid resource quantity',

@@ -38,12 +38,12 @@ const int32 = stringWhere(
   'must be a 32bit integer',
 );
 
-const seccomp: FieldValidator = (value, at) => {
+const seccomp: FieldValidator = (value, ctx) => {
   const profile = asString(value);
   if (['runtime/default', 'docker/default', 'unconfined'].includes(profile)) return;
   if (profile.startsWith(localhostProfilePrefix))
-    descendingPath(profile.slice(localhostProfilePrefix.length), at);
-  else at.invalid('', profile, 'must be a valid seccomp profile');
+    descendingPath(profile.slice(localhostProfilePrefix.length), ctx);
+  else ctx.invalid('', profile, 'must be a valid seccomp profile');
 };
 
 const appArmor = format((profile) =>
@@ -56,23 +56,23 @@ const appArmor = format((profile) =>
 /** Validates the annotations of a Pod or Pod template. Errors are reported under `path`. */
 export const podAnnotations =
   (path: string): ObjectValidator =>
-  (pod, at) => {
+  (pod, ctx) => {
     const spec = getObject(pod, 'spec') ?? {};
     let names: ReadonlySet<string> | undefined;
     for (const [key, value] of Object.entries(getStringMap(pod, 'metadata', 'annotations'))) {
       const field = `${path}[${key}]`;
       if (key === mirrorAnnotation && getString(spec, 'nodeName') === '')
-        at.invalid(field, value, 'must set spec.nodeName if mirror pod annotation is set');
-      else if (key === deletionCost) at.check(field, value, int32);
+        ctx.invalid(field, value, 'must set spec.nodeName if mirror pod annotation is set');
+      else if (key === deletionCost) ctx.check(field, value, int32);
       else if (key === seccompPodAnnotation || key.startsWith(seccompContainerPrefix))
-        at.check(`${path}.${key}`, value, seccomp);
+        ctx.check(`${path}.${key}`, value, seccomp);
       else if (key.startsWith(appArmorPrefix)) {
         const name = key.slice(appArmorPrefix.length);
         names ??= new Set(
           containersWithPaths(spec, '').map(({ container }) => getString(container, 'name')),
         );
-        if (!names.has(name)) at.invalid(field, name, 'container not found');
-        at.check(field, value, appArmor);
+        if (!names.has(name)) ctx.invalid(field, name, 'container not found');
+        ctx.check(field, value, appArmor);
       }
     }
   };
@@ -85,8 +85,8 @@ interface AnnotationScope {
 
 const annotatedContainers = objectValidator<AnnotationScope>(
   allContainers(
-    objectValidator((container, at) => {
-      const { annotations, appArmorProfile } = at.scope;
+    objectValidator((container, ctx) => {
+      const { annotations, appArmorProfile } = ctx.scope;
       const name = getString(container, 'name');
       const securityContext = getObject(container, 'securityContext');
       const profile = getObject(securityContext, 'appArmorProfile') ?? appArmorProfile;
@@ -94,19 +94,19 @@ const annotatedContainers = objectValidator<AnnotationScope>(
         'seccomp',
         annotations[seccompContainerPrefix + name],
         getObject(securityContext, 'seccompProfile'),
-        at,
+        ctx,
       );
-      checkProfileMatches('apparmor', annotations[appArmorPrefix + name], profile, at);
+      checkProfileMatches('apparmor', annotations[appArmorPrefix + name], profile, ctx);
     }),
   ),
 );
 
 /** Requires a legacy annotation to match its field if both are set. Checked only on create. */
-export const annotationsMatchFields: ObjectValidator = (pod, at) => {
+export const annotationsMatchFields: ObjectValidator = (pod, ctx) => {
   if (!hasProfileAnnotation(pod)) return;
   const annotations = getStringMap(pod, 'metadata', 'annotations');
   const context = getObject(pod, 'spec', 'securityContext');
-  const spec = at.with({ annotations, appArmorProfile: getObject(context, 'appArmorProfile') });
+  const spec = ctx.with({ annotations, appArmorProfile: getObject(context, 'appArmorProfile') });
   spec.check('spec', pod['spec'], (value, specContext) => {
     checkProfileMatches(
       'seccomp',
@@ -131,7 +131,7 @@ function checkProfileMatches(
   feature: keyof typeof profileFieldPaths,
   annotation: string | undefined,
   profile: JsonObject | undefined,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   if (annotation === undefined || profile === undefined) return;
   const type = getString(profile, 'type');
@@ -140,7 +140,7 @@ function checkProfileMatches(
     ? annotation.startsWith(localhostProfilePrefix)
     : (ownValue(annotationValuesByType, type)?.includes(annotation) ?? true);
   if (!isSame)
-    at.forbidden(
+    ctx.forbidden(
       `${profileFieldPaths[feature]}.type`,
       `${feature} type in annotation and field must match`,
     );
@@ -148,7 +148,7 @@ function checkProfileMatches(
     isLocal &&
     annotation !== localhostProfilePrefix + getString(profile, 'localhostProfile')
   )
-    at.forbidden(
+    ctx.forbidden(
       `${profileFieldPaths[feature]}.localhostProfile`,
       `${feature} profile in annotation and field must match`,
     );

@@ -52,8 +52,8 @@ export const noSurroundingWhitespace = stringWhere(
   (image) => image.trim() === image,
   'must not have leading or trailing whitespace',
 );
-const podImage: FieldValidator<PodScope> = (image, at) => {
-  if (at.scope.isPod) noSurroundingWhitespace(image, at);
+const podImage: FieldValidator<PodScope> = (image, ctx) => {
+  if (ctx.scope.isPod) noSurroundingWhitespace(image, ctx);
 };
 
 const resizable = ['cpu', 'memory'];
@@ -61,23 +61,23 @@ const resizeRestarts = ['NotRequired', 'RestartContainer'];
 
 const resizePolicy = objectValidator<PodScope>(
   uniqueBy('resourceName'),
-  reportAtList((policy: JsonObject, at) => {
+  reportAtList((policy: JsonObject, ctx) => {
     const resource = getString(policy, 'resourceName');
     const restart = getString(policy, 'restartPolicy');
-    if (resource === '' || restart === '') at.required();
-    else if (!resizable.includes(resource)) at.unsupported('', resource, resizable);
+    if (resource === '' || restart === '') ctx.required();
+    else if (!resizable.includes(resource)) ctx.unsupported('', resource, resizable);
     if (restart !== '' && !resizeRestarts.includes(restart))
-      at.unsupported('', restart, resizeRestarts);
-    if (getString(at.scope.spec, 'restartPolicy') === 'Never' && restart !== 'NotRequired')
-      at.invalid('', restart, "must be 'NotRequired' when `restartPolicy` is 'Never'");
+      ctx.unsupported('', restart, resizeRestarts);
+    if (getString(ctx.scope.spec, 'restartPolicy') === 'Never' && restart !== 'NotRequired')
+      ctx.invalid('', restart, "must be 'NotRequired' when `restartPolicy` is 'Never'");
   }),
 );
 
 /** Container names must be unique across all three lists. */
-const uniqueContainerName: FieldValidator<PodScope> = (value, at) => {
+const uniqueContainerName: FieldValidator<PodScope> = (value, ctx) => {
   const name = asString(value);
-  const { containerNames } = at.scope;
-  if (name !== '' && containerNames.has(name)) at.duplicate('', name);
+  const { containerNames } = ctx.scope;
+  if (name !== '' && containerNames.has(name)) ctx.duplicate('', name);
   containerNames.add(name);
 };
 
@@ -101,12 +101,12 @@ const container = objectValidator<PodScope>(
 /** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
 const restartRules = objectValidator(
   { restartPolicy: ifSet(oneOf('Always', 'Never', 'OnFailure')) },
-  ifAnySet(['restartPolicyRules'], (container, at) => {
+  ifAnySet(['restartPolicyRules'], (container, ctx) => {
     if (
       getObjects(container, 'restartPolicyRules').length > 0 &&
       getString(container, 'restartPolicy') === ''
     )
-      at.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
+      ctx.required('restartPolicy', 'must specify restartPolicy when restart rules are used');
   }),
   {
     restartPolicyRules: [
@@ -126,13 +126,13 @@ const restartRules = objectValidator(
 const checkHostPorts = (
   container: JsonObject,
   usedPorts: Set<string>,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void => {
-  at.each('ports', getObjects(container, 'ports'), (port) => {
+  ctx.each('ports', getObjects(container, 'ports'), (port) => {
     const hostPort = getInt(port, 'hostPort');
     if (hostPort === 0) return;
     const key = `${getString(port, 'protocol')}/${getString(port, 'hostIP')}/${hostPort}`;
-    if (usedPorts.has(key)) at.duplicate('hostPort', key);
+    if (usedPorts.has(key)) ctx.duplicate('hostPort', key);
     usedPorts.add(key);
   });
 };
@@ -141,10 +141,10 @@ const checkHostPorts = (
  * With `hostNetwork`, `hostPort` must equal `containerPort`. A template may leave it unset, because
  * it is defaulted in the Pod.
  */
-const hostNetworkPort = objectValidator<PodScope>((port, at) => {
+const hostNetworkPort = objectValidator<PodScope>((port, ctx) => {
   const hostPort = getInt(port, 'hostPort');
-  if (hostPort === getInt(port, 'containerPort') || (!at.scope.isPod && hostPort === 0)) return;
-  at.invalid('hostPort', hostPort, 'must match `containerPort` when `hostNetwork` is true');
+  if (hostPort === getInt(port, 'containerPort') || (!ctx.scope.isPod && hostPort === 0)) return;
+  ctx.invalid('hostPort', hostPort, 'must match `containerPort` when `hostNetwork` is true');
 });
 const hostNetworkPorts = objectValidator({ containers: list({ ports: list(hostNetworkPort) }) });
 
@@ -153,16 +153,16 @@ const probesAndLifecycle = { lifecycle, ...probes };
 const initContainer = objectValidator<PodScope>(
   container,
   // kube-apiserver always reports index 0 for these errors.
-  reportAs(0, (container: JsonObject, at) => {
-    checkHostPorts(container, new Set(), at);
+  reportAs(0, (container: JsonObject, ctx) => {
+    checkHostPorts(container, new Set(), ctx);
   }),
   restartRules,
-  (container, at) => {
+  (container, ctx) => {
     if (isSidecar(container)) return;
-    at.each('resizePolicy', getObjects(container, 'resizePolicy'), (policy, at) => {
+    ctx.each('resizePolicy', getObjects(container, 'resizePolicy'), (policy, ctx) => {
       const restart = getString(policy, 'restartPolicy');
       if (restart === 'RestartContainer')
-        at.invalid(
+        ctx.invalid(
           'restartPolicy',
           restart,
           "must not be set to 'RestartContainer' for non-sidecar initContainers",
@@ -199,13 +199,13 @@ interface EphemeralScope extends PodScope {
 const ephemeralContainer = objectValidator<EphemeralScope>(
   container,
   {
-    targetContainerName: ifNonEmpty((name, at: ValidationContext<EphemeralScope>) => {
-      if (!at.scope.targets.has(name)) at.notFound('', name);
+    targetContainerName: ifNonEmpty((name, ctx: ValidationContext<EphemeralScope>) => {
+      if (!ctx.scope.targets.has(name)) ctx.notFound('', name);
     }),
   },
-  (container, at) => {
+  (container, ctx) => {
     for (const field of forbiddenEphemeralFields)
-      if (!isEmpty(container[field])) at.check(field, container[field], forbiddenInEphemeral);
+      if (!isEmpty(container[field])) ctx.check(field, container[field], forbiddenInEphemeral);
   },
   {
     volumeMounts: list({
@@ -215,11 +215,11 @@ const ephemeralContainer = objectValidator<EphemeralScope>(
   },
 );
 
-const checkEphemeral: ObjectValidator<PodScope> = ifAnySet(['ephemeralContainers'], (spec, at) => {
+const checkEphemeral: ObjectValidator<PodScope> = ifAnySet(['ephemeralContainers'], (spec, ctx) => {
   const containers = getObjects(spec, 'ephemeralContainers');
   if (containers.length === 0) return;
-  const targets = new Set<Json | undefined>(at.scope.containerNames);
-  const inner = at.with({ ...at.scope, isPod: true, targets });
+  const targets = new Set<Json | undefined>(ctx.scope.containerNames);
+  const inner = ctx.with({ ...ctx.scope, isPod: true, targets });
   inner.each('ephemeralContainers', containers, (container) => {
     ephemeralContainer(container, inner);
   });
@@ -231,14 +231,14 @@ export const containers = objectValidator<PodScope>(
   },
   {
     containers: list(
-      objectValidator((container, at) => {
-        checkHostPorts(container, at.scope.hostPorts, at);
+      objectValidator((container, ctx) => {
+        checkHostPorts(container, ctx.scope.hostPorts, ctx);
       }),
     ),
     initContainers: list(initContainer),
   },
   checkEphemeral,
-  ifAnySet(['hostNetwork'], (spec, at) => {
-    if (getBool(spec, 'hostNetwork')) hostNetworkPorts(spec, at);
+  ifAnySet(['hostNetwork'], (spec, ctx) => {
+    if (getBool(spec, 'hostNetwork')) hostNetworkPorts(spec, ctx);
   }),
 );

@@ -48,31 +48,31 @@ export const fieldRefDefaults = defaults({
 });
 
 const fieldRef = (allowed: readonly string[]): FieldValidator =>
-  objectValidator((reference, at) => {
+  objectValidator((reference, ctx) => {
     const field = getString(reference, 'fieldPath');
     const version = getString(reference, 'apiVersion');
     const bracket = field.endsWith("']") ? field.lastIndexOf("['") : -1;
     const base = bracket < 0 ? field : field.slice(0, bracket);
     const key = field.slice(bracket + 2, -2);
-    if (field === '') at.required('fieldPath');
+    if (field === '') ctx.required('fieldPath');
     else if (version !== 'v1' || !convertibleFields.has(base)) {
       const detail =
         version === 'v1'
           ? `field label not supported: ${field}`
           : `unsupported pod version: ${version}`;
-      at.invalid('fieldPath', field, `error converting fieldPath: ${detail}`);
+      ctx.invalid('fieldPath', field, `error converting fieldPath: ${detail}`);
     } else if (bracket < 0) {
-      if (!allowed.includes(base)) at.unsupported('fieldPath', base, allowed);
-    } else if (base === 'metadata.annotations') qualifiedName(key.toLowerCase(), at);
-    else if (base === 'metadata.labels') qualifiedName(key, at);
-    else at.invalid('', base, 'does not support subscript');
+      if (!allowed.includes(base)) ctx.unsupported('fieldPath', base, allowed);
+    } else if (base === 'metadata.annotations') qualifiedName(key.toLowerCase(), ctx);
+    else if (base === 'metadata.labels') qualifiedName(key, ctx);
+    else ctx.invalid('', base, 'does not support subscript');
   });
 
-const checkResource: ObjectValidator = (reference, at) => {
+const checkResource: ObjectValidator = (reference, ctx) => {
   const resource = getString(reference, 'resource');
-  if (resource === '') at.required('resource');
+  if (resource === '') ctx.required('resource');
   else if (!resources.includes(resource) && !hugePages.test(resource))
-    at.unsupported('resource', resource, resources);
+    ctx.unsupported('resource', resource, resources);
 };
 
 const scales = ['k', 'M', 'G', 'T', 'P', 'E', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
@@ -89,14 +89,14 @@ const divisors: readonly (readonly [RegExp, string, readonly string[], shown: st
   [hugePages, 'hugepages', byteDivisors, byteDivisors.join(', ')],
 ];
 
-const checkDivisor: ObjectValidator = (reference, at) => {
+const checkDivisor: ObjectValidator = (reference, ctx) => {
   const divisor = getString(reference, 'divisor');
   if (divisor === '' || divisor === '0') return;
   const resource = getString(reference, 'resource');
   const entry = divisors.find(([pattern]) => pattern.test(resource));
   if (entry === undefined || entry[2].includes(divisor)) return;
   const detail = `only divisor's values ${entry[3]} are supported with the ${entry[1]} resource`;
-  at.invalid('divisor', resource, detail);
+  ctx.invalid('divisor', resource, detail);
 };
 
 /** The references that an environment variable may use. */
@@ -111,8 +111,8 @@ export const envVarDownwardRefs = {
  */
 export const volumeDownwardRefs = {
   fieldRef: fieldRef(volumeFields),
-  resourceFieldRef: objectValidator((reference, at) => {
-    if (getString(reference, 'containerName') === '') at.required('containerName');
-    else checkResource(reference, at);
+  resourceFieldRef: objectValidator((reference, ctx) => {
+    if (getString(reference, 'containerName') === '') ctx.required('containerName');
+    else checkResource(reference, ctx);
   }, checkDivisor),
 };

@@ -19,11 +19,11 @@ const keySelector = objectValidator({ name: subdomain, key: mustBeNonEmpty(confi
 /**
  * A `fileKeyRef` reads a file that an earlier container wrote, so the volume must be an emptyDir.
  */
-const emptyDirVolumeName: FieldValidator<PodScope> = (value, at) => {
-  const volume = at.scope.volumes.get(asString(value));
-  if (volume === undefined) at.notFound('', value);
+const emptyDirVolumeName: FieldValidator<PodScope> = (value, ctx) => {
+  const volume = ctx.scope.volumes.get(asString(value));
+  if (volume === undefined) ctx.notFound('', value);
   else if (!isSet(volume, 'emptyDir'))
-    at.invalid('', value, 'referenced volume must be of type emptyDir');
+    ctx.invalid('', value, 'referenced volume must be of type emptyDir');
 };
 
 const valueSources = {
@@ -44,19 +44,19 @@ const multipleSourcesMessage = 'may not have more than one field specified at a 
 
 export const envVar = objectValidator<PodScope>(
   { name: mustBeNonEmpty(envVarName), valueFrom: objectValidator(valueSources) },
-  ifAnySet(['valueFrom'], (variable, at) => {
+  ifAnySet(['valueFrom'], (variable, ctx) => {
     const source = getObject(variable, 'valueFrom');
     if (source === undefined) return;
     const count = countSetFields(source, valueSources);
     if (count === 0)
-      at.invalid(
+      ctx.invalid(
         'valueFrom',
         '',
         'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`',
       );
     else if (getString(variable, 'value') !== '')
-      at.invalid('valueFrom', '', 'may not be specified when `value` is not empty');
-    else if (count > 1) at.invalid('valueFrom', '', multipleSourcesMessage);
+      ctx.invalid('valueFrom', '', 'may not be specified when `value` is not empty');
+    else if (count > 1) ctx.invalid('valueFrom', '', multipleSourcesMessage);
   }),
 );
 
@@ -65,9 +65,9 @@ const mapSources = { configMapRef: objectReference, secretRef: objectReference }
 
 export const envFromSource = objectValidator(
   { prefix: ifNonEmpty(envVarName), ...mapSources },
-  reportAtList((source: JsonObject, at) => {
+  reportAtList((source: JsonObject, ctx) => {
     const count = countSetFields(source, mapSources);
-    if (count === 0) at.invalid('', '', 'must specify one of: `configMapRef` or `secretRef`');
-    else if (count > 1) at.invalid('', '', multipleSourcesMessage);
+    if (count === 0) ctx.invalid('', '', 'must specify one of: `configMapRef` or `secretRef`');
+    else if (count > 1) ctx.invalid('', '', multipleSourcesMessage);
   }),
 );

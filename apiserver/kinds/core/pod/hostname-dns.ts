@@ -26,11 +26,11 @@ import {
   subdomain,
 } from '../../validation/value-validators.js';
 
-const checkOverride: ObjectValidator = ifAnySet(['hostnameOverride'], (spec, at) => {
+const checkOverride: ObjectValidator = ifAnySet(['hostnameOverride'], (spec, ctx) => {
   if (!isSet(spec, 'hostnameOverride')) return;
   for (const field of ['setHostnameAsFQDN', 'hostNetwork'])
     if (getBool(spec, field))
-      at.forbidden('hostnameOverride', `may not be specified when ${field} is true`);
+      ctx.forbidden('hostnameOverride', `may not be specified when ${field} is true`);
 });
 
 export const hostnameFields = objectValidator(
@@ -60,27 +60,27 @@ const dnsConfig = objectValidator({
       (searches) => searches.map(asString).join(' ').length <= maxSearchListLength,
       `must not have more than ${maxSearchListLength} characters (including spaces) in the search list`,
     ),
-    list((value, at) => {
+    list((value, ctx) => {
       const search = asString(value);
-      if (search !== '.') searchDomain(search.endsWith('.') ? search.slice(0, -1) : search, at);
+      if (search !== '.') searchDomain(search.endsWith('.') ? search.slice(0, -1) : search, ctx);
     }),
   ],
   options: list(
-    objectValidator((option, at) => {
-      if (getString(option, 'name') === '') at.required('', 'must not be empty');
+    objectValidator((option, ctx) => {
+      if (getString(option, 'name') === '') ctx.required('', 'must not be empty');
     }),
   ),
 });
 
-export const checkDns: ObjectValidator = (spec, at) => {
+export const checkDns: ObjectValidator = (spec, ctx) => {
   const config = getObject(spec, 'dnsConfig');
   const isPolicyNone = getString(spec, 'dnsPolicy') === 'None';
   if (isPolicyNone && config === undefined)
-    at.required('dnsConfig', 'must provide `dnsConfig` when `dnsPolicy` is None');
+    ctx.required('dnsConfig', 'must provide `dnsConfig` when `dnsPolicy` is None');
   else if (isPolicyNone && getStrings(config, 'nameservers').length === 0)
-    at.required(
+    ctx.required(
       'dnsConfig.nameservers',
       'must provide at least one DNS nameserver when `dnsPolicy` is None',
     );
-  else at.check('dnsConfig', spec['dnsConfig'], dnsConfig);
+  else ctx.check('dnsConfig', spec['dnsConfig'], dnsConfig);
 };

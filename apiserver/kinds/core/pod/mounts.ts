@@ -17,12 +17,12 @@ import type { PodScope } from './validation-context.js';
 
 export const checkMounts: ObjectValidator<PodScope> = ifAnySet(
   ['volumeMounts', 'volumeDevices'],
-  (container, at) => {
+  (container, ctx) => {
     const mounts = getObjects(container, 'volumeMounts');
     const devices = getObjects(container, 'volumeDevices');
     const isPrivileged = getBool(container, 'securityContext', 'privileged');
-    if (mounts.length > 0) checkVolumeMounts(mounts, pathsByName(devices), isPrivileged, at);
-    if (devices.length > 0) checkDevices(devices, pathsByName(mounts), at);
+    if (mounts.length > 0) checkVolumeMounts(mounts, pathsByName(devices), isPrivileged, ctx);
+    if (devices.length > 0) checkDevices(devices, pathsByName(mounts), ctx);
   },
 );
 
@@ -34,16 +34,16 @@ const pathsByName = (list: readonly JsonObject[]): ReadonlyMap<string, string> =
     ]),
   );
 
-const knownVolume: FieldValidator<PodScope> = (name, at) => {
-  if (!at.scope.volumes.has(asString(name))) at.notFound('', name ?? '');
+const knownVolume: FieldValidator<PodScope> = (name, ctx) => {
+  if (!ctx.scope.volumes.has(asString(name))) ctx.notFound('', name ?? '');
 };
 
 const volumeMount = objectValidator<PodScope>(
   { name: [mustBeNonEmpty(), knownVolume], mountPath: mustBeNonEmpty() },
-  (mount, at) => {
+  (mount, ctx) => {
     const expression = getString(mount, 'subPathExpr');
     if (getString(mount, 'subPath') !== '' && expression !== '')
-      at.invalid('subPathExpr', expression, 'subPathExpr and subPath are mutually exclusive');
+      ctx.invalid('subPathExpr', expression, 'subPathExpr and subPath are mutually exclusive');
   },
 );
 
@@ -51,20 +51,20 @@ function checkVolumeMounts(
   mounts: readonly JsonObject[],
   devices: ReadonlyMap<string, string>,
   isPrivileged: boolean,
-  at: ValidationContext<PodScope>,
+  ctx: ValidationContext<PodScope>,
 ): void {
   const devicePaths = new Set(devices.values());
   const seen = new Set<string>();
-  at.each('volumeMounts', mounts, (mount) => {
-    volumeMount(mount, at);
+  ctx.each('volumeMounts', mounts, (mount) => {
+    volumeMount(mount, ctx);
     const name = getString(mount, 'name');
     const path = getString(mount, 'mountPath');
-    if (seen.has(path)) at.invalid('mountPath', path, 'must be unique');
+    if (seen.has(path)) ctx.invalid('mountPath', path, 'must be unique');
     seen.add(path);
-    if (devices.has(name)) at.invalid('name', name, 'must not already exist in volumeDevices');
+    if (devices.has(name)) ctx.invalid('name', name, 'must not already exist in volumeDevices');
     if (devicePaths.has(path))
-      at.invalid('mountPath', path, 'must not already exist as a path in volumeDevices');
-    checkOptions({ mount, isPrivileged }, at);
+      ctx.invalid('mountPath', path, 'must not already exist as a path in volumeDevices');
+    checkOptions({ mount, isPrivileged }, ctx);
   });
 }
 
@@ -74,20 +74,20 @@ const subPaths = objectValidator({
 });
 
 const checkOptions = reportAtList(
-  ({ mount, isPrivileged }: { mount: JsonObject; isPrivileged: boolean }, at) => {
-    subPaths(mount, at);
+  ({ mount, isPrivileged }: { mount: JsonObject; isPrivileged: boolean }, ctx) => {
+    subPaths(mount, ctx);
     const propagation = getString(mount, 'mountPropagation');
     if (propagation === 'Bidirectional' && !isPrivileged)
-      at.forbidden(
+      ctx.forbidden(
         'mountPropagation',
         'Bidirectional mount propagation is available only to privileged containers',
       );
     const recursive = getString(mount, 'recursiveReadOnly');
     if (recursive !== 'Enabled' && recursive !== 'IfPossible') return;
     if (!getBool(mount, 'readOnly'))
-      at.forbidden('recursiveReadOnly', 'may only be specified when readOnly is true');
+      ctx.forbidden('recursiveReadOnly', 'may only be specified when readOnly is true');
     if (propagation !== '' && propagation !== 'None')
-      at.forbidden(
+      ctx.forbidden(
         'recursiveReadOnly',
         'may only be specified when mountPropagation is None or not specified',
       );
@@ -97,32 +97,32 @@ const checkOptions = reportAtList(
 function checkDevices(
   devices: readonly JsonObject[],
   mounts: ReadonlyMap<string, string>,
-  at: ValidationContext<PodScope>,
+  ctx: ValidationContext<PodScope>,
 ): void {
   const names = new Set<string>();
   const paths = new Set<string>();
   const mountPaths = new Set(mounts.values());
-  at.each('volumeDevices', devices, (device) => {
+  ctx.each('volumeDevices', devices, (device) => {
     const name = getString(device, 'name');
     const path = getString(device, 'devicePath');
-    const volume = at.scope.volumes.get(name);
-    if (name === '') at.required('name');
-    if (names.has(name)) at.invalid('name', name, 'must be unique');
-    if (volume === undefined) at.notFound('name', name);
+    const volume = ctx.scope.volumes.get(name);
+    if (name === '') ctx.required('name');
+    if (names.has(name)) ctx.invalid('name', name, 'must be unique');
+    if (volume === undefined) ctx.notFound('name', name);
     else if (volume['persistentVolumeClaim'] === undefined && volume['ephemeral'] === undefined)
-      at.invalid(
+      ctx.invalid(
         'name',
         name,
         'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode',
       );
-    if (path === '') at.required('devicePath');
-    if (paths.has(path)) at.invalid('devicePath', path, 'must be unique');
+    if (path === '') ctx.required('devicePath');
+    if (paths.has(path)) ctx.invalid('devicePath', path, 'must be unique');
     if (path.split('/').includes('..'))
-      at.invalid('devicePath', path, "can not contain backsteps ('..')");
+      ctx.invalid('devicePath', path, "can not contain backsteps ('..')");
     else paths.add(path);
-    if (mounts.has(name)) at.invalid('name', name, 'must not already exist in volumeMounts');
+    if (mounts.has(name)) ctx.invalid('name', name, 'must not already exist in volumeMounts');
     if (mountPaths.has(path))
-      at.invalid('devicePath', path, 'must not already exist as a path in volumeMounts');
+      ctx.invalid('devicePath', path, 'must not already exist as a path in volumeMounts');
     if (name !== '') names.add(name);
   });
 }

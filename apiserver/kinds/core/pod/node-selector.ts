@@ -27,9 +27,9 @@ const valuesForbidden = {
     forbidden("may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
   ),
 };
-const singleValue: ObjectValidator = (requirement, at) => {
+const singleValue: ObjectValidator = (requirement, ctx) => {
   if (getStrings(requirement, 'values').length !== 1)
-    at.required('values', "must be specified single value when `operator` is 'Lt' or 'Gt'");
+    ctx.required('values', "must be specified single value when `operator` is 'Lt' or 'Gt'");
 };
 
 const checkOperator = dependingOn('operator', {
@@ -42,18 +42,18 @@ const checkOperator = dependingOn('operator', {
   otherwise: { operator: stringWhere(() => false, invalidOperatorMessage) },
 });
 
-const checkFieldRequirement: ObjectValidator = (requirement, at) => {
+const checkFieldRequirement: ObjectValidator = (requirement, ctx) => {
   const operator = getString(requirement, 'operator');
   const key = getString(requirement, 'key');
   if (operator !== 'In' && operator !== 'NotIn')
-    at.invalid('operator', operator, invalidOperatorMessage);
+    ctx.invalid('operator', operator, invalidOperatorMessage);
   else if (getStrings(requirement, 'values').length !== 1)
-    at.required(
+    ctx.required(
       'values',
       "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
     );
-  if (key !== 'metadata.name') at.invalid('key', key, 'not a valid field selector key');
-  else at.check('values', requirement['values'], list(subdomain));
+  if (key !== 'metadata.name') ctx.invalid('key', key, 'not a valid field selector key');
+  else ctx.check('values', requirement['values'], list(subdomain));
 };
 
 const labelRequirement = objectValidator(checkOperator, { key: qualifiedName });

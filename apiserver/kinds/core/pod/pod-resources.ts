@@ -137,9 +137,9 @@ export function computeQosClass(spec: JsonObject): 'Guaranteed' | 'Burstable' | 
   return isGuaranteed ? 'Guaranteed' : 'Burstable';
 }
 
-const podLevelName: FieldValidator = (value, at) => {
+const podLevelName: FieldValidator = (value, ctx) => {
   const name = asString(value);
-  if (!isPodLevelResource(name)) at.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
+  if (!isPodLevelResource(name)) ctx.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
 };
 
 const podLevelResources = objectValidator(
@@ -147,18 +147,18 @@ const podLevelResources = objectValidator(
   resourceRequirements(firstError(resourceName, podLevelName)),
 );
 
-export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (spec, at) => {
+export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (spec, ctx) => {
   const resources = getObject(spec, 'resources');
   if (resources === undefined) return;
   if (getString(spec, 'os', 'name') === 'windows') {
-    at.forbidden('resources', 'may not be set for a windows pod');
+    ctx.forbidden('resources', 'may not be set for a windows pod');
     return;
   }
-  at.check('resources', spec['resources'], podLevelResources);
+  ctx.check('resources', spec['resources'], podLevelResources);
   for (const [name, sum] of aggregateContainerResources(spec, 'requests')) {
     const requested = asQuantity(getObject(resources, 'requests')?.[name]);
     if (requested !== undefined && compareQuantities(sum, requested) > 0)
-      at.invalid(
+      ctx.invalid(
         `resources.requests[${name}]`,
         formatQuantity(requested),
         `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
@@ -169,7 +169,7 @@ export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (
     for (const [name, limit] of containerQuantities(container, 'limits')) {
       const podLimit = asQuantity(limits?.[name]);
       if (podLimit === undefined || compareQuantities(limit, podLimit) <= 0) continue;
-      at.invalid(
+      ctx.invalid(
         `resources.containers[${index}][${name}].limits`,
         formatQuantity(limit),
         `must be less than or equal to pod limits of ${formatQuantity(podLimit)}`,

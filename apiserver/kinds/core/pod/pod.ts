@@ -50,22 +50,22 @@ const noTokenProjections = objectValidator({
  * Validates a Pod's annotations and spec. Also applies to the ephemeralcontainers and resize
  * subresources.
  */
-const podFields = objectValidator(podAnnotations('metadata.annotations'), (pod, at) => {
+const podFields = objectValidator(podAnnotations('metadata.annotations'), (pod, ctx) => {
   const identity: PodIdentity = { isPod: true, name: getString(pod, 'metadata', 'name') };
-  at.with(identity).check('spec', pod['spec'], struct(podSpec));
+  ctx.with(identity).check('spec', pod['spec'], struct(podSpec));
   if (getString(pod, 'spec', 'serviceAccountName') === '')
-    at.check('spec', pod['spec'], noTokenProjections);
+    ctx.check('spec', pod['spec'], noTokenProjections);
   const isStatic = Object.hasOwn(getStringMap(pod, 'metadata', 'annotations'), mirrorAnnotation);
   if (isStatic && getObjects(pod, 'spec', 'resourceClaims').length > 0)
-    at.forbidden('[]', 'static pods do not support resource claims');
+    ctx.forbidden('[]', 'static pods do not support resource claims');
 });
 
-const createOnlyChecks = objectValidator((pod, at) => {
+const createOnlyChecks = objectValidator((pod, ctx) => {
   const spec = getObject(pod, 'spec');
   if (getObjects(spec, 'ephemeralContainers').length > 0)
-    at.forbidden('spec.ephemeralContainers', 'cannot be set on create');
+    ctx.forbidden('spec.ephemeralContainers', 'cannot be set on create');
   if (getString(spec, 'nodeName') !== '' && getObjects(spec, 'schedulingGates').length > 0)
-    at.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared');
+    ctx.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared');
 }, annotationsMatchFields);
 
 function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void {

@@ -30,8 +30,8 @@ const actions = {
     port,
     httpHeaders: list(
       objectValidator(
-        reportAtList((header: JsonObject, at) => {
-          headerName(header['name'], at);
+        reportAtList((header: JsonObject, ctx) => {
+          headerName(header['name'], ctx);
         }),
       ),
     ),
@@ -68,12 +68,12 @@ export const probes = {
   startupProbe: livenessOrStartupProbe,
 };
 
-const sleep = objectValidator<PodScope>((action, at) => {
+const sleep = objectValidator<PodScope>((action, ctx) => {
   const seconds = getInt(action, 'seconds');
-  const graceSeconds = getOptionalInt(at.scope.spec, 'terminationGracePeriodSeconds');
+  const graceSeconds = getOptionalInt(ctx.scope.spec, 'terminationGracePeriodSeconds');
   if (graceSeconds === undefined || (seconds >= 0 && seconds <= graceSeconds)) return;
   const detail = `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`;
-  at.invalid('', seconds, detail);
+  ctx.invalid('', seconds, detail);
 });
 
 const hook = objectValidator(exactlyOneOf({ ...actions, sleep }, handlerMessages));

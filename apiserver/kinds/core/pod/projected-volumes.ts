@@ -47,16 +47,16 @@ function reservePath(
   scope.taken.add(path);
 }
 
-const uniquePath: FieldValidator<ProjectionScope> = (value, at) => {
+const uniquePath: FieldValidator<ProjectionScope> = (value, ctx) => {
   const path = asString(value);
-  reservePath(path, path, at);
+  reservePath(path, path, ctx);
 };
 
 /** Validates a Secret or ConfigMap projection. */
-const keyedFiles = objectValidator<ProjectionScope>({ name: mustBeNonEmpty() }, (source, at) => {
-  at.each('items', getObjects(source, 'items'), (item) => {
-    keyToPath(item, at);
-    reservePath(getString(item, 'path'), getString(source, 'name'), at);
+const keyedFiles = objectValidator<ProjectionScope>({ name: mustBeNonEmpty() }, (source, ctx) => {
+  ctx.each('items', getObjects(source, 'items'), (item) => {
+    keyToPath(item, ctx);
+    reservePath(getString(item, 'path'), getString(source, 'name'), ctx);
   });
 });
 
@@ -85,23 +85,23 @@ const signedBundle = objectValidator({
   labelSelector,
 });
 
-const checkBundle: ObjectValidator = (bundle, at) => {
+const checkBundle: ObjectValidator = (bundle, ctx) => {
   const isNamed = isSet(bundle, 'name');
   const isSigned = isSet(bundle, 'signerName');
-  if (isNamed && isSigned) at.invalid('', bundle, 'only one of name and signerName may be used');
-  else if (isNamed) namedBundle(bundle, at);
-  else if (isSigned) signedBundle(bundle, at);
-  else at.required('', 'either name or signerName must be specified');
+  if (isNamed && isSigned) ctx.invalid('', bundle, 'only one of name and signerName may be used');
+  else if (isNamed) namedBundle(bundle, ctx);
+  else if (isSigned) signedBundle(bundle, ctx);
+  else ctx.required('', 'either name or signerName must be specified');
 };
 
 const certificateFile = ifNonEmpty(localPath, uniquePath);
 
 const podCertificate = objectValidator<ProjectionScope>(
   { signerName },
-  (certificate, at) => {
+  (certificate, ctx) => {
     const fields = ['credentialBundlePath', 'keyPath', 'certificateChainPath'];
     if (fields.every((field) => getString(certificate, field) === ''))
-      at.required(
+      ctx.required(
         '',
         'specify at least one of `keyPath`, `certificateChainPath`, or `credentialBundlePath`',
       );
@@ -126,14 +126,14 @@ const sources = {
   podCertificate,
 };
 
-const projection = objectValidator<ProjectionScope>(sources, (source, at) => {
+const projection = objectValidator<ProjectionScope>(sources, (source, ctx) => {
   const kinds = Object.keys(sources).filter((kind) => getObject(source, kind) !== undefined);
-  if (kinds.length > 1) at.forbidden('', 'may not specify more than 1 volume type per source');
+  if (kinds.length > 1) ctx.forbidden('', 'may not specify more than 1 volume type per source');
 });
 
 const projections = list(projection);
 
-export const projectedVolume = objectValidator({ defaultMode: fileMode }, (volume, at) => {
-  const directory = { volume: at.path(), taken: new Set<string>() };
-  at.with(directory).check('sources', volume['sources'], projections);
+export const projectedVolume = objectValidator({ defaultMode: fileMode }, (volume, ctx) => {
+  const directory = { volume: ctx.path(), taken: new Set<string>() };
+  ctx.with(directory).check('sources', volume['sources'], projections);
 });

@@ -56,26 +56,26 @@ const ignore = (): boolean => true;
 const cpuAndMemory: DiffIgnore = { cpu: ignore, memory: ignore };
 const mutable: DiffIgnore = { requests: cpuAndMemory, limits: cpuAndMemory, claims: ignore };
 
-const checkResizable: ResizeValidator = (_pod, at) => {
-  if (isSet(at.scope, 'metadata', 'annotations', mirrorAnnotation))
-    at.forbidden('[]', 'static pods cannot be resized');
-  else if (getString(at.scope, 'spec', 'os', 'name') === 'windows')
-    at.forbidden('[]', 'windows pods cannot be resized');
+const checkResizable: ResizeValidator = (_pod, ctx) => {
+  if (isSet(ctx.scope, 'metadata', 'annotations', mirrorAnnotation))
+    ctx.forbidden('[]', 'static pods cannot be resized');
+  else if (getString(ctx.scope, 'spec', 'os', 'name') === 'windows')
+    ctx.forbidden('[]', 'windows pods cannot be resized');
 };
 
-const checkQosUnchanged: ResizeValidator = (pod, at) => {
-  const before = computeQosClass(getObject(at.scope, 'spec') ?? {});
+const checkQosUnchanged: ResizeValidator = (pod, ctx) => {
+  const before = computeQosClass(getObject(ctx.scope, 'spec') ?? {});
   if (computeQosClass(getObject(pod, 'spec') ?? {}) !== before)
-    at.invalid('spec', before, 'Pod QOS Class may not change as a result of resizing');
+    ctx.invalid('spec', before, 'Pod QOS Class may not change as a result of resizing');
 };
 
 /** A kubelet that supports resizing reports `resources` in its container statuses. */
-const checkNodeSupportsResize: ResizeValidator = (_pod, at) => {
-  const running = getObjects(at.scope, 'status', 'containerStatuses').find((status) =>
+const checkNodeSupportsResize: ResizeValidator = (_pod, ctx) => {
+  const running = getObjects(ctx.scope, 'status', 'containerStatuses').find((status) =>
     isSet(status, 'state', 'running'),
   );
   if (running !== undefined && !isSet(running, 'resources'))
-    at.forbidden('spec', 'Pod running on node without support for resize');
+    ctx.forbidden('spec', 'Pod running on node without support for resize');
 };
 
 /** Forbids removing a request or limit. `prefix` starts the error message. */
@@ -83,28 +83,28 @@ function checkNoResourceRemoved(
   next: JsonObject,
   old: JsonObject,
   prefix: string,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   for (const kind of requirementKinds) {
     const current = getObject(next, 'resources', kind) ?? {};
     const before = Object.keys(getObject(old, 'resources', kind) ?? {});
     if (before.some((name) => !Object.hasOwn(current, name)))
-      at.forbidden(`resources.${kind}`, `${prefix} ${kind} cannot be removed`);
+      ctx.forbidden(`resources.${kind}`, `${prefix} ${kind} cannot be removed`);
   }
 }
 
-const checkPodLevelResize: ResizeValidator = (pod, at) => {
+const checkPodLevelResize: ResizeValidator = (pod, ctx) => {
   const next = getObject(pod, 'spec') ?? {};
-  const old = getObject(at.scope, 'spec') ?? {};
+  const old = getObject(ctx.scope, 'spec') ?? {};
   if (!isSet(old, 'resources')) return;
   if (!isSet(next, 'resources'))
-    at.forbidden('spec.resources', 'pod-level resources cannot be removed');
+    ctx.forbidden('spec.resources', 'pod-level resources cannot be removed');
   else {
-    at.check('spec', next, (spec) => {
-      checkNoResourceRemoved(spec, old, 'pod-level resource', at);
+    ctx.check('spec', next, (spec) => {
+      checkNoResourceRemoved(spec, old, 'pod-level resource', ctx);
     });
     if (formatDiff(old['resources'], next['resources'], mutable) !== '')
-      at.forbidden('spec', 'only cpu and memory resources are mutable at pod-level');
+      ctx.forbidden('spec', 'only cpu and memory resources are mutable at pod-level');
   }
 };
 
@@ -112,48 +112,48 @@ const checkPodLevelResize: ResizeValidator = (pod, at) => {
 function eachWithOld(
   list: ContainerList,
   pod: JsonObject,
-  at: ValidationContext<KubeObject>,
+  ctx: ValidationContext<KubeObject>,
   check: (next: JsonObject, old: JsonObject) => void,
 ): void {
-  const before = getObjects(at.scope, 'spec', list);
-  at.each(`spec.${list}`, getObjects(pod, 'spec', list), (next, _at, index) => {
+  const before = getObjects(ctx.scope, 'spec', list);
+  ctx.each(`spec.${list}`, getObjects(pod, 'spec', list), (next, _at, index) => {
     check(next, before[index] ?? {});
   });
 }
 
-const checkContainersUnchanged: ResizeValidator = (pod, at) => {
+const checkContainersUnchanged: ResizeValidator = (pod, ctx) => {
   for (const list of lists) {
-    if (getObjects(pod, 'spec', list).length !== getObjects(at.scope, 'spec', list).length)
-      at.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
+    if (getObjects(pod, 'spec', list).length !== getObjects(ctx.scope, 'spec', list).length)
+      ctx.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
-      eachWithOld(list, pod, at, (next, old) => {
+      eachWithOld(list, pod, ctx, (next, old) => {
         if (getString(next, 'name') !== getString(old, 'name'))
-          at.forbidden('name', `${list} may not be renamed or reordered on resize`);
+          ctx.forbidden('name', `${list} may not be renamed or reordered on resize`);
       });
   }
 };
 
-const checkNoContainerResourceRemoved: ResizeValidator = (pod, at) => {
+const checkNoContainerResourceRemoved: ResizeValidator = (pod, ctx) => {
   for (const list of ['initContainers', 'containers'] as const)
-    eachWithOld(list, pod, at, (next, old) => {
-      checkNoResourceRemoved(next, old, 'resource', at);
+    eachWithOld(list, pod, ctx, (next, old) => {
+      checkNoResourceRemoved(next, old, 'resource', ctx);
     });
 };
 
-const checkOnlyResourcesChanged: ResizeValidator = (pod, at) => {
+const checkOnlyResourcesChanged: ResizeValidator = (pod, ctx) => {
   const hasOtherChanges = (next: JsonObject, old: JsonObject): boolean =>
     formatDiff(old, next, { resources: mutable }) !== '';
-  const before = getObjects(at.scope, 'spec', 'containers');
+  const before = getObjects(ctx.scope, 'spec', 'containers');
   for (const [index, next] of getObjects(pod, 'spec', 'containers').entries())
     if (hasOtherChanges(next, before[index] ?? {}))
-      at.forbidden('spec', 'only cpu and memory resources are mutable');
-  eachWithOld('initContainers', pod, at, (next, old) => {
+      ctx.forbidden('spec', 'only cpu and memory resources are mutable');
+  eachWithOld('initContainers', pod, ctx, (next, old) => {
     if (hasOtherChanges(next, old))
-      at.forbidden('', 'only cpu and memory resources for init or sidecar containers are mutable');
+      ctx.forbidden('', 'only cpu and memory resources for init or sidecar containers are mutable');
     if (isSidecar(next) || semanticDeepEqual(next, old)) return;
     for (const policy of getObjects(next, 'resizePolicy'))
       if (getString(policy, 'restartPolicy') === 'RestartContainer')
-        at.forbidden(
+        ctx.forbidden(
           '',
           'non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
         );

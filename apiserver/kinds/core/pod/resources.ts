@@ -20,33 +20,33 @@ export const resourceRequirements = (validateName: FieldValidator): FieldValidat
   objectValidator(
     { limits: resourceList(validateName), requests: resourceList(validateName) },
     checkWithinLimits,
-    (resources, at) => {
+    (resources, ctx) => {
       const names = [
         ...Object.keys(getObject(resources, 'limits') ?? {}),
         ...Object.keys(getObject(resources, 'requests') ?? {}),
       ];
       if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory'))
-        at.forbidden('', 'HugePages require cpu or memory');
+        ctx.forbidden('', 'HugePages require cpu or memory');
     },
   );
 
-const checkWithinLimits: ObjectValidator = (resources, at) => {
+const checkWithinLimits: ObjectValidator = (resources, ctx) => {
   const limits = getObject(resources, 'limits');
   for (const [name, request] of quantityEntries(getObject(resources, 'requests'))) {
-    if (at.isFull) return;
+    if (ctx.isFull) return;
     const limit = asQuantity(limits?.[name]);
     const mayOvercommit = allowsOvercommit(name);
     if (limit !== undefined) {
       const order = compareQuantities(request, limit);
       if (order === 0 || (order < 0 && mayOvercommit)) continue;
       const relation = mayOvercommit ? 'less than or equal to' : 'equal to';
-      at.invalid(
+      ctx.invalid(
         'requests',
         formatQuantity(request),
         `must be ${relation} ${name} limit of ${formatQuantity(limit)}`,
       );
     } else if (!mayOvercommit)
-      at.required('limits', 'Limit must be set for non overcommitable resources');
+      ctx.required('limits', 'Limit must be set for non overcommitable resources');
   }
 };
 
@@ -55,28 +55,28 @@ interface ResourceClaimScope {
   readonly claims: ReadonlySet<string>;
 }
 
-const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, at) => {
-  const { claims: declared } = at.scope;
+const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, ctx) => {
+  const { claims: declared } = ctx.scope;
   const seen = new Set<string>();
   /** Claims that have been referenced with a specific request. */
   const withRequest = new Set<string>();
-  at.each('claims', getObjects(resources, 'claims'), (claim) => {
+  ctx.each('claims', getObjects(resources, 'claims'), (claim) => {
     const name = getString(claim, 'name');
     const request = getString(claim, 'request');
     if (name === '') {
-      at.required();
+      ctx.required();
       return;
     }
-    if (request !== '') at.check('request', claim['request'], dnsLabel);
+    if (request !== '') ctx.check('request', claim['request'], dnsLabel);
     const key = request === '' ? name : `${name}/${request}`;
     const overlaps = seen.has(name) || seen.has(key) || (request === '' && withRequest.has(name));
-    if (overlaps) at.duplicate('', seen.has(name) ? name : key);
+    if (overlaps) ctx.duplicate('', seen.has(name) ? name : key);
     seen.add(key);
     if (request !== '') withRequest.add(name);
-    if (declared.has(name) || at.errors.length >= maxFieldErrors) return;
+    if (declared.has(name) || ctx.errors.length >= maxFieldErrors) return;
     const names = declared.size === 0 ? ' which is empty' : `: ${[...declared].sort().join(', ')}`;
     const detail = `must be one of the names in pod.spec.resourceClaims${names}`;
-    at.notFound('', name, detail);
+    ctx.notFound('', name, detail);
   });
 };
 
@@ -84,12 +84,12 @@ const containerRequirements = resourceRequirements(containerResourceName);
 
 export const containerResources = objectValidator<ResourceClaimScope>(
   containerRequirements,
-  ifAnySet(['claims'], (resources, at) => {
-    if (resources['claims'] !== undefined) checkClaims(resources, at);
+  ifAnySet(['claims'], (resources, ctx) => {
+    if (resources['claims'] !== undefined) checkClaims(resources, ctx);
   }),
 );
 
 /** Validates a ResourceList, such as `overhead`, like the limits of a container. */
-export const resourceLimits: FieldValidator = (value, at) => {
-  if (isJsonObject(value)) containerRequirements({ limits: value }, at);
+export const resourceLimits: FieldValidator = (value, ctx) => {
+  if (isJsonObject(value)) containerRequirements({ limits: value }, ctx);
 };

@@ -36,10 +36,10 @@ const keys = list(qualifiedName);
 /** Label keys are merged into `labelSelector`, so the selector must be set. */
 const labelKeys =
   (field: string): ObjectValidator =>
-  (term, at) => {
+  (term, ctx) => {
     if (getStrings(term, field).length === 0) return;
-    if (getObject(term, 'labelSelector') !== undefined) at.check(field, term[field], keys);
-    else at.forbidden(field, 'must not be specified when labelSelector is not set');
+    if (getObject(term, 'labelSelector') !== undefined) ctx.check(field, term[field], keys);
+    else ctx.forbidden(field, 'must not be specified when labelSelector is not set');
   };
 
 /**
@@ -48,7 +48,7 @@ const labelKeys =
  */
 const keysNotInSelector =
   (path: string): ObjectValidator =>
-  (term, at) => {
+  (term, ctx) => {
     const indexes = firstIndexes(getStrings(term, 'matchLabelKeys'));
     if (indexes.size === 0) return;
     const selector = getObject(term, 'labelSelector');
@@ -57,7 +57,7 @@ const keysNotInSelector =
       const key = getString(expression, 'key');
       const index = indexes.get(key);
       if (index !== undefined && seen.has(key))
-        at.invalid(`${path}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector');
+        ctx.invalid(`${path}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector');
       seen.add(key);
     }
   };
@@ -68,12 +68,12 @@ function firstIndexes(keys: readonly string[]): ReadonlyMap<string, number> {
   return indexes;
 }
 
-const checkDisjointLabelKeys: ObjectValidator = (term, at) => {
+const checkDisjointLabelKeys: ObjectValidator = (term, ctx) => {
   const mismatched = new Set(getStrings(term, 'mismatchLabelKeys'));
   if (mismatched.size === 0) return;
   for (const [index, key] of getStrings(term, 'matchLabelKeys').entries())
     if (mismatched.has(key))
-      at.invalid(
+      ctx.invalid(
         `matchLabelKeys[${index}]`,
         key,
         'exists in both matchLabelKeys and mismatchLabelKeys',
@@ -111,29 +111,29 @@ export const affinity = objectValidator({
   podAntiAffinity: podAffinity,
 });
 
-export const toleration = objectValidator((toleration, at) => {
+export const toleration = objectValidator((toleration, ctx) => {
   const key = getString(toleration, 'key');
   const operator = getString(toleration, 'operator');
   const effect = getString(toleration, 'effect');
   const value = getString(toleration, 'value');
-  if (key !== '') at.check('key', toleration['key'], qualifiedName);
+  if (key !== '') ctx.check('key', toleration['key'], qualifiedName);
   else if (operator !== 'Exists')
-    at.invalid(
+    ctx.invalid(
       'operator',
       operator,
       'operator must be Exists when `key` is empty, which means "match all values and all keys"',
     );
   if (isSet(toleration, 'tolerationSeconds') && effect !== 'NoExecute')
-    at.invalid('effect', effect, "effect must be 'NoExecute' when `tolerationSeconds` is set");
+    ctx.invalid('effect', effect, "effect must be 'NoExecute' when `tolerationSeconds` is set");
   if (operator === 'Equal' || operator === '') {
     const errors = isLabelValue(value);
-    if (errors.length > 0) at.invalid('operator', value, errors.join(';'));
+    if (errors.length > 0) ctx.invalid('operator', value, errors.join(';'));
   } else if (operator === 'Exists' && value !== '')
-    at.invalid('operator', value, "value must be empty when `operator` is 'Exists'");
+    ctx.invalid('operator', value, "value must be empty when `operator` is 'Exists'");
   // `Lt` and `Gt` require a feature gate that is disabled.
   else if (['Lt', 'Gt'].includes(operator))
-    at.unsupported('operator', operator, ['Equal', 'Exists', 'Lt', 'Gt']);
-  else if (operator !== 'Exists') at.unsupported('operator', operator, ['Equal', 'Exists']);
+    ctx.unsupported('operator', operator, ['Equal', 'Exists', 'Lt', 'Gt']);
+  else if (operator !== 'Exists') ctx.unsupported('operator', operator, ['Equal', 'Exists']);
 });
 
 const positive = atLeast(1, 'must be greater than zero');
@@ -144,10 +144,10 @@ const spreadDomain = objectValidator({
 });
 const spreadOptions = objectValidator(
   { minDomains: ifSet(positive) },
-  (constraint, at) => {
+  (constraint, ctx) => {
     const action = getString(constraint, 'whenUnsatisfiable');
     if (isSet(constraint, 'minDomains') && action !== 'DoNotSchedule')
-      at.invalid(
+      ctx.invalid(
         'minDomains',
         constraint['minDomains'],
         `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`,
@@ -164,7 +164,7 @@ const spreadOptions = objectValidator(
  */
 export const checkTopologySpread: ObjectValidator = ifAnySet(
   ['topologySpreadConstraints'],
-  (spec, at) => {
+  (spec, ctx) => {
     const constraints = getObjects(spec, 'topologySpreadConstraints');
     if (constraints.length === 0) return;
     const constraintKey = (constraint: JsonObject): string =>
@@ -172,20 +172,20 @@ export const checkTopologySpread: ObjectValidator = ifAnySet(
     const last = new Map(
       constraints.map((constraint, index) => [constraintKey(constraint), index]),
     );
-    at.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
+    ctx.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
       const domain = constraintKey(constraint);
-      spreadDomain(constraint, at);
+      spreadDomain(constraint, ctx);
       if (last.get(domain) !== index)
-        at.duplicate('{topologyKey, whenUnsatisfiable}', `{${domain}}`);
-      spreadOptions(constraint, at);
+        ctx.duplicate('{topologyKey, whenUnsatisfiable}', `{${domain}}`);
+      spreadOptions(constraint, ctx);
     });
   },
 );
 
 export const gateFields = {
   schedulingGates: list(
-    objectValidator((gate, at) => {
-      qualifiedName(gate['name'], at);
+    objectValidator((gate, ctx) => {
+      qualifiedName(gate['name'], ctx);
     }, uniqueBy('name')),
   ),
   readinessGates: list({ conditionType: qualifiedName }),

@@ -37,10 +37,10 @@ const userOrGroupId = between(0, 2 ** 31 - 1);
 
 const seccompProfile = objectValidator(
   { type: mustBeNonEmpty('type is required when seccompProfile is set') },
-  (profile, at) => {
-    if (getString(profile, 'type') === 'Localhost') localSeccomp(profile, at);
+  (profile, ctx) => {
+    if (getString(profile, 'type') === 'Localhost') localSeccomp(profile, ctx);
     else if (isSet(profile, 'localhostProfile'))
-      at.invalid('localhostProfile', profile, 'can only be set when seccomp type is Localhost');
+      ctx.invalid('localhostProfile', profile, 'can only be set when seccomp type is Localhost');
   },
 );
 const localSeccomp = objectValidator({
@@ -49,12 +49,12 @@ const localSeccomp = objectValidator({
 
 const appArmorProfile = objectValidator(
   { type: mustBeNonEmpty('type is required when appArmorProfile is set') },
-  (profile, at) => {
+  (profile, ctx) => {
     const type = getString(profile, 'type');
     const local = profile['localhostProfile'];
-    if (type === 'Localhost') localAppArmor(profile, at);
+    if (type === 'Localhost') localAppArmor(profile, ctx);
     else if (type !== '' && isSet(profile, 'localhostProfile'))
-      at.invalid('localhostProfile', local, 'can only be set when AppArmor type is Localhost');
+      ctx.invalid('localhostProfile', local, 'can only be set when AppArmor type is Localhost');
   },
 );
 const missingProfileMessage = 'must be set when AppArmor type is Localhost';
@@ -91,14 +91,14 @@ const hostSysctls = [
   ['hostIPC', ['kernel.shm', 'kernel.msg', 'fs.mqueue.']],
 ] as const;
 
-const notHostSysctl: FieldValidator<PodScope> = (value, at) => {
+const notHostSysctl: FieldValidator<PodScope> = (value, ctx) => {
   const name = asString(value).replaceAll('/', '.');
   for (const [field, prefixes] of hostSysctls) {
     const affectsHost =
       prefixes.some((prefix) => name.startsWith(prefix)) ||
       (field === 'hostIPC' && name === 'kernel.sem');
-    if (affectsHost && getBool(at.scope.spec, field))
-      at.invalid('', value, `may not be specified when '${field}' is true`);
+    if (affectsHost && getBool(ctx.scope.spec, field))
+      ctx.invalid('', value, `may not be specified when '${field}' is true`);
   }
 };
 
@@ -123,32 +123,33 @@ const noVolumeDevices = objectValidator(
 const hostNamespaces = { hostNetwork: 'hostNetwork', hostPID: 'HostPID', hostIPC: 'HostIPC' };
 
 export const podSecurity = objectValidator<PodScope>(
-  ifAnySet(['shareProcessNamespace', 'hostUsers'], (spec, at) => {
+  ifAnySet(['shareProcessNamespace', 'hostUsers'], (spec, ctx) => {
     if (getBool(spec, 'shareProcessNamespace') && getBool(spec, 'hostPID'))
-      at.invalid(
+      ctx.invalid(
         'securityContext.shareProcessNamespace',
         true,
         'ShareProcessNamespace and HostPID cannot both be enabled',
       );
     if (getOptionalBool(spec, 'hostUsers') !== false) return;
     for (const [field, reportedName] of Object.entries(hostNamespaces))
-      if (getBool(spec, field)) at.forbidden(reportedName, userNamespaceMessage);
-    noVolumeDevices(spec, at);
+      if (getBool(spec, field)) ctx.forbidden(reportedName, userNamespaceMessage);
+    noVolumeDevices(spec, ctx);
   }),
   { securityContext: podContext },
 );
 
-const checkEscalation: ObjectValidator = (context, at) => {
+const checkEscalation: ObjectValidator = (context, ctx) => {
   if (getOptionalBool(context, 'allowPrivilegeEscalation') !== false) return;
   const conflict = 'cannot set `allowPrivilegeEscalation` to false and';
-  if (getBool(context, 'privileged')) at.invalid('', context, `${conflict} \`privileged\` to true`);
+  if (getBool(context, 'privileged'))
+    ctx.invalid('', context, `${conflict} \`privileged\` to true`);
   if (getStrings(context, 'capabilities', 'add').includes('CAP_SYS_ADMIN'))
-    at.invalid('', context, `${conflict} \`capabilities.Add\` CAP_SYS_ADMIN`);
+    ctx.invalid('', context, `${conflict} \`capabilities.Add\` CAP_SYS_ADMIN`);
 };
 
-const procMount: FieldValidator<PodScope> = (value, at) => {
-  if (value === 'Unmasked' && getOptionalBool(at.scope.spec, 'hostUsers') !== false)
-    at.invalid('', value, '`hostUsers` must be false to use `Unmasked`');
+const procMount: FieldValidator<PodScope> = (value, ctx) => {
+  if (value === 'Unmasked' && getOptionalBool(ctx.scope.spec, 'hostUsers') !== false)
+    ctx.invalid('', value, '`hostUsers` must be false to use `Unmasked`');
 };
 
 export const containerSecurity = objectValidator<PodScope>(
@@ -216,9 +217,9 @@ const linuxPod = objectValidator({
 /** Forbids fields that do not apply to the Pod's `os.name`. */
 export const osSpecificFields = objectValidator(
   { os: { name: mustBeNonEmpty('cannot be empty') } },
-  ifAnySet(['os'], (spec, at) => {
+  ifAnySet(['os'], (spec, ctx) => {
     const name = getString(spec, 'os', 'name');
-    if (name === 'windows') windowsPod(spec, at);
-    else if (name === 'linux') linuxPod(spec, at);
+    if (name === 'windows') windowsPod(spec, ctx);
+    else if (name === 'linux') linuxPod(spec, ctx);
   }),
 );

@@ -27,11 +27,11 @@ const claimSources = ['resourceClaimName', 'resourceClaimTemplateName'];
 
 const resourceClaim = objectValidator(
   { name: mustBeNonEmpty(firstError(unique, dnsLabel)) },
-  (claim, at) => {
+  (claim, ctx) => {
     const count = claimSources.filter((field) => isSet(claim, field)).length;
     const names = claimSources.map((field) => `\`${field}\``);
-    if (count > 1) at.invalid('', claim, `at most one of ${names.join(' or ')} may be specified`);
-    if (count === 0) at.invalid('', claim, `must specify one of: ${names.join(', ')}`);
+    if (count > 1) ctx.invalid('', claim, `at most one of ${names.join(' or ')} may be specified`);
+    if (count === 0) ctx.invalid('', claim, `must specify one of: ${names.join(', ')}`);
   },
   { resourceClaimName: ifSet(subdomain), resourceClaimTemplateName: ifSet(subdomain) },
 );
@@ -63,19 +63,19 @@ const remainingFields = objectValidator<PodScope>(
 const collectNames = (items: readonly JsonObject[]): ReadonlySet<string> =>
   new Set(items.map((item) => getString(item, 'name')).filter((name) => name !== ''));
 
-const checkSpecFields: ObjectValidator<PodIdentity> = (spec, at) => {
-  const volumes = checkVolumes(spec, at);
-  at.check('resourceClaims', spec['resourceClaims'], resourceClaims);
+const checkSpecFields: ObjectValidator<PodIdentity> = (spec, ctx) => {
+  const volumes = checkVolumes(spec, ctx);
+  ctx.check('resourceClaims', spec['resourceClaims'], resourceClaims);
   const scope: PodScope = {
-    isPod: at.scope.isPod,
-    name: at.scope.name,
+    isPod: ctx.scope.isPod,
+    name: ctx.scope.name,
     spec,
     volumes,
     claims: collectNames(getObjects(spec, 'resourceClaims')),
     containerNames: new Set(),
     hostPorts: new Set(),
   };
-  remainingFields(spec, at.with(scope));
+  remainingFields(spec, ctx.with(scope));
 };
 
 export const podSpec = objectValidator(

@@ -36,8 +36,8 @@ const withScope = <Scope>(
   derive: (spec: SpecScope) => Scope,
   validator: FieldValidator<Scope>,
 ): FieldValidator<SpecScope> =>
-  ifSet((value, at: ValidationContext<SpecScope>) => {
-    validator(value, at.with(derive(at.scope)));
+  ifSet((value, ctx: ValidationContext<SpecScope>) => {
+    validator(value, ctx.with(derive(ctx.scope)));
   });
 
 type Named = ReadonlyMap<string, JsonObject>;
@@ -52,10 +52,10 @@ const itemsOf =
     return items;
   };
 
-const knownClaim: FieldValidator<Named> = (value, at) => {
+const knownClaim: FieldValidator<Named> = (value, ctx) => {
   const name = asString(value);
-  if (!at.scope.has(name))
-    at.invalid('', name, 'must match the name of an entry in `spec.resourceClaims`');
+  if (!ctx.scope.has(name))
+    ctx.invalid('', name, 'must match the name of an entry in `spec.resourceClaims`');
 };
 
 const claimStatus = objectValidator({
@@ -64,28 +64,28 @@ const claimStatus = objectValidator({
 });
 
 /** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
-const requestMapping = objectValidator<Named>((mapping, at) => {
+const requestMapping = objectValidator<Named>((mapping, ctx) => {
   const [name, resource] = [
     getString(mapping, 'containerName'),
     getString(mapping, 'resourceName'),
   ];
-  const container = at.scope.get(name);
+  const container = ctx.scope.get(name);
   if (container === undefined)
-    at.invalid(
+    ctx.invalid(
       'containerName',
       name,
       'must match the name of an entry in spec.initContainers.name or spec.containers.name',
     );
   else if (!isSet(container, 'resources', 'requests', resource))
-    at.invalid(
+    ctx.invalid(
       'resourceName',
       resource,
       'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
     );
-  at.check('requestName', mapping['requestName'], dnsLabel);
-  if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, at))
+  ctx.check('requestName', mapping['requestName'], dnsLabel);
+  if (isRepeated(`${name}\n${resource}\n${getString(mapping, 'requestName')}`, ctx))
     for (const field of ['containerName', 'resourceName', 'requestName'])
-      at.duplicate(field, getString(mapping, field));
+      ctx.duplicate(field, getString(mapping, field));
 });
 
 const id = between(0, 2 ** 31 - 1);
@@ -108,22 +108,22 @@ function isRequested(container: JsonObject, name: string): boolean {
 
 const containerStatus = objectValidator<Named>(
   { user },
-  ifAnySet(['allocatedResourcesStatus'], (status, at) => {
-    const container = at.scope.get(getString(status, 'name'));
-    at.each(
+  ifAnySet(['allocatedResourcesStatus'], (status, ctx) => {
+    const container = ctx.scope.get(getString(status, 'name'));
+    ctx.each(
       'allocatedResourcesStatus',
       getObjects(status, 'allocatedResourcesStatus'),
-      (resourceStatus, at) => {
+      (resourceStatus, ctx) => {
         const name = getString(resourceStatus, 'name');
         if (container !== undefined && !isRequested(container, name))
-          at.invalid(
+          ctx.invalid(
             'name',
             name,
             name.startsWith('claim:')
               ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
               : "must match one of the container's resource requests",
           );
-        at.check('resources', resourceStatus['resources'], health);
+        ctx.check('resources', resourceStatus['resources'], health);
       },
     );
   }),
@@ -145,6 +145,6 @@ const statusReferences = objectValidator<SpecScope>({
   initContainerStatuses: withScope(itemsOf('initContainers'), list(containerStatus)),
 });
 
-export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, at) => {
-  at.with(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);
+export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, ctx) => {
+  ctx.with(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);
 };

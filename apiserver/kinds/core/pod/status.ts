@@ -48,9 +48,9 @@ function copyIfSet(key: string, next: JsonObject, old: JsonObject | undefined): 
 /** These errors use kube-apiserver's path, `metadata.conditions[i].Type`. */
 const conditionTypes = objectValidator({
   conditions: list(
-    objectValidator((condition, at) => {
+    objectValidator((condition, ctx) => {
       if (!systemConditions.has(getString(condition, 'type')))
-        at.check('Type', condition['type'], qualifiedName);
+        ctx.check('Type', condition['type'], qualifiedName);
     }),
   ),
 });
@@ -58,17 +58,17 @@ const conditionTypes = objectValidator({
 /** Validates `podIPs` and `hostIPs`, which may have one address per IP family. */
 const addresses = ifSet(
   list(
-    objectValidator((item, at) => {
-      ip(item['ip'], at);
-      if (isRepeated(item['ip'], at)) at.duplicate('', { ip: getString(item, 'ip') });
+    objectValidator((item, ctx) => {
+      ip(item['ip'], ctx);
+      if (isRepeated(item['ip'], ctx)) ctx.duplicate('', { ip: getString(item, 'ip') });
     }),
   ),
-  (value, at) => {
+  (value, ctx) => {
     const ips = getObjects({ value: value ?? null }, 'value').map((item) => getString(item, 'ip'));
     if (ips.length < 2) return;
     const families = new Set(ips.map((address) => parseIp(address)?.family));
     if (families.size < ips.length)
-      at.invalid(
+      ctx.invalid(
         '',
         ips.map((address) => ({ ip: address })),
         'may specify no more than one IP for each IP family',
@@ -79,27 +79,27 @@ const addresses = ifSet(
 const generation = atLeast(0, 'must be a non-negative integer');
 const checkQosClassUnchanged = immutableFields('status.qosClass');
 
-export const checkPodStatus: ObjectValidator<KubeObject> = (pod, at) => {
+export const checkPodStatus: ObjectValidator<KubeObject> = (pod, ctx) => {
   const status = getObject(pod, 'status') ?? {};
-  const before = getObject(at.scope, 'status') ?? {};
-  at.check('metadata', status, conditionTypes);
+  const before = getObject(ctx.scope, 'status') ?? {};
+  ctx.check('metadata', status, conditionTypes);
   const nominated = getString(status, 'nominatedNodeName');
   const isNewlyNominated = nominated !== '' && nominated !== getString(before, 'nominatedNodeName');
-  if (isNewlyNominated) at.check('status.nominatedNodeName', nominated, subdomain);
-  if (isNewlyNominated && getString(at.scope, 'spec', 'nodeName') !== '')
-    at.forbidden(
+  if (isNewlyNominated) ctx.check('status.nominatedNodeName', nominated, subdomain);
+  if (isNewlyNominated && getString(ctx.scope, 'spec', 'nodeName') !== '')
+    ctx.forbidden(
       'status.nominatedNodeName',
       'may not be set on pods that are already bound to a node',
     );
-  checkQosClassUnchanged(pod, at);
-  at.check('status', status, checkTransitions);
-  at.check('status.observedGeneration', status['observedGeneration'], generation);
-  checkStatusReferences(pod, at);
-  at.check('status.podIPs', status['podIPs'], addresses);
-  at.check('status.hostIPs', status['hostIPs'], addresses);
+  checkQosClassUnchanged(pod, ctx);
+  ctx.check('status', status, checkTransitions);
+  ctx.check('status.observedGeneration', status['observedGeneration'], generation);
+  checkStatusReferences(pod, ctx);
+  ctx.check('status.podIPs', status['podIPs'], addresses);
+  ctx.check('status.hostIPs', status['hostIPs'], addresses);
   const [first] = getObjects(status, 'hostIPs');
   if (first !== undefined && getString(first, 'ip') !== getString(status, 'hostIP'))
-    at.invalid('status.hostIPs[0].ip', getString(first, 'ip'), 'must be equal to `hostIP`');
+    ctx.invalid('status.hostIPs[0].ip', getString(first, 'ip'), 'must be equal to `hostIP`');
 };
 
 const statusLists = [
@@ -109,10 +109,10 @@ const statusLists = [
 ] as const;
 
 /** A terminated container must stay terminated, unless a restart policy or rule restarts it. */
-const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
-  const spec = getObject(at.scope, 'spec');
+const checkTransitions: ObjectValidator<KubeObject> = (status, ctx) => {
+  const spec = getObject(ctx.scope, 'spec');
   for (const [list, field] of statusLists) {
-    const before = getObjects(at.scope, 'status', list);
+    const before = getObjects(ctx.scope, 'status', list);
     if (!before.some(isTerminated)) continue;
     const isEphemeral = field === 'ephemeralContainers';
     if (!isEphemeral && mayRestartAllContainers(spec)) continue;
@@ -123,14 +123,14 @@ const checkTransitions: ObjectValidator<KubeObject> = (status, at) => {
         .filter((each) => !isTerminated(each))
         .map(nameOf),
     );
-    at.each(list, before, (old) => {
+    ctx.each(list, before, (old) => {
       if (!isTerminated(old) || !revived.has(nameOf(old))) return;
       const exitCode = getInt(old, 'state', 'terminated', 'exitCode');
       const container = containers.get(nameOf(old)) ?? {};
       // As in kube-apiserver, an init container's own policy counts only if it is a sidecar.
       const hasOwnPolicy = field === 'containers' || isSidecar(container);
       if (!isRestarted(hasOwnPolicy ? container : {}, podPolicy, exitCode))
-        at.forbidden('state', 'may not be transitioned to non-terminated state');
+        ctx.forbidden('state', 'may not be transitioned to non-terminated state');
     });
   }
 };

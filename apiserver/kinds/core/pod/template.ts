@@ -24,8 +24,8 @@ const templateMeta = objectValidator(
 export const podTemplateSpec = mustBeSet(
   objectValidator(
     templateMeta,
-    (template, at) => {
-      at.with(templateIdentity).check('spec', template['spec'], struct(podSpec));
+    (template, ctx) => {
+      ctx.with(templateIdentity).check('spec', template['spec'], struct(podSpec));
     },
     annotationsMatchFields,
     {

@@ -63,22 +63,22 @@ const isGated = (spec: JsonObject): boolean => getObjects(spec, 'schedulingGates
 
 const sameCount =
   (field: string): SpecValidator =>
-  (spec, at) => {
-    if (getObjects(spec, field).length !== getObjects(at.scope, field).length)
-      at.forbidden(field, 'pod updates may not add or remove containers');
+  (spec, ctx) => {
+    if (getObjects(spec, field).length !== getObjects(ctx.scope, field).length)
+      ctx.forbidden(field, 'pod updates may not add or remove containers');
   };
 
 const images = objectValidator({ image: mustBeNonEmpty(noSurroundingWhitespace) });
 
 const deadline = 'activeDeadlineSeconds';
-const checkDeadlineNotIncreased: SpecValidator = (spec, at) => {
-  const before = getOptionalInt(at.scope, deadline);
+const checkDeadlineNotIncreased: SpecValidator = (spec, ctx) => {
+  const before = getOptionalInt(ctx.scope, deadline);
   if (before !== undefined && getInt(spec, deadline) > before)
-    at.invalid(deadline, spec[deadline], 'must be less than or equal to previous value');
+    ctx.invalid(deadline, spec[deadline], 'must be less than or equal to previous value');
 };
-const checkDeadlineNotRemoved: SpecValidator = (spec, at) => {
-  if (isSet(at.scope, deadline) && !isSet(spec, deadline))
-    at.invalid(deadline, null, 'must not update from a positive integer to nil value');
+const checkDeadlineNotRemoved: SpecValidator = (spec, ctx) => {
+  if (isSet(ctx.scope, deadline) && !isSet(spec, deadline))
+    ctx.invalid(deadline, null, 'must not update from a positive integer to nil value');
 };
 
 /**
@@ -96,32 +96,32 @@ function tolerationKey(item: JsonObject): string {
 
 const tolerations = list(toleration);
 
-const checkTolerationsRetained: SpecValidator = (spec, at) => {
+const checkTolerationsRetained: SpecValidator = (spec, ctx) => {
   const current = new Set(getObjects(spec, 'tolerations').map(tolerationKey));
-  if (!getObjects(at.scope, 'tolerations').every((item) => current.has(tolerationKey(item))))
-    at.forbidden(
+  if (!getObjects(ctx.scope, 'tolerations').every((item) => current.has(tolerationKey(item))))
+    ctx.forbidden(
       'tolerations',
       'existing toleration can not be modified except its tolerationSeconds',
     );
-  else at.check('tolerations', spec['tolerations'], tolerations);
+  else ctx.check('tolerations', spec['tolerations'], tolerations);
 };
 
-const checkNoGateAdded: SpecValidator = (spec, at) => {
+const checkNoGateAdded: SpecValidator = (spec, ctx) => {
   const before = new Set(
-    getObjects(at.scope, 'schedulingGates').map((gate) => getString(gate, 'name')),
+    getObjects(ctx.scope, 'schedulingGates').map((gate) => getString(gate, 'name')),
   );
-  at.each('schedulingGates', getObjects(spec, 'schedulingGates'), (gate) => {
+  ctx.each('schedulingGates', getObjects(spec, 'schedulingGates'), (gate) => {
     const name = getString(gate, 'name');
     if (!before.has(name))
-      at.forbidden('name', `only deletion is allowed, but found new scheduling gate '${name}'`);
+      ctx.forbidden('name', `only deletion is allowed, but found new scheduling gate '${name}'`);
   });
 };
 
-const checkNodeSelectorAdditive: SpecValidator = (spec, at) => {
+const checkNodeSelectorAdditive: SpecValidator = (spec, ctx) => {
   const next = getStringMap(spec, 'nodeSelector');
-  const before = Object.entries(getStringMap(at.scope, 'nodeSelector'));
-  if (isGated(at.scope) && before.some(([key, value]) => ownValue(next, key) !== value))
-    at.invalid(
+  const before = Object.entries(getStringMap(ctx.scope, 'nodeSelector'));
+  if (isGated(ctx.scope) && before.some(([key, value]) => ownValue(next, key) !== value))
+    ctx.invalid(
       'nodeSelector',
       spec['nodeSelector'] ?? null,
       'only additions to spec.nodeSelector are allowed (no mutations or deletions)',
@@ -139,21 +139,21 @@ const getRequiredTerms = (spec: JsonObject): readonly JsonObject[] =>
  * Terms are ORed and their requirements are ANDed, so adding requirements can only match fewer
  * nodes.
  */
-const checkAffinityNarrowed: SpecValidator = (spec, at) => {
-  const before = getRequiredTerms(at.scope);
-  if (before.length === 0 || !isGated(at.scope)) return;
+const checkAffinityNarrowed: SpecValidator = (spec, ctx) => {
+  const before = getRequiredTerms(ctx.scope);
+  if (before.length === 0 || !isGated(ctx.scope)) return;
   const next = getRequiredTerms(spec);
   const field = `affinity.${requiredAffinityPath.join('.')}.nodeSelectorTerms`;
   if (next.length !== before.length)
-    at.invalid(
+    ctx.invalid(
       field,
       next.length === 0 ? null : next.map(toGoTerm),
       'no additions/deletions to non-empty NodeSelectorTerms list are allowed',
     );
   else
-    at.each(field, next, (term, _at, index) => {
+    ctx.each(field, next, (term, _at, index) => {
       if (!isNarrower(term, before[index] ?? {}))
-        at.invalid('', toGoTerm(term), 'only additions are allowed (no mutations or deletions)');
+        ctx.invalid('', toGoTerm(term), 'only additions are allowed (no mutations or deletions)');
     });
 };
 
@@ -185,9 +185,9 @@ const toGoRequirements = (value: Json | undefined): Json =>
         Values: item['values'] ?? null,
       }));
 
-const checkNoOtherChanges: SpecValidator = (spec, at) => {
-  const diff = formatDiff(at.scope, spec, isGated(at.scope) ? mutableWhileGated : mutableFields);
-  if (diff !== '') at.forbidden('', `${immutableSpecMessage}\n${diff}`);
+const checkNoOtherChanges: SpecValidator = (spec, ctx) => {
+  const diff = formatDiff(ctx.scope, spec, isGated(ctx.scope) ? mutableWhileGated : mutableFields);
+  if (diff !== '') ctx.forbidden('', `${immutableSpecMessage}\n${diff}`);
 };
 
 const checkSpec = shortCircuit<JsonObject>(
@@ -205,8 +205,10 @@ const checkSpec = shortCircuit<JsonObject>(
 );
 
 /** Validates changes to the spec. Metadata is validated generically for all kinds. */
-export const checkPodUpdate: ObjectValidator<KubeObject> = (pod, at) => {
-  at.with(getObject(at.scope, 'spec') ?? {}).check('spec', getObject(pod, 'spec') ?? {}, checkSpec);
+export const checkPodUpdate: ObjectValidator<KubeObject> = (pod, ctx) => {
+  ctx
+    .with(getObject(ctx.scope, 'spec') ?? {})
+    .check('spec', getObject(pod, 'spec') ?? {}, checkSpec);
 };
 
 /** These annotations are immutable, because the kubelet reads them only once. */
@@ -216,14 +218,14 @@ const immutableAnnotations = [
 ];
 
 /** Applies to every update of a Pod, including status updates. */
-export const checkAnnotationsUpdate: ObjectValidator<KubeObject> = (pod, at) => {
-  const before = getStringMap(at.scope, 'metadata', 'annotations');
+export const checkAnnotationsUpdate: ObjectValidator<KubeObject> = (pod, ctx) => {
+  const before = getStringMap(ctx.scope, 'metadata', 'annotations');
   const next = getStringMap(pod, 'metadata', 'annotations');
   for (const key of new Set([...Object.keys(before), ...Object.keys(next)])) {
     const match = immutableAnnotations.find(({ has }) => has(key));
     const old = ownValue(before, key);
     if (match === undefined || old === ownValue(next, key)) continue;
     const change = old === undefined ? 'add' : 'remove or update';
-    at.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${match.what}`);
+    ctx.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${match.what}`);
   }
 };

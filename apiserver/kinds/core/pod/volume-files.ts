@@ -17,18 +17,18 @@ export const keyToPath = objectValidator({
 
 export const downwardFile = objectValidator(
   { path: [mustBeNonEmpty(), localPath], fieldRef: volumeDownwardRefs.fieldRef },
-  (file, at) => {
+  (file, ctx) => {
     const isField = isSet(file, 'fieldRef');
     const isResource = isSet(file, 'resourceFieldRef');
     if (isField && isResource)
-      at.invalid(
+      ctx.invalid(
         '',
         'resource',
         'fieldRef and resourceFieldRef can not be specified simultaneously',
       );
     else if (isResource)
-      at.check('resourceFieldRef', file['resourceFieldRef'], volumeDownwardRefs.resourceFieldRef);
-    else if (!isField) at.required('', 'one of fieldRef and resourceFieldRef is required');
+      ctx.check('resourceFieldRef', file['resourceFieldRef'], volumeDownwardRefs.resourceFieldRef);
+    else if (!isField) ctx.required('', 'one of fieldRef and resourceFieldRef is required');
   },
   { mode: fileMode },
 );

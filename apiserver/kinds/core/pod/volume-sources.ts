@@ -48,57 +48,58 @@ const initiator = format((value) => {
 
 const iscsi = objectValidator(
   { targetPortal: mustBeNonEmpty(), iqn: mustBeNonEmpty(initiator), lun },
-  (source, at) => {
+  (source, ctx) => {
     const usesSecret = getBool(source, 'chapAuthDiscovery') || getBool(source, 'chapAuthSession');
-    if (usesSecret && !isSet(source, 'secretRef')) at.required('secretRef');
+    if (usesSecret && !isSet(source, 'secretRef')) ctx.required('secretRef');
   },
   { initiatorName: ifSet(reportAs('initiatorname', initiator)) },
 );
 
-const checkFibreChannel: ObjectValidator = (source, at) => {
+const checkFibreChannel: ObjectValidator = (source, ctx) => {
   const targets = getStrings(source, 'targetWWNs');
   const ids = getStrings(source, 'wwids');
   if (targets.length === 0 && ids.length === 0)
-    at.required('targetWWNs', 'must specify either targetWWNs or wwids, but not both');
+    ctx.required('targetWWNs', 'must specify either targetWWNs or wwids, but not both');
   if (targets.length > 0 && ids.length > 0)
-    at.invalid(
+    ctx.invalid(
       'targetWWNs',
       [...targets],
       'targetWWNs and wwids can not be specified simultaneously',
     );
-  if (targets.length > 0) targetLun(source, at);
+  if (targets.length > 0) targetLun(source, ctx);
 };
 const targetLun = objectValidator({
   lun: mustBeSet('lun is required if targetWWNs is specified', lun),
 });
 
-const checkDataset: ObjectValidator = (source, at) => {
+const checkDataset: ObjectValidator = (source, ctx) => {
   const name = getString(source, 'datasetName');
   const uuid = getString(source, 'datasetUUID');
-  if (name === '' && uuid === '') at.required('', 'one of datasetName and datasetUUID is required');
+  if (name === '' && uuid === '')
+    ctx.required('', 'one of datasetName and datasetUUID is required');
   if (name !== '' && uuid !== '')
-    at.invalid('', 'resource', 'datasetName and datasetUUID can not be specified simultaneously');
-  if (name.includes('/')) at.invalid('datasetName', name, "must not contain '/'");
+    ctx.invalid('', 'resource', 'datasetName and datasetUUID can not be specified simultaneously');
+  if (name.includes('/')) ctx.invalid('datasetName', name, "must not contain '/'");
 };
 
-const checkRegistry: ObjectValidator = (source, at) => {
+const checkRegistry: ObjectValidator = (source, ctx) => {
   const pairs = 'must be a host:port pair or multiple pairs separated by commas';
   const registry = getString(source, 'registry');
-  if (registry === '') at.required('registry', pairs);
+  if (registry === '') ctx.required('registry', pairs);
   else if (getString(source, 'tenant').length >= 65)
-    at.required('tenant', 'must be a UUID and may not exceed a length of 64 characters');
+    ctx.required('tenant', 'must be a UUID and may not exceed a length of 64 characters');
   else
     for (const pair of registry.split(',')) {
-      if (at.isFull) return;
-      if (!/^(?:[^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair)) at.invalid('registry', registry, pairs);
+      if (ctx.isFull) return;
+      if (!/^(?:[^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair)) ctx.invalid('registry', registry, pairs);
     }
 };
 
-const checkFlexOptions: ObjectValidator = (source, at) => {
+const checkFlexOptions: ObjectValidator = (source, ctx) => {
   for (const key of Object.keys(getStringMap(source, 'options'))) {
     const namespace = `.${(key.split('/', 1)[0] ?? '').toLowerCase()}`;
     if (namespace.endsWith('.kubernetes.io') || namespace.endsWith('.k8s.io'))
-      at.invalid(`options[${key}]`, key, 'kubernetes.io and k8s.io namespaces are reserved');
+      ctx.invalid(`options[${key}]`, key, 'kubernetes.io and k8s.io namespaces are reserved');
   }
 };
 
@@ -116,12 +117,12 @@ const azureDisks = {
   ],
 } as const;
 
-const checkAzureUri: ObjectValidator = (source, at) => {
+const checkAzureUri: ObjectValidator = (source, ctx) => {
   if (!isSet(source, 'kind')) return;
   const uri = getString(source, 'diskURI');
   const [prefix, uriFormat] =
     azureDisks[getString(source, 'kind') === 'Managed' ? 'managed' : 'blob'];
-  if (!uri.startsWith(prefix)) at.unsupported('diskURI', uri, [uriFormat]);
+  if (!uri.startsWith(prefix)) ctx.unsupported('diskURI', uri, [uriFormat]);
 };
 
 const monitors = mustBeNonEmpty();

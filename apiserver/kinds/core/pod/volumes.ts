@@ -31,10 +31,10 @@ const { cinder, storageos } = sourcesWithSecret(objectValidator({ name: mustBeNo
 
 /** Listed in the order in which kube-apiserver checks them. */
 const sources = {
-  emptyDir: objectValidator((source, at) => {
+  emptyDir: objectValidator((source, ctx) => {
     const limit = asQuantity(source['sizeLimit']);
     if (limit !== undefined && isNegative(limit))
-      at.forbidden('sizeLimit', 'SizeLimit field must be a valid resource quantity');
+      ctx.forbidden('sizeLimit', 'SizeLimit field must be a valid resource quantity');
   }),
   hostPath: shared.hostPath,
   gitRepo: objectValidator({ repository: mustBeNonEmpty(), directory: descendingPath }),
@@ -80,21 +80,21 @@ const maxIscsiTargetLength = 64;
 
 const volume = objectValidator<PodIdentity>(
   exactlyOneOf(sources, volumeSourceMessages),
-  ifAnySet(['iscsi', 'ephemeral', 'image'], (volume, at) => {
+  ifAnySet(['iscsi', 'ephemeral', 'image'], (volume, ctx) => {
     const name = getString(volume, 'name');
     const iscsi = getObject(volume, 'iscsi');
     const target = `${name}:${getString(iscsi, 'targetPortal')}`;
     if (isSet(iscsi, 'initiatorName') && Buffer.byteLength(target) > maxIscsiTargetLength)
-      at.invalid(
+      ctx.invalid(
         'name',
         name,
         'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.',
       );
-    const pvcName = `${at.scope.name}-${name}`;
-    if (isSet(volume, 'ephemeral') && at.scope.name !== '' && name !== '')
+    const pvcName = `${ctx.scope.name}-${name}`;
+    if (isSet(volume, 'ephemeral') && ctx.scope.name !== '' && name !== '')
       for (const detail of isDns1123Subdomain(pvcName))
-        at.invalid('name', name, `PVC name ${JSON.stringify(pvcName)}: ${detail}`);
-    if (at.scope.isPod) at.check('image', volume['image'], podImage);
+        ctx.invalid('name', name, `PVC name ${JSON.stringify(pvcName)}: ${detail}`);
+    if (ctx.scope.isPod) ctx.check('image', volume['image'], podImage);
   }),
   { name: mustBeNonEmpty(dnsLabel) },
 );
@@ -103,26 +103,26 @@ const podImage = objectValidator({ reference: mustBeNonEmpty() });
 /** Validates the volumes and returns the valid ones, which mounts may refer to. */
 export function checkVolumes(
   spec: JsonObject,
-  at: ValidationContext<PodIdentity>,
+  ctx: ValidationContext<PodIdentity>,
 ): Map<string, JsonObject> {
   const usable = new Map<string, JsonObject>();
   const volumes = getObjects(spec, 'volumes');
   if (volumes.length === 0) return usable;
-  const podName = at.scope.name;
+  const podName = ctx.scope.name;
   const ephemeralPvcNames = new Set(
     volumes
       .filter((volume) => podName !== '' && isSet(volume, 'ephemeral'))
       .map((volume) => `${podName}-${getString(volume, 'name')}`),
   );
-  at.each('volumes', volumes, (item) => {
+  ctx.each('volumes', volumes, (item) => {
     const name = getString(item, 'name');
-    const before = at.errors.length;
-    volume(item, at);
-    if (usable.has(name)) at.duplicate('name', name);
-    if (at.errors.length === before) usable.set(name, item);
+    const before = ctx.errors.length;
+    volume(item, ctx);
+    if (usable.has(name)) ctx.duplicate('name', name);
+    if (ctx.errors.length === before) usable.set(name, item);
     const pvcName = getString(item, 'persistentVolumeClaim', 'claimName');
     if (ephemeralPvcNames.has(pvcName))
-      at.invalid(
+      ctx.invalid(
         'persistentVolumeClaim.claimName',
         pvcName,
         'must not reference a PVC that gets created for an ephemeral volume',

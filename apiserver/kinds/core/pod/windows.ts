@@ -60,38 +60,38 @@ interface Counts {
 
 const countContainers = objectValidator(
   allContainers(
-    objectValidator<Counts>((container, at) => {
-      const { podHostProcess } = at.scope;
+    objectValidator<Counts>((container, ctx) => {
+      const { podHostProcess } = ctx.scope;
       const containerHostProcess = getHostProcess(container);
       if (
         podHostProcess !== undefined &&
         containerHostProcess !== undefined &&
         containerHostProcess !== podHostProcess
       )
-        at.invalid(
+        ctx.invalid(
           'securityContext.windowsOptions.hostProcess',
           containerHostProcess,
           `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`,
         );
-      at.scope.containers++;
-      if (containerHostProcess ?? podHostProcess ?? false) at.scope.hostProcesses++;
+      ctx.scope.containers++;
+      if (containerHostProcess ?? podHostProcess ?? false) ctx.scope.hostProcesses++;
     }),
   ),
 );
 
 /** Either all containers or none must be HostProcess containers, and they require `hostNetwork`. */
-export const checkHostProcess: ObjectValidator = (spec, at) => {
+export const checkHostProcess: ObjectValidator = (spec, ctx) => {
   const counts: Counts = { podHostProcess: getHostProcess(spec), hostProcesses: 0, containers: 0 };
-  countContainers(spec, at.with(counts));
+  countContainers(spec, ctx.with(counts));
   if (counts.hostProcesses === 0) return;
   if (counts.hostProcesses !== counts.containers)
-    at.invalid(
+    ctx.invalid(
       '',
       '',
       'If pod contains any hostProcess containers then all containers must be HostProcess containers',
     );
   if (!getBool(spec, 'hostNetwork'))
-    at.invalid(
+    ctx.invalid(
       'hostNetwork',
       false,
       'hostNetwork must be true if pod contains any hostProcess containers',

@@ -12,18 +12,18 @@ import * as shape from './type-predicates.js';
 const maxClusterIps = 2;
 const listValidators = { address: list(ip), family: list(unique) };
 
-export const checkClusterIpFields: ObjectValidator = (spec, at) => {
-  checkPrimaryClusterIp(spec, at);
-  at.check('ipFamilies', spec['ipFamilies'], listValidators.family);
+export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
+  checkPrimaryClusterIp(spec, ctx);
+  ctx.check('ipFamilies', spec['ipFamilies'], listValidators.family);
   const addresses = [...getStrings(spec, 'clusterIPs')];
   const reject = (detail: string): void => {
-    at.invalid('clusterIPs', addresses, detail);
+    ctx.invalid('clusterIPs', addresses, detail);
   };
   if (addresses[0] === 'None') {
     if (addresses.length > 1) reject(`'None' must be the first and only value`);
     return;
   }
-  at.check('clusterIPs', addresses, listValidators.address);
+  ctx.check('clusterIPs', addresses, listValidators.address);
   if (addresses.length > maxClusterIps) reject(`may only hold up to ${maxClusterIps} values`);
   const areAllValid = addresses.every((address) => parseIp(address) !== undefined);
   if (areAllValid && addresses.length > 1 && new Set(addresses.map(shape.getIpFamily)).size === 1)
@@ -32,7 +32,7 @@ export const checkClusterIpFields: ObjectValidator = (spec, at) => {
     const address = addresses[index];
     if (address === undefined || parseIp(address) === undefined) continue;
     if (shape.getIpFamily(address) !== family)
-      at.invalid(
+      ctx.invalid(
         `clusterIPs[${index}]`,
         address,
         `expected an ${family} value as indicated by \`ipFamilies[${index}]\``,
@@ -41,24 +41,24 @@ export const checkClusterIpFields: ObjectValidator = (spec, at) => {
 };
 
 /** `clusterIP` must mirror `clusterIPs[0]`, for clients that predate dual-stack. */
-function checkPrimaryClusterIp(spec: JsonObject, at: ValidationContext): void {
+function checkPrimaryClusterIp(spec: JsonObject, ctx: ValidationContext): void {
   const address = getString(spec, 'clusterIP');
   const addresses = [...getStrings(spec, 'clusterIPs')];
   if (address === '' && addresses.length > 0)
-    at.invalid('clusterIPs', addresses, 'must be empty when `clusterIP` is not specified');
+    ctx.invalid('clusterIPs', addresses, 'must be empty when `clusterIP` is not specified');
   if (address === '') return;
-  if (addresses.length === 0) at.required('clusterIPs');
+  if (addresses.length === 0) ctx.required('clusterIPs');
   else if (addresses[0] !== address)
-    at.invalid('clusterIPs', addresses, 'first value must match `clusterIP`');
+    ctx.invalid('clusterIPs', addresses, 'first value must match `clusterIP`');
 }
 
 /**
  * Skipped if the new values are invalid in themselves or conflict with `ipFamilyPolicy`, so that
  * only those errors are reported.
  */
-export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, at) => {
+export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, ctx) => {
   const spec = shape.getServiceSpec(service);
-  const old = shape.getServiceSpec(at.scope);
+  const old = shape.getServiceSpec(ctx.scope);
   if (shape.isExternalName(spec) || shape.isExternalName(old)) return;
   const scratch = new ValidationContext(undefined);
   checkClusterIpFields(spec, scratch);
@@ -69,7 +69,7 @@ export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, at) =
   const addresses = [...getStrings(spec, 'clusterIPs')];
   if (!isHeadless || !wasHeadless)
     for (const index of changedIndexes(addresses, getStrings(old, 'clusterIPs')))
-      at.invalid(`spec.clusterIPs[${index}]`, addresses, immutableMessage);
+      ctx.invalid(`spec.clusterIPs[${index}]`, addresses, immutableMessage);
   if (isHeadless || wasHeadless) return;
   const specified = getStrings(spec, 'ipFamilies');
   const families = specified.length === 0 ? addresses.map(shape.getIpFamily) : [...specified];
@@ -77,7 +77,7 @@ export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, at) =
   // If the number of families changed, kube-apiserver shows the addresses instead.
   const reportedValue = families.length === before.length ? families : addresses;
   if (changedIndexes(families, before).length > 0)
-    at.invalid('spec.ipFamilies[0]', reportedValue, immutableMessage);
+    ctx.invalid('spec.ipFamilies[0]', reportedValue, immutableMessage);
 };
 
 const immutableMessage = 'may not change once set';

@@ -27,10 +27,10 @@ export function initIpFamilies(
   { families: configured }: ClusterIpFamilies,
 ): FieldError[] {
   if (old !== undefined && isUnchangedPreferDualStack(spec, old)) return [];
-  const at = new ValidationContext(undefined, 'spec');
-  checkIpFamilyPolicy(spec, old, at);
-  const families = requestedFamilies(spec, configured, at);
-  if (at.errors.length > 0) return at.errors;
+  const ctx = new ValidationContext(undefined, 'spec');
+  checkIpFamilyPolicy(spec, old, ctx);
+  const families = requestedFamilies(spec, configured, ctx);
+  if (ctx.errors.length > 0) return ctx.errors;
   const policy = effectivePolicy(spec);
   const [first = configured[0] ?? 'IPv4', second] = families;
   const other = first === 'IPv4' ? 'IPv6' : 'IPv4';
@@ -39,8 +39,8 @@ export function initIpFamilies(
   const all = second === undefined && !hasOther ? [first] : [first, second ?? other];
   spec['ipFamilyPolicy'] = policy;
   spec['ipFamilies'] = all;
-  if (!isHeadlessWithoutSelector(spec)) checkConfigured(policy, all, configured, at);
-  return at.errors;
+  if (!isHeadlessWithoutSelector(spec)) checkConfigured(policy, all, configured, ctx);
+  return ctx.errors;
 }
 
 /**
@@ -60,11 +60,11 @@ const lists = [
 export function checkIpFamilyPolicy(
   spec: JsonObject,
   old: JsonObject | undefined,
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   const policy = effectivePolicy(spec);
   const reject = (detail: string): void => {
-    at.invalid('ipFamilyPolicy', policy, detail);
+    ctx.invalid('ipFamilyPolicy', policy, detail);
   };
   for (const { field, released, several } of lists) {
     const count = getStrings(spec, field).length;
@@ -82,7 +82,7 @@ export function checkIpFamilyPolicy(
 function requestedFamilies(
   spec: JsonObject,
   configured: readonly IpFamily[],
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): string[] {
   const families = [...getStrings(spec, 'ipFamilies')];
   const addresses = shape.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
@@ -91,7 +91,7 @@ function requestedFamilies(
     const family = shape.getIpFamily(address);
     if (configured.includes(family)) families.push(family);
     else
-      at.invalid(
+      ctx.invalid(
         `clusterIPs[${index}]`,
         [...addresses],
         `${family} is not configured on this cluster`,
@@ -104,11 +104,11 @@ function checkConfigured(
   policy: string,
   families: readonly string[],
   configured: readonly string[],
-  at: ValidationContext,
+  ctx: ValidationContext,
 ): void {
   if (policy === 'RequireDualStack' && configured.length < 2)
-    at.invalid('ipFamilyPolicy', policy, 'this cluster is not configured for dual-stack services');
+    ctx.invalid('ipFamilyPolicy', policy, 'this cluster is not configured for dual-stack services');
   for (const [index, family] of families.entries())
     if (!configured.includes(family))
-      at.invalid(`ipFamilies[${index}]`, family, 'not configured on this cluster');
+      ctx.invalid(`ipFamilies[${index}]`, family, 'not configured on this cluster');
 }

@@ -31,12 +31,12 @@ import * as shape from './type-predicates.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
-const sourceRange: FieldValidator = (value, at) => {
-  cidr(asString(value).trim(), at);
+const sourceRange: FieldValidator = (value, ctx) => {
+  cidr(asString(value).trim(), ctx);
 };
 
 /** Validates the source ranges, from the field or from the legacy annotation. */
-export const checkSourceRanges: ObjectValidator = (service, at) => {
+export const checkSourceRanges: ObjectValidator = (service, ctx) => {
   const key = 'service.beta.kubernetes.io/load-balancer-source-ranges';
   const spec = shape.getServiceSpec(service);
   const ranges = getStrings(spec, 'loadBalancerSourceRanges');
@@ -44,10 +44,10 @@ export const checkSourceRanges: ObjectValidator = (service, at) => {
   if (ranges.length === 0 && annotation === undefined) return;
   const field =
     ranges.length > 0 ? 'spec.LoadBalancerSourceRanges' : `metadata.annotations[${key}]`;
-  if (!shape.isLoadBalancer(spec)) at.forbidden(field, onlyLoadBalancer);
-  if (ranges.length > 0) at.each(field, ranges, sourceRange);
+  if (!shape.isLoadBalancer(spec)) ctx.forbidden(field, onlyLoadBalancer);
+  if (ranges.length > 0) ctx.each(field, ranges, sourceRange);
   else if (annotation?.trim() !== '')
-    for (const range of annotation?.split(',') ?? []) at.check(field, range, sourceRange);
+    for (const range of annotation?.split(',') ?? []) ctx.check(field, range, sourceRange);
 };
 
 const loadBalancerFields = objectValidator({ loadBalancerClass: ifSet(qualifiedName) });
@@ -56,8 +56,8 @@ const noLoadBalancerFields = noneOf(
   onlyLoadBalancer,
 );
 
-export const checkLoadBalancer: ObjectValidator = (spec, at) => {
-  (shape.isLoadBalancer(spec) ? loadBalancerFields : noLoadBalancerFields)(spec, at);
+export const checkLoadBalancer: ObjectValidator = (spec, ctx) => {
+  (shape.isLoadBalancer(spec) ? loadBalancerFields : noLoadBalancerFields)(spec, ctx);
 };
 
 export const notIp = stringWhere(
@@ -72,16 +72,16 @@ export const loadBalancerIngress = objectValidator({
 });
 
 const serviceIngress = list(
-  objectValidator(loadBalancerIngress, { ipMode: ifSet(oneOf('Proxy', 'VIP')) }, (ingress, at) => {
+  objectValidator(loadBalancerIngress, { ipMode: ifSet(oneOf('Proxy', 'VIP')) }, (ingress, ctx) => {
     if (isSet(ingress, 'ipMode') && getString(ingress, 'ip') === '')
-      at.forbidden('ipMode', 'may not be specified when `ip` is not set');
+      ctx.forbidden('ipMode', 'may not be specified when `ip` is not set');
   }),
 );
 
-export const checkServiceStatus: ObjectValidator = (service, at) => {
+export const checkServiceStatus: ObjectValidator = (service, ctx) => {
   const ingress = getObject(service, 'status', 'loadBalancer')?.['ingress'];
   const field = 'status.loadBalancer.ingress';
   if (isEmpty(ingress) || shape.isLoadBalancer(shape.getServiceSpec(service)))
-    at.check(field, ingress, serviceIngress);
-  else at.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
+    ctx.check(field, ingress, serviceIngress);
+  else ctx.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
 };

@@ -15,26 +15,26 @@ const portFields = objectValidator({
   appProtocol: ifSet(qualifiedName),
 });
 
-export const checkPorts: ObjectValidator = (spec, at) => {
+export const checkPorts: ObjectValidator = (spec, ctx) => {
   const ports = getObjects(spec, 'ports');
   const numbers = new Set<string>();
   const nodePorts = new Set<string>();
   const isClusterIp = getString(spec, 'type') === 'ClusterIP';
   const name = ports.length > 1 ? requiredPortName : optionalPortName;
-  at.each('ports', ports, (item) => {
-    at.check('name', item['name'], name);
-    portFields(item, at);
+  ctx.each('ports', ports, (item) => {
+    ctx.check('name', item['name'], name);
+    portFields(item, ctx);
     const protocol = getString(item, 'protocol');
     const nodePort = getInt(item, 'nodePort');
     if (nodePort !== 0) {
-      if (isClusterIp) at.forbidden('nodePort', "may not be used when `type` is 'ClusterIP'");
+      if (isClusterIp) ctx.forbidden('nodePort', "may not be used when `type` is 'ClusterIP'");
       const key = `${protocol}/${nodePort}`;
-      if (nodePorts.has(key)) at.duplicate('nodePort', nodePort);
+      if (nodePorts.has(key)) ctx.duplicate('nodePort', nodePort);
       nodePorts.add(key);
     }
     const number = getInt(item, 'port');
     const key = `${protocol}/${number}`;
-    if (numbers.has(key)) at.duplicate('', { port: number, protocol });
+    if (numbers.has(key)) ctx.duplicate('', { port: number, protocol });
     numbers.add(key);
   });
 };

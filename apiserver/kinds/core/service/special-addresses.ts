@@ -22,11 +22,12 @@ function parseRange(text: string): { readonly first: bigint; readonly last: bigi
 }
 
 /** Validates an address of an Endpoints object or EndpointSlice, or an external IP. */
-export const nonSpecialIp: FieldValidator = (value, at) => {
+export const nonSpecialIp: FieldValidator = (value, ctx) => {
   const address = asString(value);
   const parsed = parseIp(address);
   if (parsed === undefined) return;
-  if (parsed.value === 0n) at.invalid('', address, `may not be unspecified (${address})`);
+  if (parsed.value === 0n) ctx.invalid('', address, `may not be unspecified (${address})`);
   for (const { message, [parsed.family]: range } of specialRanges)
-    if (parsed.value >= range.first && parsed.value <= range.last) at.invalid('', address, message);
+    if (parsed.value >= range.first && parsed.value <= range.last)
+      ctx.invalid('', address, message);
 };

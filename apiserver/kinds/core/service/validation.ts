@@ -35,10 +35,10 @@ import { nonSpecialIp } from './special-addresses.js';
 const modeKey = 'service.kubernetes.io/topology-mode';
 const hintsKey = 'service.kubernetes.io/topology-aware-hints';
 
-const checkTopology: ObjectValidator = (service, at) => {
+const checkTopology: ObjectValidator = (service, ctx) => {
   const { [modeKey]: mode, [hintsKey]: hints } = getStringMap(service, 'metadata', 'annotations');
   if (mode !== undefined && hints !== undefined && mode !== hints)
-    at.invalid(
+    ctx.invalid(
       `metadata.annotations[${modeKey}]`,
       mode,
       `must match annotations[${hintsKey}] when both are specified`,
@@ -46,25 +46,25 @@ const checkTopology: ObjectValidator = (service, at) => {
 };
 
 const externalName = objectValidator(
-  (spec, at) => {
+  (spec, ctx) => {
     for (const field of ['clusterIPs', 'ipFamilies', 'ipFamilyPolicy'])
-      if (!isEmpty(spec[field])) at.forbidden(field, 'may not be set for ExternalName services');
+      if (!isEmpty(spec[field])) ctx.forbidden(field, 'may not be set for ExternalName services');
   },
   {
-    externalName: (value, at) => {
-      dnsName(asString(value).replace(/\.$/, ''), at);
+    externalName: (value, ctx) => {
+      dnsName(asString(value).replace(/\.$/, ''), ctx);
     },
   },
 );
 const dnsName = mustBeNonEmpty(subdomain);
 
-const checkType: ObjectValidator = (spec, at) => {
+const checkType: ObjectValidator = (spec, ctx) => {
   const type = getString(spec, 'type');
   const isHeadless = shape.isHeadless(spec);
-  if (isEmpty(spec['ports']) && !isHeadless && type !== 'ExternalName') at.required('ports');
+  if (isEmpty(spec['ports']) && !isHeadless && type !== 'ExternalName') ctx.required('ports');
   if ((type === 'LoadBalancer' || type === 'NodePort') && isHeadless)
-    at.invalid('clusterIPs[0]', 'None', `may not be set to 'None' for ${type} services`);
-  if (type === 'ExternalName') externalName(spec, at);
+    ctx.invalid('clusterIPs[0]', 'None', `may not be set to 'None' for ${type} services`);
+  if (type === 'ExternalName') externalName(spec, ctx);
 };
 
 const maxAffinitySeconds = 86_400;
@@ -87,10 +87,10 @@ const clientIpAffinityFields = {
 
 const externalIp = firstError(ip, nonSpecialIp);
 
-const checkTraffic: ObjectValidator = (spec, at) => {
+const checkTraffic: ObjectValidator = (spec, ctx) => {
   const external = getString(spec, 'externalTrafficPolicy');
   if (external !== '' && !shape.isExternallyAccessible(spec))
-    at.invalid(
+    ctx.invalid(
       'externalTrafficPolicy',
       external,
       'may only be set for externally-accessible services',
@@ -98,9 +98,9 @@ const checkTraffic: ObjectValidator = (spec, at) => {
   const port = getInt(spec, 'healthCheckNodePort');
   // An unset port is allocated later, so it is never required here.
   if (port === 0) return;
-  if (shape.hasHealthCheckPort(spec)) at.check('healthCheckNodePort', port, portNumber);
+  if (shape.hasHealthCheckPort(spec)) ctx.check('healthCheckNodePort', port, portNumber);
   else
-    at.invalid(
+    ctx.invalid(
       'healthCheckNodePort',
       port,
       "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'",
@@ -132,18 +132,18 @@ export const service = objectValidator(
   },
 );
 
-export const checkServiceUpdate: ObjectValidator<KubeObject> = (service, at) => {
-  checkClusterIpUpdate(service, at);
+export const checkServiceUpdate: ObjectValidator<KubeObject> = (service, ctx) => {
+  checkClusterIpUpdate(service, ctx);
   const spec = shape.getServiceSpec(service);
-  const old = shape.getServiceSpec(at.scope);
+  const old = shape.getServiceSpec(ctx.scope);
   const balancerClass = getOptionalString(spec, 'loadBalancerClass');
   const areBothLoadBalancers = shape.isLoadBalancer(spec) && shape.isLoadBalancer(old);
   if (areBothLoadBalancers && balancerClass !== getOptionalString(old, 'loadBalancerClass'))
-    at.invalid('spec.loadBalancerClass', balancerClass ?? null, 'may not change once set');
+    ctx.invalid('spec.loadBalancerClass', balancerClass ?? null, 'may not change once set');
   const bothHaveHealthPort = shape.hasHealthCheckPort(spec) && shape.hasHealthCheckPort(old);
   if (
     bothHaveHealthPort &&
     getInt(spec, 'healthCheckNodePort') !== getInt(old, 'healthCheckNodePort')
   )
-    at.forbidden('spec.healthCheckNodePort', 'field is immutable');
+    ctx.forbidden('spec.healthCheckNodePort', 'field is immutable');
 };

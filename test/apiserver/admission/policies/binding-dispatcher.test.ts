@@ -18,9 +18,9 @@ afterAll(async () => {
 });
 
 it('does not start policy evaluation if the bindings cannot be read', async () => {
-  const { catalog, caches } = fixture.deps;
+  const { resources, caches } = fixture.deps;
   const plural = 'validatingadmissionpolicybindings';
-  const bindings = new ConfigurationCache(catalog, caches, plural, readBinding);
+  const bindings = new ConfigurationCache(resources, caches, plural, readBinding);
   interruption.begin();
   let startCount = 0;
   const waiting = runIfBound({ bindings }, () => {

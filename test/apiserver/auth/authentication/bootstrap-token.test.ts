@@ -11,7 +11,7 @@ beforeEach(async () => {
   fixture = await new RestFixture().open();
   await fixture.create({ resource: 'namespaces', body: { metadata: { name: 'kube-system' } } });
   tokens = new BootstrapTokenAuthenticator(fixture.clock);
-  const lookup = createEntryGetter(fixture.deps.catalog, fixture.deps.caches);
+  const lookup = createEntryGetter(fixture.deps.resources, fixture.deps.caches);
   tokens.open((plural, path) => lookup({ group: '', version: 'v1', plural }, path));
 });
 afterEach(() => fixture.close());
@@ -56,7 +56,7 @@ it('rejects a wrong secret, a disabled usage, invalid groups and an unknown toke
 });
 
 it('rejects an expired token and deletes its Secret', async () => {
-  await startControllers({ rest: fixture.deps, signal: fixture.signal });
+  await startControllers({ deps: fixture.deps, signal: fixture.signal });
   const expiration = new Date(fixture.clock.now() + 60_000).toISOString().replace(/\.\d+/, '');
   await createToken('aaaaaa', { expiration });
   await createToken('bbbbbb');

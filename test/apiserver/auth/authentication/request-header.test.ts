@@ -11,7 +11,7 @@ import {
   createClientCertificate,
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
-import { systemTimeMs } from '../../../../store/index.js';
+import { systemTimeMs } from '../../../../runtime/clock.js';
 import * as hierarchy from '../../../support/ca-hierarchy.js';
 import { credentialsOf, start } from '../../../support/cluster-in-process.js';
 import { createIntermediate } from '../../../support/intermediate-ca.js';

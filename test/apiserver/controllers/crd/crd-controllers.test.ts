@@ -37,7 +37,7 @@ describe('a CRD', () => {
 
   it('is served and listed in discovery as soon as it is established', async () => {
     await fixture.createCrd(crd([{ schema: size }], { shortNames: ['wd'] }));
-    const page = new Discovery(fixture.deps.catalog, 'here').serve('/apis/example.com/v1', {});
+    const page = new Discovery(fixture.deps.resources, 'here').serve('/apis/example.com/v1', {});
     expect(JSON.parse(Buffer.from(page!.body).toString())).toMatchObject({
       groupVersion: 'example.com/v1',
       resources: [{ name: 'widgets', singularName: 'widget', kind: 'Widget', shortNames: ['wd'] }],
@@ -59,12 +59,12 @@ describe('a CRD', () => {
       message: '"WidgetList" is already in use',
     });
     expect(conditionOf(rejection, 'Established')).toMatchObject({ reason: 'NotAccepted' });
-    expect(fixture.deps.catalog.find('example.com', 'v1', 'wardens')).toBeUndefined();
+    expect(fixture.deps.resources.find('example.com', 'v1', 'wardens')).toBeUndefined();
     await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
     await fixture.until(async () =>
       isTrue(await fixture.crd('wardens.example.com'), 'Established'),
     );
-    expect(fixture.deps.catalog.find('example.com', 'v1', 'wardens')?.kind).toBe('Widget');
+    expect(fixture.deps.resources.find('example.com', 'v1', 'wardens')?.kind).toBe('Widget');
   });
 
   it('needs a valid conversion webhook caBundle to be established, and must keep it valid', async () => {
@@ -112,7 +112,7 @@ describe('a CRD', () => {
     });
     await fixture.create(fixture.widget('free', { size: 1 }));
     const watch = await fixture.watch(widgets);
-    const discovery = new Discovery(fixture.deps.catalog, 'here');
+    const discovery = new Discovery(fixture.deps.resources, 'here');
     const verbs = (): unknown => {
       const page = discovery.serve('/apis/example.com/v1', {});
       const { resources } = JSON.parse(Buffer.from(page!.body).toString()) as {
@@ -137,7 +137,7 @@ describe('a CRD', () => {
     const body = { metadata: { finalizers: null } };
     await fixture.request('patch', { ...fixture.widget('held'), contentType: merge, body });
     await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
-    expect(fixture.deps.catalog.find('example.com', 'v1', 'widgets')).toBeUndefined();
+    expect(fixture.deps.resources.find('example.com', 'v1', 'widgets')).toBeUndefined();
     expect(watch.isEnded).toBe(true);
     expect(watch.lines).toEqual([
       'ADDED free',
@@ -160,8 +160,8 @@ describe('a CRD', () => {
 
   it('is served from storage after a restart', async () => {
     await fixture.createCrd(crd([{ schema: size }]));
-    const { catalog, types } = fixture.deps;
-    catalog.remove('example.com', 'widgets');
+    const { resources, types } = fixture.deps;
+    resources.remove('example.com', 'widgets');
     types.delete('com.example.v1.Widget');
     const { serveCrds: serveDefinitions } =
       await import('../../../../apiserver/controllers/crd/crd-serving.js');

@@ -47,7 +47,7 @@ it('in-flight writes use the new storage version', async () => {
     }),
   ];
   await fixture.patchCrd('widgets.example.com', { versions: versionsStoring('v2') });
-  for (const call of late) await fixture.rest.handle(call);
+  for (const request of late) await fixture.handler.handle(request);
   const texts = await Promise.all(['a', 'b', 'c', 'd'].map(storedText));
   for (const text of texts) expect(text).toContain('"apiVersion":"example.com/v2"');
 });
@@ -57,5 +57,5 @@ it('in-flight writes are validated against the new schema', async () => {
   await fixture.create(fixture.widget('a', { size: 1 }));
   const late = fixture.call('patch', merge('a', 9));
   await fixture.patchCrd('widgets.example.com', { versions: versionsStoring('v1', small) });
-  await expect(fixture.rest.handle(late)).rejects.toMatchObject({ code: 422 });
+  await expect(fixture.handler.handle(late)).rejects.toMatchObject({ code: 422 });
 });

@@ -49,8 +49,8 @@ describe('deleting a CRD', () => {
     ];
     await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
     await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
-    for (const call of late) {
-      await expect(fixture.rest.handle(call)).rejects.toMatchObject({
+    for (const request of late) {
+      await expect(fixture.handler.handle(request)).rejects.toMatchObject({
         code: 404,
         message: 'the server could not find the requested resource',
       });
@@ -95,7 +95,7 @@ describe('two overlapping leaders', () => {
       await Promise.all([create('widgets'), create('wardens')]);
       // This leader sees the CRDs in name order; the other one sees them in creation order.
       const term = new AbortController();
-      await startControllers({ rest: fixture.deps, signal: term.signal }, coreControllers);
+      await startControllers({ deps: fixture.deps, signal: term.signal }, coreControllers);
       const states = () => Promise.all(names.map((name) => fixture.crd(name)));
       await fixture.until(async () =>
         (await states()).every((state) => conditionOf(state, 'Established') !== undefined),

@@ -26,7 +26,7 @@ describe('namespace race', () => {
     fixture = new RestFixture(undefined, decorate);
     await fixture.deps.caches.start(fixture.signal);
     await bootstrap(fixture.deps);
-    await startControllers({ rest: fixture.deps, signal: fixture.signal });
+    await startControllers({ deps: fixture.deps, signal: fixture.signal });
   }
 
   const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -106,7 +106,7 @@ describe('deletion after a reset', () => {
       },
     })).open();
     await bootstrap(fixture.deps);
-    await startControllers({ rest: fixture.deps, signal: fixture.signal });
+    await startControllers({ deps: fixture.deps, signal: fixture.signal });
   });
   afterEach(() => fixture.close());
 

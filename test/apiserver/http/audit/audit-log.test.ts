@@ -31,10 +31,10 @@ it('truncates large objects under backpressure instead of dropping events', asyn
   const read = (data: string): void => {
     const request = new IncomingMessage(new TLSSocket(new Socket()));
     request.url = '/version';
-    const call = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
-    void audit(log)(call);
-    call.record?.recordResponse(Buffer.from(JSON.stringify({ data })));
-    call.response.emit('close');
+    const context = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+    void audit(log)(context);
+    context.record?.recordResponse(Buffer.from(JSON.stringify({ data })));
+    context.response.emit('close');
   };
   for (let count = 0; count < 30; count++) read('x'.repeat(1_000_000));
   read('short');

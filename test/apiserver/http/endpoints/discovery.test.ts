@@ -20,10 +20,13 @@ interface Aggregated {
   }[];
 }
 
-const catalog = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
+const builtInRegistry = (): ResourceRegistry => new ResourceRegistry(builtInResources(kinds));
 const aggregatedAccept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
-function page(path: string, discovery = new Discovery(catalog(), '127.0.0.1:6443')): string {
+function page(
+  path: string,
+  discovery = new Discovery(builtInRegistry(), '127.0.0.1:6443'),
+): string {
   const reply = discovery.serve(path, {});
   if (reply === undefined) throw new Error(`no page ${path}`);
   return Buffer.from(reply.body).toString();
@@ -85,13 +88,13 @@ describe('discovery', () => {
   it('ignores a trailing slash and returns nothing for unknown paths', () => {
     expect(page('/apis/apps/')).toBe(page('/apis/apps'));
     expect(json('/apis/apps')).toMatchObject({ kind: 'APIGroup', apiVersion: 'v1', name: 'apps' });
-    const discovery = new Discovery(catalog(), 'x');
+    const discovery = new Discovery(builtInRegistry(), 'x');
     for (const path of ['/apis/nope', '/apis/apps/v2', '/api/v2', '/apis/apps/v1/x', '/apis//v1'])
       expect(discovery.serve(path, {})).toBeUndefined();
   });
 
   it('serves YAML on request', () => {
-    const discovery = new Discovery(catalog(), 'x');
+    const discovery = new Discovery(builtInRegistry(), 'x');
     for (const path of ['/api', '/api/v1', '/apis', '/apis/apps', '/apis/apps/v1']) {
       const reply = discovery.serve(path, { accept: 'application/yaml' });
       expect(reply?.contentType).toBe('application/yaml');
@@ -100,7 +103,7 @@ describe('discovery', () => {
   });
 
   it('lists /status of a custom resource before /scale, and those of built-in ones by name', () => {
-    const resources = catalog();
+    const resources = builtInRegistry();
     const like = resources.find('apps', 'v1', 'deployments')!;
     const { scale, status } = like.subresources;
     const group = 'example.com';
@@ -127,7 +130,7 @@ describe('discovery', () => {
   });
 
   it('serves aggregated discovery when the client prefers it, with the matching content type', () => {
-    const discovery = new Discovery(catalog(), 'x');
+    const discovery = new Discovery(builtInRegistry(), 'x');
     const reply = discovery.serve('/apis', {
       accept: `${aggregatedAccept};profile=nopeer,${aggregatedAccept},application/json`,
     });
@@ -149,7 +152,7 @@ describe('discovery', () => {
   });
 
   it('falls back to v2beta1 or plain JSON, whichever the client names first', () => {
-    const discovery = new Discovery(catalog(), 'x');
+    const discovery = new Discovery(builtInRegistry(), 'x');
     const beta = aggregatedAccept.replace('v=v2', 'v=v2beta1');
     expect(discovery.serve('/api', { accept: beta })?.contentType).toBe(beta);
     const plain = discovery.serve('/api', { accept: `application/json,${aggregatedAccept}` });
@@ -157,7 +160,7 @@ describe('discovery', () => {
   });
 
   it('returns 304 when the ETag of the aggregated document matches', () => {
-    const discovery = new Discovery(catalog(), 'x');
+    const discovery = new Discovery(builtInRegistry(), 'x');
     const first = discovery.serve('/apis', { accept: aggregatedAccept });
     const tag = first?.headers?.['ETag'];
     expect(tag).toMatch(/^"[0-9A-F]{128}"$/);
@@ -167,7 +170,7 @@ describe('discovery', () => {
   });
 
   it('reflects added and removed resources', () => {
-    const resources = catalog();
+    const resources = builtInRegistry();
     const discovery = new Discovery(resources, 'x');
     const like = resources.find('apps', 'v1', 'deployments')!;
     expect(discovery.serve('/apis/example.com/v1', {})).toBeUndefined();

@@ -9,23 +9,23 @@ import { SteppedClock } from '../../../support/stepped-clock.js';
 
 function limitedCall(clock: SteppedClock): RequestContext {
   const request = new IncomingMessage(new Socket());
-  const call = new RequestContext(request, new ServerResponse(request), clock);
-  void setDeadline(1000)(call);
-  return call;
+  const context = new RequestContext(request, new ServerResponse(request), clock);
+  void setDeadline(1000)(context);
+  return context;
 }
 
 it('a request that already has a response is not aborted at its deadline', () => {
   const clock = new SteppedClock(0);
-  const call = limitedCall(clock);
-  call.setReply(statusReply(call, unauthorized()));
+  const context = limitedCall(clock);
+  context.setReply(statusReply(context, unauthorized()));
   clock.advance(2000);
-  expect([call.code, call.signal.aborted]).toEqual([401, false]);
+  expect([context.code, context.signal.aborted]).toEqual([401, false]);
 });
 
 it('a request that times out is aborted with 504, and a later response is ignored', () => {
   const clock = new SteppedClock(0);
-  const call = limitedCall(clock);
+  const context = limitedCall(clock);
   clock.advance(2000);
-  call.setReply(statusReply(call, unauthorized()));
-  expect([call.code, call.signal.aborted]).toEqual([504, true]);
+  context.setReply(statusReply(context, unauthorized()));
+  expect([context.code, context.signal.aborted]).toEqual([504, true]);
 });

@@ -7,13 +7,13 @@ import { SteppedClock } from '../../../support/stepped-clock.js';
 
 it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());
-  const call = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
+  const context = new RequestContext(request, new ServerResponse(request), new SteppedClock(0));
   const logged: unknown[] = [];
   const codeOf = (error: unknown): number =>
-    failureReply(call, error, (_message, failure) => logged.push(failure)).code;
+    failureReply(context, error, (_message, failure) => logged.push(failure)).code;
   const other = new Error('a fault');
   expect(codeOf(other)).toBe(500);
-  call.abort();
-  expect([codeOf(call.signal.reason), codeOf(other)]).toEqual([504, 500]);
+  context.abort();
+  expect([codeOf(context.signal.reason), codeOf(other)]).toEqual([504, 500]);
   expect(logged).toEqual([other, other]);
 });

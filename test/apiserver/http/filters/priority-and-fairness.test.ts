@@ -27,27 +27,27 @@ beforeEach(() => {
 const newRequest = (clock = new SteppedClock(0), name = 'anna'): RequestContext => {
   const request = new IncomingMessage(new Socket());
   request.url = '/version';
-  const call = new RequestContext(request, new ServerResponse(request), clock);
-  call.user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
-  return call;
+  const context = new RequestContext(request, new ServerResponse(request), clock);
+  context.user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
+  return context;
 };
 
 it('does not leak a seat when the client disconnects during authentication', () => {
-  const call = newRequest();
-  call.response.emit('close');
-  void priorityAndFairness(fairness, metrics, 1000)(call);
-  call.endWork();
+  const context = newRequest();
+  context.response.emit('close');
+  void priorityAndFairness(fairness, metrics, 1000)(context);
+  context.endWork();
   expect(metrics.inFlight).toEqual({ readOnly: 0, mutating: 0 });
   expect(fairness.tickets).toEqual([]);
 });
 
 it('holds the seat of a disconnected client until its handler finishes', () => {
-  const call = newRequest();
-  void priorityAndFairness(fairness, metrics, 1000)(call);
-  call.response.emit('close');
+  const context = newRequest();
+  void priorityAndFairness(fairness, metrics, 1000)(context);
+  context.response.emit('close');
   expect(metrics.inFlight.readOnly).toBe(1);
   expect(fairness.tickets).toHaveLength(1);
-  call.endWork();
+  context.endWork();
   expect(metrics.inFlight.readOnly).toBe(0);
   expect(fairness.tickets).toEqual([]);
 });
@@ -64,18 +64,18 @@ it('seats a queued request once slow clients have held their seats for a second'
   });
   const clock = new SteppedClock(0);
   const filter = priorityAndFairness(fairness, metrics, 60_000);
-  const enter = async (call: RequestContext): Promise<void> => {
-    call.info = parseRequestInfo('GET', '/api/v1/pods', '');
-    await filter(call);
+  const enter = async (context: RequestContext): Promise<void> => {
+    context.info = parseRequestInfo('GET', '/api/v1/pods', '');
+    await filter(context);
   };
   const greedy = Array.from({ length: 300 }, () => newRequest(clock, 'greedy'));
-  for (const call of greedy) enter(call).catch(() => undefined);
+  for (const context of greedy) enter(context).catch(() => undefined);
   const polite = [newRequest(clock, 'polite'), newRequest(clock, 'polite')];
   const seats = polite.map(enter);
   expect(polite.map(({ ticket }) => ticket?.state)).toEqual(['waiting', 'waiting']);
   clock.advance(500);
-  for (const call of greedy) call.beginClientWait?.(() => call.response.emit('close'));
-  for (const call of greedy) call.endWork();
+  for (const context of greedy) context.beginClientWait?.(() => context.response.emit('close'));
+  for (const context of greedy) context.endWork();
   clock.advance(1_500);
   expect(polite.map(({ ticket }) => ticket?.state)).toEqual(['running', 'running']);
   await Promise.all(seats);

@@ -156,8 +156,8 @@ it('a deleted priority level reserves no seats, even with a request still runnin
     body: { metadata: { name: 'otto' }, spec },
   });
   const fairness = open();
-  const { catalog, caches } = fixture.deps;
-  fairness.watchConfig({ catalog, caches, signal: fixture.signal });
+  const { resources, caches } = fixture.deps;
+  fairness.watchConfig({ resources, caches, signal: fixture.signal });
   const levelOfNext = async (levelName: string): Promise<Ticket> => {
     for (;;) {
       const ticket = fairness.enter(requestBy('otto'), 0);

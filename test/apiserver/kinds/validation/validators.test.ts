@@ -28,9 +28,9 @@ import {
 import { lines, objectOf } from '../support.js';
 
 function validate(type: FieldValidator, value: Json): string[] {
-  const at = new ValidationContext(undefined);
-  type(value, at);
-  return lines(at.errors);
+  const ctx = new ValidationContext(undefined);
+  type(value, ctx);
+  return lines(ctx.errors);
 }
 
 describe('field validators', () => {

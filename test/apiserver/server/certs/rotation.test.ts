@@ -18,7 +18,7 @@ import {
   type KeyPair,
 } from '../../../../apiserver/pki/certificates.js';
 import { validity } from '../../../../apiserver/pki/pki.js';
-import { systemTimeMs } from '../../../../store/index.js';
+import { systemTimeMs } from '../../../../runtime/clock.js';
 import { DeferredTimerClock } from '../../../support/deferred-timer-clock.js';
 import { TestServer } from '../../../support/running-server.js';
 

@@ -10,7 +10,8 @@ import {
 } from '../../../../apiserver/pki/certificates.js';
 import type { PeerConfig, TlsFiles } from '../../../../apiserver/flags/member-config.js';
 import { openTransport } from '../../../../apiserver/server/storage-backend/peer-transport.js';
-import { systemClock, type Transport } from '../../../../store/index.js';
+import { systemClock } from '../../../../runtime/clock.js';
+import type { Transport } from '../../../../store/index.js';
 import { freePorts } from '../../../support/free-ports.js';
 
 const handlers: Parameters<Transport['start']>[1] = {

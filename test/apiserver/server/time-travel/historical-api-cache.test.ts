@@ -35,9 +35,9 @@ const begin = (
   // Safe because no other fields are read.
   const request = { url: '/', headers: {} } as unknown as IncomingMessage;
   // Safe because no other members are used.
-  const call = new RequestContext(request, response as unknown as ServerResponse, clock);
-  call.user = { ...call.user, groups };
-  return { replied: cache.handle(call, revision), end: () => response.emit('close') };
+  const context = new RequestContext(request, response as unknown as ServerResponse, clock);
+  context.user = { ...context.user, groups };
+  return { replied: cache.handle(context, revision), end: () => response.emit('close') };
 };
 const requestRevision = async (revision: number): Promise<void> => {
   const { replied, end } = begin(revision);

@@ -266,7 +266,7 @@ describe('pending RBAC decisions', () => {
     });
     const rbac = new RbacAuthorizer();
     rbac.start({
-      catalog: { find: (_group: string, _version: string, plural: string) => plural },
+      resources: { find: (_group: string, _version: string, plural: string) => plural },
       caches: { clock, for: cacheOf },
       signal: new AbortController().signal,
     } as unknown as AuthorizerInformerDeps); // Safe because the authorizer uses only these members.
