@@ -3,7 +3,7 @@
 //
 // A test passes a script to `runIsolated`. That script starts an API server, calls
 // `startRealKubelet`, and prints its results. When it ends, the kernel kills everything else.
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
@@ -30,8 +30,17 @@ export function whyNoRealKubelet() {
     return 'mapping a range of user IDs needs root on Linux';
   const programs = ['kubelet', 'containerd', 'ctr', 'runc', 'busybox', 'unshare', 'ip', 'tar'];
   const missing = programs.filter((name) => findProgram(name) === undefined);
-  return missing.length > 0 ? `not in KUBE_BIN_DIR or PATH: ${missing.join(', ')}` : undefined;
+  if (missing.length > 0) return `not in KUBE_BIN_DIR or PATH: ${missing.join(', ')}`;
+  const files = [...programs.map(findProgram), process.execPath, fileURLToPath(import.meta.url)];
+  const unreadable = files.filter((path) => !succeedsAsHostUser('test', '-r', path));
+  if (unreadable.length > 0) return `not readable by other users: ${unreadable.join(', ')}`;
+  if (!succeedsAsHostUser('unshare', '--user', 'true')) return 'user namespaces are disabled';
+  return undefined;
 }
+
+const succeedsAsHostUser = (program, ...args) =>
+  spawnSync(program, args, { uid: hostId, gid: hostId, cwd: '/', env: { PATH: searchPath } })
+    .status === 0;
 
 /** The shell is process 1, so it reaps the orphans that containerd's shims leave. */
 const setUp = `set -e
