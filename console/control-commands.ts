@@ -269,7 +269,7 @@ export class ControlCommands {
     const link = this.#getLink(member);
     switch (fault) {
       case 'cut off':
-        link.sendCommand({ type: 'cut', isCutOff: true });
+        link.sendCommand({ type: 'cut', isPartitioned: true });
         this.#faulted.add(member);
         this.#publishState(member, fault);
         return;
@@ -288,7 +288,7 @@ export class ControlCommands {
 
   #heal(member: string): void {
     const link = this.#getLink(member);
-    link.sendCommand({ type: 'cut', isCutOff: false });
+    link.sendCommand({ type: 'cut', isPartitioned: false });
     link.sendCommand({ type: 'slow', syncDelayMs: 0 });
     // Process state changes are reported by the supervisor, so only injected faults are reported
     // here.

@@ -13,7 +13,7 @@ export type MemberControlCommand =
   | { readonly type: 'park'; readonly isParked: boolean }
   /** Suspends request deadlines while a write is paused on any member. */
   | { readonly type: 'wait'; readonly suspendsDeadlines: boolean }
-  | { readonly type: 'cut'; readonly isCutOff: boolean }
+  | { readonly type: 'cut'; readonly isPartitioned: boolean }
   | { readonly type: 'slow'; readonly syncDelayMs: number }
   | { readonly type: 'controllers'; readonly isRunning: boolean }
   | { readonly type: 'lag'; readonly ms: number }
@@ -82,13 +82,13 @@ function applyFaultCommand(
       faultInjector.release(command.id);
       return;
     case 'park':
-      faultInjector.parksReplies = command.isParked;
+      faultInjector.holdsReplies = command.isParked;
       return;
     case 'wait':
-      faultInjector.isPatient = command.suspendsDeadlines;
+      faultInjector.suspendsDeadlines = command.suspendsDeadlines;
       return;
     case 'cut':
-      faultInjector.isCutOff = command.isCutOff;
+      faultInjector.isPartitioned = command.isPartitioned;
       return;
     case 'slow':
       faultInjector.syncDelayMs = command.syncDelayMs;

@@ -83,10 +83,10 @@ export class Recorder {
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
-          held: ({ id, gate: breakpoint }) => {
+          held: ({ id, breakpoint }) => {
             this.#emit({ type: 'held', id, breakpoint });
           },
-          released: ({ id, gate: breakpoint }) => {
+          released: ({ id, breakpoint }) => {
             this.#emit({ type: 'released', id, breakpoint });
           },
         }),
@@ -132,13 +132,13 @@ export class Recorder {
   #onSharedMark(marked: Exclude<TraceMark, { id: string }>): void {
     const { atMs } = marked;
     switch (marked.mark) {
-      case 'logged': {
+      case 'entryAppended': {
         const { index, term, bytes } = marked;
         const ids = marked.ids.filter((id) => this.#requests.has(id));
         this.#emit({ type: 'entry', index, term, bytes, ids }, atMs);
         return;
       }
-      case 'saved': {
+      case 'entrySynced': {
         const by = this.#source.nameOf(marked.member);
         this.#emit({ type: 'saved', index: marked.index, by }, atMs);
         return;
@@ -146,10 +146,10 @@ export class Recorder {
       case 'committed':
         this.#emit({ type: 'committed', index: marked.index }, atMs);
         return;
-      case 'entered':
+      case 'entryApplied':
         this.#emit({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
         return;
-      case 'copied':
+      case 'snapshotServed':
         this.#emit({ type: 'snapshot', revision: marked.revision }, atMs);
         return;
       case 'written': {
@@ -162,7 +162,7 @@ export class Recorder {
         this.#emit({ type: 'reconciled', user, name, cause }, atMs);
         return;
       }
-      case 'watched': {
+      case 'delivered': {
         const { revision, ids, watchers } = marked;
         if (watchers > 0)
           this.#emit({ type: 'delivered', revision, ids, more: watchers - ids.length }, atMs);
@@ -196,22 +196,22 @@ export class Recorder {
   ): void {
     const { id, atMs } = marked;
     switch (marked.mark) {
-      case 'passed': {
+      case 'filterPassed': {
         if (marked.name === 'authentication') this.#onAuthenticated(id, request, marked);
         const stage = stageByFilter[marked.name];
         if (stage) this.#emit({ type: 'passed', id, stage }, atMs);
         return;
       }
-      case 'sent':
+      case 'bodyReceived':
         request.sent = marked;
         return;
-      case 'filled':
+      case 'mutated':
         this.#emit({ type: 'passed', id, stage: 'admission' }, atMs);
         return;
-      case 'checked':
+      case 'validated':
         this.#emit({ type: 'passed', id, stage: 'validation' }, atMs);
         return;
-      case 'asked': {
+      case 'txnSubmitted': {
         const write = describeWrite(marked.txn);
         if (write === undefined) return;
         if (request.recordsDetails) {
@@ -221,7 +221,7 @@ export class Recorder {
         this.#emit({ type: 'txn', id, ...write.payload }, atMs);
         return;
       }
-      case 'answered': {
+      case 'responded': {
         const { code, message } = marked;
         const expected = code === 409 ? sentResourceVersion(request.sent?.body) : undefined;
         const details = {
@@ -231,10 +231,10 @@ export class Recorder {
         this.#emit({ type: 'response', id, code, ...details }, atMs);
         return;
       }
-      case 'late':
+      case 'deliveredLate':
         this.#emit({ type: 'late', id, revision: marked.revision }, atMs);
         return;
-      case 'ended':
+      case 'closed':
         this.#requests.delete(id);
         this.#emit({ type: 'ended', id }, atMs);
         return;
@@ -245,7 +245,7 @@ export class Recorder {
   #onAuthenticated(
     id: string,
     { parent }: RecordedRequest,
-    { user, atMs }: Extract<TraceMark, { mark: 'passed' }>,
+    { user, atMs }: Extract<TraceMark, { mark: 'filterPassed' }>,
   ): void {
     const isParent = user.groups.some((group) => tracingGroups.includes(group));
     const trace = parent && { ...parent, isParent };

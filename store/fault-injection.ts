@@ -6,15 +6,14 @@ import { StoreError } from './errors.js';
 
 /**
  * The stages before which a write can be held. `disk` holds it in the queue before the WAL, along
- * with all later writes. `followers` also holds it there until `parksReplies` is set on the leader.
- * After its release, it waits for a quorum.
+ * with all later writes. `followers` also holds it there until `holdsReplies` is set on the leader.
+ * After its release, it hold for a quorum.
  */
-export const gates = ['admission', 'transaction', 'disk', 'followers'] as const;
-export type Gate = (typeof gates)[number];
+export type Breakpoint = 'admission' | 'transaction' | 'disk' | 'followers';
 
 export interface HeldWrite {
   readonly id: string;
-  readonly gate: Gate;
+  readonly breakpoint: Breakpoint;
 }
 
 export interface FaultListener {
@@ -27,11 +26,12 @@ export interface FaultListener {
 
 interface TrackedWrite {
   /** The breakpoints that the write has not reached yet. */
-  readonly gates: Set<Gate>;
-  waits?: {
-    readonly gate: Gate;
-    readonly cancel: () => void;
-    readonly go: (error?: Error) => void;
+  readonly breakpoints: Set<Breakpoint>;
+  /** Set while the write is held. */
+  hold?: {
+    readonly breakpoint: Breakpoint;
+    readonly cancelExpiry: () => void;
+    readonly resume: (error?: Error) => void;
   };
 }
 
@@ -46,13 +46,13 @@ export class FaultInjector {
   readonly #clock: Clock;
   readonly #listeners = new Set<FaultListener>();
   /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
-  readonly #armed = new Map<Gate, (agent: string) => boolean>();
+  readonly #armed = new Map<Breakpoint, (userAgent: string) => boolean>();
   readonly #writes = new Map<string, TrackedWrite>();
-  #isCutOff = false;
-  #parksReplies = false;
-  #cancelParking = (): void => undefined;
-  #isPatient = false;
-  #cancelDeadlinePause = (): void => undefined;
+  #isPartitioned = false;
+  #holdsReplies = false;
+  #cancelReplyHoldExpiry = (): void => undefined;
+  #suspendsDeadlines = false;
+  #cancelSuspensionExpiry = (): void => undefined;
   /** The total duration of past holds. `#heldSinceMs` is the start of the current hold. */
   #heldMs = 0;
   #heldSinceMs: number | undefined;
@@ -76,25 +76,25 @@ export class FaultInjector {
   }
 
   /** True if this member is partitioned from its peers in both directions. */
-  get isCutOff(): boolean {
-    return this.#isCutOff;
+  get isPartitioned(): boolean {
+    return this.#isPartitioned;
   }
 
-  set isCutOff(isCutOff: boolean) {
-    this.#isCutOff = isCutOff;
+  set isPartitioned(isPartitioned: boolean) {
+    this.#isPartitioned = isPartitioned;
     this.#changed();
   }
 
   /** True if this leader holds back its followers' append acknowledgments. */
-  get parksReplies(): boolean {
-    return this.#parksReplies;
+  get holdsReplies(): boolean {
+    return this.#holdsReplies;
   }
 
-  set parksReplies(parksReplies: boolean) {
-    this.#parksReplies = parksReplies;
-    this.#cancelParking();
-    this.#cancelParking = this.#scheduleExpiry(parksReplies, () => {
-      this.parksReplies = false;
+  set holdsReplies(holdsReplies: boolean) {
+    this.#holdsReplies = holdsReplies;
+    this.#cancelReplyHoldExpiry();
+    this.#cancelReplyHoldExpiry = this.#scheduleExpiry(holdsReplies, () => {
+      this.holdsReplies = false;
     });
     this.#changed();
   }
@@ -103,44 +103,46 @@ export class FaultInjector {
    * True if a write is held on another member, which pauses request deadlines here for at most
    * `maxHoldMs`.
    */
-  get isPatient(): boolean {
-    return this.#isPatient;
+  get suspendsDeadlines(): boolean {
+    return this.#suspendsDeadlines;
   }
 
-  set isPatient(isPatient: boolean) {
-    this.#isPatient = isPatient;
-    this.#cancelDeadlinePause();
-    this.#cancelDeadlinePause = this.#scheduleExpiry(isPatient, () => {
-      this.isPatient = false;
+  set suspendsDeadlines(suspendsDeadlines: boolean) {
+    this.#suspendsDeadlines = suspendsDeadlines;
+    this.#cancelSuspensionExpiry();
+    this.#cancelSuspensionExpiry = this.#scheduleExpiry(suspendsDeadlines, () => {
+      this.suspendsDeadlines = false;
     });
     this.#changed();
   }
 
   /** Schedules the fault's expiry, in case it is never cleared. Returns a cancel function. */
-  #scheduleExpiry(isOn: boolean, end: () => void): () => void {
-    return isOn ? this.#clock.after(maxHoldMs, end) : (): void => undefined;
+  #scheduleExpiry(isActive: boolean, clear: () => void): () => void {
+    return isActive ? this.#clock.after(maxHoldMs, clear) : (): void => undefined;
   }
 
   /** Sets a breakpoint for the next write whose User-Agent satisfies `matches`. */
-  arm(gate: Gate, matches: (agent: string) => boolean): void {
-    this.#armed.set(gate, matches);
+  arm(breakpoint: Breakpoint, matches: (userAgent: string) => boolean): void {
+    this.#armed.set(breakpoint, matches);
   }
 
-  disarm(gate: Gate): void {
-    this.#armed.delete(gate);
+  disarm(breakpoint: Breakpoint): void {
+    this.#armed.delete(breakpoint);
   }
 
-  get armed(): readonly Gate[] {
+  get armed(): readonly Breakpoint[] {
     return [...this.#armed.keys()];
   }
 
   /** Registers an incoming write. Returns true if it matches an armed breakpoint. */
-  track(id: string, agent: string): boolean {
+  track(id: string, userAgent: string): boolean {
     if (this.#armed.size === 0) return false;
-    const matched = [...this.#armed].filter(([, matches]) => matches(agent)).map(([gate]) => gate);
+    const matched = [...this.#armed]
+      .filter(([, matches]) => matches(userAgent))
+      .map(([breakpoint]) => breakpoint);
     if (matched.length === 0) return false;
-    for (const gate of matched) this.#armed.delete(gate);
-    this.#writes.set(id, { gates: new Set(matched) });
+    for (const breakpoint of matched) this.#armed.delete(breakpoint);
+    this.#writes.set(id, { breakpoints: new Set(matched) });
     return true;
   }
 
@@ -148,12 +150,15 @@ export class FaultInjector {
    * Returns undefined if the write may continue, or else a promise for its release. The promise
    * rejects if the client disconnects, in which case nothing has been written.
    */
-  at(gate: 'admission' | 'transaction', id: string | undefined): Promise<void> | undefined {
+  holdAt(
+    breakpoint: 'admission' | 'transaction',
+    id: string | undefined,
+  ): Promise<void> | undefined {
     if (this.#writes.size === 0 || id === undefined) return undefined;
     const write = this.#writes.get(id);
-    if (write?.gates.has(gate) !== true) return undefined;
+    if (write?.breakpoints.has(breakpoint) !== true) return undefined;
     return new Promise((resolve, reject) => {
-      this.#hold(id, write, gate, (error) => {
+      this.#hold(id, write, breakpoint, (error) => {
         if (error === undefined) resolve();
         else reject(error);
       });
@@ -168,16 +173,16 @@ export class FaultInjector {
     if (this.#writes.size === 0 || id === undefined) return false;
     const write = this.#writes.get(id);
     if (write === undefined) return false;
-    if (write.waits !== undefined) return true;
-    const gate = (['disk', 'followers'] as const).find((each) => write.gates.has(each));
-    if (gate === undefined) return false;
-    this.#hold(id, write, gate, () => undefined);
+    if (write.hold !== undefined) return true;
+    const breakpoint = (['disk', 'followers'] as const).find((each) => write.breakpoints.has(each));
+    if (breakpoint === undefined) return false;
+    this.#hold(id, write, breakpoint, () => undefined);
     return true;
   }
 
   /** Lets a held write continue to its next breakpoint. */
   release(id: string): void {
-    this.#writes.get(id)?.waits?.go();
+    this.#writes.get(id)?.hold?.resume();
   }
 
   /** Drops a write's breakpoints once its client has disconnected or received the response. */
@@ -185,29 +190,34 @@ export class FaultInjector {
     const write = this.#writes.get(id);
     if (write === undefined) return;
     this.#writes.delete(id);
-    write.gates.clear();
-    write.waits?.go(new StoreError('stopped'));
+    write.breakpoints.clear();
+    write.hold?.resume(new StoreError('stopped'));
   }
 
-  #hold(id: string, write: TrackedWrite, gate: Gate, resume: (error?: Error) => void): void {
-    write.gates.delete(gate);
-    const go = (error?: Error): void => {
-      write.waits?.cancel();
-      delete write.waits;
-      resume(error);
-      this.#notify((listener) => listener.released?.({ id, gate }));
+  #hold(
+    id: string,
+    write: TrackedWrite,
+    breakpoint: Breakpoint,
+    onRelease: (error?: Error) => void,
+  ): void {
+    write.breakpoints.delete(breakpoint);
+    const resume = (error?: Error): void => {
+      write.hold?.cancelExpiry();
+      delete write.hold;
+      onRelease(error);
+      this.#notify((listener) => listener.released?.({ id, breakpoint }));
       this.#changed();
     };
-    write.waits = { gate, go, cancel: this.#clock.after(maxHoldMs, go) };
-    this.#notify((listener) => listener.held?.({ id, gate }));
+    write.hold = { breakpoint, resume, cancelExpiry: this.#clock.after(maxHoldMs, resume) };
+    this.#notify((listener) => listener.held?.({ id, breakpoint }));
     this.#changed();
   }
 
   #changed(): void {
     const isHolding =
-      this.#isPatient ||
-      this.#parksReplies ||
-      [...this.#writes.values()].some(({ waits }) => waits !== undefined);
+      this.#suspendsDeadlines ||
+      this.#holdsReplies ||
+      [...this.#writes.values()].some(({ hold }) => hold !== undefined);
     const nowMs = this.#clock.monotonic();
     if (isHolding) this.#heldSinceMs ??= nowMs;
     else if (this.#heldSinceMs !== undefined) {

@@ -1,9 +1,12 @@
-// Traces a request from its socket through every member's disk to the watchers. Each cluster has
-// one Trace, which all layers share. It costs nothing without listeners, because `trace.mark?.(…)`
-// then skips building its arguments.
+// Reports the progress of requests, from the socket through each member's disk to the watchers. The
+// console's recorder listens to it.
 //
-// Many requests can share one log entry, so `selectRequestMarks` joins marks by request ID, log
-// index and revision.
+// Each layer reports a step by calling `trace.mark?.(name, details)`. `mark` is undefined while
+// there are no listeners, so the call then costs nothing: its arguments are not even evaluated.
+//
+// A mark identifies its subject by request ID, log index or revision, because many requests can
+// share one log entry. `entryAppended` maps request IDs to an index, and `applied` maps a request
+// ID to a revision.
 import type { Clock } from '../runtime/clock.js';
 import type { Txn } from './kv.js';
 
@@ -27,9 +30,14 @@ export interface WatchCause {
   readonly isDeletion: boolean;
 }
 
-/** All trace marks and their details, in the order in which a write passes them. */
-export interface Marks {
-  /** The request headers have arrived. `id` is the audit ID. */
+/**
+ * The name and details of each mark, in the order in which a write reaches them. `id` is always the
+ * request's audit ID, and `index` is a Raft log index.
+ */
+export interface MarkDetails {
+  // The API server receives the request.
+
+  /** The request headers have arrived. */
   received: {
     readonly id: string;
     readonly method: string;
@@ -39,158 +47,125 @@ export interface Marks {
     readonly userAgent: string;
     readonly parent?: TraceParent;
   };
-  /** The request has passed an API server filter. `user` is its identity at that point. */
-  passed: {
+  /** The request has passed the HTTP filter `name`. `user` is its identity at that point. */
+  filterPassed: {
     readonly id: string;
     readonly name: string;
     readonly user: { readonly name: string; readonly groups: readonly string[] };
   };
-  /** The request body has arrived. */
-  sent: { readonly id: string; readonly contentType: string; readonly body: Uint8Array };
+  bodyReceived: { readonly id: string; readonly contentType: string; readonly body: Uint8Array };
   /** Defaulting and mutating admission are complete. */
-  filled: { readonly id: string };
-  /** Validation has passed. */
-  checked: { readonly id: string };
-  /** The transaction has been submitted to the store. */
-  asked: { readonly id: string; readonly txn: Txn };
-  /** The command is queued for the Raft log. */
+  mutated: { readonly id: string };
+  /** Validation and validating admission are complete. */
+  validated: { readonly id: string };
+  /** The request's transaction has been passed to the store. */
+  txnSubmitted: { readonly id: string; readonly txn: Txn };
+
+  // The store replicates and applies the write.
+
+  /** The request's command is queued for the Raft log. `command` is its type. */
   proposed: { readonly id: string; readonly command: string };
-  /**
-   * An entry with these requests' commands was appended to this member's log, but is not synced
-   * yet.
-   */
-  logged: {
+  /** This member has appended an entry with the commands of the requests `ids` to its log. */
+  entryAppended: {
     readonly index: number;
     readonly term: number;
     readonly bytes: number;
     readonly ids: readonly string[];
   };
-  /** `member` has synced all entries up to `index`. A leader also emits this for its followers. */
-  saved: { readonly index: number; readonly member: bigint };
-  /** A quorum has all entries up to `index`. */
+  /** `member` has all entries up to `index` on disk. A leader also reports its followers. */
+  entrySynced: { readonly index: number; readonly member: bigint };
+  /** A quorum has all entries up to `index` on disk. */
   committed: { readonly index: number };
-  /** This member has applied the entry and is now at `revision`. */
-  entered: { readonly index: number; readonly revision: number };
   /** This member has applied the request's command. */
   applied: { readonly id: string; readonly revision: number };
-  /** A write to an object was committed. `request` is undefined for an in-process client. */
+  /** This member has applied all commands of the entry, and is now at `revision`. */
+  entryApplied: { readonly index: number; readonly revision: number };
+
+  // The API server notifies the watchers and responds.
+
+  /** The watch cache has delivered the change of `key` to its watchers. */
+  delivered: {
+    readonly revision: number;
+    readonly key: string;
+    /** The number of watchers. */
+    readonly watchers: number;
+    /** The request IDs of the watchers. */
+    readonly ids: readonly string[];
+  };
+  /** `user` has written the object at `key`. `request` is undefined for an in-process client. */
   written: {
     readonly revision: number;
     readonly key: string;
     readonly user: string;
     readonly request: string | undefined;
   };
+  /** The response, or a watch's error event, has been sent. `message` describes an error. */
+  responded: { readonly id: string; readonly code: number; readonly message?: string };
+  /** The response is complete, or the client has disconnected. */
+  closed: { readonly id: string };
+
+  // These marks are not steps of a write.
+
   /** A built-in controller has written the object `name` in response to a watch event. */
   reconciled: { readonly user: string; readonly name: string; readonly cause: WatchCause };
-  /** The change was delivered to this many API watchers. */
-  watched: {
-    readonly revision: number;
-    readonly key: string;
-    readonly watchers: number;
-    /** The request IDs of those watchers. */
-    readonly ids: readonly string[];
-  };
   /** A watch has sent the event of this revision, which a fault rule had delayed. */
-  late: { readonly id: string; readonly revision: number };
-  /** This member is serving a snapshot. */
-  copied: { readonly revision: number };
-  /**
-   * The response was sent. `message` describes an error, which a watch can also send later as an
-   * event.
-   */
-  answered: { readonly id: string; readonly code: number; readonly message?: string };
-  /** The client has received the response or disconnected. */
-  ended: { readonly id: string };
+  deliveredLate: { readonly id: string; readonly revision: number };
+  /** This member has started to send a snapshot of this revision to a client. */
+  snapshotServed: { readonly revision: number };
 }
 
-/** A recorded mark. `atMs` is on the cluster's monotonic clock. */
-export type TraceMark = {
-  [Name in keyof Marks]: { readonly mark: Name; readonly atMs: number } & Marks[Name];
-}[keyof Marks];
+type MarkName = keyof MarkDetails;
 
-/** The emitting side of a Trace. */
+/** A mark as listeners receive it, as a union on `mark`. `atMs` is on the monotonic clock. */
+export type TraceMark = {
+  [Name in MarkName]: { readonly mark: Name; readonly atMs: number } & MarkDetails[Name];
+}[MarkName];
+
+/** Reports a step. Returns false if no listener needs further marks of this request. */
+type MarkFunction = <Name extends MarkName>(name: Name, details: MarkDetails[Name]) => boolean;
+
+/** The part of a Trace that the traced code uses. */
 export interface Tracer {
-  /**
-   * Undefined while there are no listeners. Returns false if no listener needs further marks for
-   * this request.
-   */
-  readonly mark?:
-    (<Name extends keyof Marks>(name: Name, detail: Marks[Name]) => boolean) | undefined;
+  /** Undefined while there are no listeners. */
+  readonly mark?: MarkFunction | undefined;
 }
 
 /**
  * A listener must be fast and must not throw. It can return false for `received` to opt out of that
  * request.
  */
-export type Listener = (event: TraceMark) => unknown;
+type TraceListener = (mark: TraceMark) => unknown;
 
+/** Passes the marks of one server's layers to its listeners. */
 export class Trace implements Tracer {
   readonly #clock: Clock;
-  readonly #listeners = new Set<Listener>();
-  #mark: Tracer['mark'];
+  readonly #listeners = new Set<TraceListener>();
+  #mark: MarkFunction | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  get mark(): Tracer['mark'] {
+  get mark(): MarkFunction | undefined {
     return this.#mark;
   }
 
   /** Adds a listener and returns a function that removes it. */
-  listen(listener: Listener): () => void {
+  listen(listener: TraceListener): () => void {
     this.#listeners.add(listener);
-    this.#mark ??= (name, detail) => {
-      // Safe because `detail` is typed by `name`, which the compiler cannot correlate.
-      const event = {
-        mark: name,
-        atMs: this.#clock.monotonic(),
-        ...detail,
-      } as unknown as TraceMark;
-      let isWanted = false;
-      for (const each of this.#listeners) if (each(event) !== false) isWanted = true;
-      return isWanted;
-    };
+    this.#mark = this.#notifyListeners;
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size === 0) this.#mark = undefined;
     };
   }
-}
 
-/** Selects the marks of one request, including those of its log entries and revisions. */
-export function selectRequestMarks(id: string, marks: readonly TraceMark[]): readonly TraceMark[] {
-  const indexes = marks.flatMap((each) =>
-    each.mark === 'logged' && each.ids.includes(id) ? [each.index] : [],
-  );
-  const revisions = new Set(
-    marks.flatMap((each) => (each.mark === 'applied' && each.id === id ? [each.revision] : [])),
-  );
-  const reached = new Map<string, number>();
-  /** A mark covers all entries up to its index that no earlier mark covered. */
-  const isFirstOf = (stage: string, index: number): boolean => {
-    const before = reached.get(stage) ?? 0;
-    reached.set(stage, Math.max(before, index));
-    return indexes.some((own) => own > before && own <= index);
+  readonly #notifyListeners: MarkFunction = (name, details) => {
+    const atMs = this.#clock.monotonic();
+    // Safe because `details` is typed by `name`, which the compiler cannot correlate.
+    const mark = { mark: name, atMs, ...details } as unknown as TraceMark;
+    let isWanted = false;
+    for (const listener of this.#listeners) if (listener(mark) !== false) isWanted = true;
+    return isWanted;
   };
-  return marks.filter((each) => {
-    switch (each.mark) {
-      case 'logged':
-        return each.ids.includes(id);
-      case 'saved':
-        return isFirstOf(`saved by ${each.member}`, each.index);
-      case 'committed':
-        return isFirstOf('committed', each.index);
-      case 'entered':
-        return indexes.includes(each.index);
-      case 'watched':
-        return revisions.has(each.revision);
-      case 'written':
-      case 'reconciled':
-      case 'copied':
-        return false;
-      default:
-        return each.id === id;
-    }
-  });
 }

@@ -113,7 +113,7 @@ export class AdmissionChain {
     });
     return andThen(passes, () => {
       restoreInvalidManagedFields(request, managedFields);
-      this.markTrace('filled', request);
+      this.markTrace('mutated', request);
     });
   }
 
@@ -122,7 +122,7 @@ export class AdmissionChain {
     return andThen(
       this.runAll(validating, (plugin) => plugin.validate?.(request)),
       () => {
-        this.markTrace('checked', request);
+        this.markTrace('validated', request);
       },
     );
   }
@@ -168,7 +168,7 @@ export class AdmissionChain {
     }
   }
 
-  private markTrace(mark: 'filled' | 'checked', { id }: AdmissionRequest): void {
+  private markTrace(mark: 'mutated' | 'validated', { id }: AdmissionRequest): void {
     if (id !== undefined) this.trace.mark?.(mark, { id });
   }
 }

@@ -73,7 +73,7 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
         if (context.isFinished) context.signal.throwIfAborted();
       }
       if (context.isTraced)
-        trace.mark?.('passed', { id: context.auditId, name, user: context.user });
+        trace.mark?.('filterPassed', { id: context.auditId, name, user: context.user });
     }
   };
   const serve = async (context: RequestContext): Promise<void> => {
@@ -132,10 +132,10 @@ function startTracing(context: RequestContext, trace: Trace): boolean {
   context.onReply((reply) => {
     const { code } = reply;
     const message = reply.type === 'bytes' ? reply.errorMessage : undefined;
-    trace.mark?.('answered', { id, code, ...(message !== undefined && { message }) });
+    trace.mark?.('responded', { id, code, ...(message !== undefined && { message }) });
   });
   context.onFinish(() => {
-    trace.mark?.('ended', { id });
+    trace.mark?.('closed', { id });
   });
   return true;
 }

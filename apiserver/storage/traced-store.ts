@@ -18,8 +18,8 @@ export const tracedStore = (
   txn(txn) {
     const id = txn[requestIdKey];
     if (id === undefined) return store.txn(txn);
-    trace.mark?.('asked', { id, txn });
-    const held = faults?.at('transaction', id);
+    trace.mark?.('txnSubmitted', { id, txn });
+    const held = faults?.holdAt('transaction', id);
     return held === undefined ? store.txn(txn) : held.then(() => store.txn(txn));
   },
 });

@@ -111,7 +111,7 @@ export class RequestLog {
       if (type === 'BOOKMARK' || type === 'ERROR') continue;
       // Safe because the server serialized the object.
       const { resourceVersion } = JSON.parse(metadataText(object.bytes)) as ObjectMeta;
-      this.#deps.caches.trace.mark?.('late', { id, revision: Number(resourceVersion) });
+      this.#deps.caches.trace.mark?.('deliveredLate', { id, revision: Number(resourceVersion) });
     }
   }
 

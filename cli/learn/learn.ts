@@ -19,7 +19,7 @@ import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
 import { runControlCommand, writeConsoleAddress } from './control-commands.js';
 
-const connectMaxMs = 60_000;
+const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
 
 export async function learn(argv: readonly string[]): Promise<number> {
@@ -75,7 +75,7 @@ async function startLearnCluster(
     for (const member of members) member.sendCommand({ type: 'controllers', isRunning: false });
   await Promise.all(members.map((member) => member.start()));
   const endpoints = members.map(({ addresses }) => addresses.clientUrl);
-  const store = await connectEtcd({ endpoints, connectMaxMs });
+  const store = await connectEtcd({ endpoints, connectTimeoutMs });
   cleanups.push(() => store.close());
   let leader = '';
   const { securePort, clientPort } = await startProxies(members, () => leader, cleanups);

@@ -128,7 +128,7 @@ export class Applier {
       machine.apply(entry.index, entry.term, [], changed?.rows);
     }
     this.#appliedIndex = entry.index;
-    this.#deps.trace?.mark?.('entered', { index: entry.index, revision: machine.revision });
+    this.#deps.trace?.mark?.('entryApplied', { index: entry.index, revision: machine.revision });
     proposals.onTermApplied(entry.term);
     confChanges.onApplied(entry, changed?.membership);
   }

@@ -19,19 +19,19 @@ export class EntryTracer {
     if (mark === undefined) return;
     for (const { index, term, type, data } of entries) {
       const ids = type === 'normal' && data.length > 0 ? this.#proposals.getRequestIds(data) : [];
-      mark('logged', { index, term, bytes: data.length, ids });
+      mark('entryAppended', { index, term, bytes: data.length, ids });
     }
   }
 
   saved(entries: readonly Entry[]): void {
     const last = entries.at(-1);
-    if (last) this.#trace.mark?.('saved', { index: last.index, member: this.#self });
+    if (last) this.#trace.mark?.('entrySynced', { index: last.index, member: this.#self });
   }
 
   /** Records that a follower has persisted entries, based on its append response. */
   onMessage(message: Message): void {
     if (message.type !== 'append-reply' || message.rejected) return;
-    this.#trace.mark?.('saved', { index: message.index, member: message.from });
+    this.#trace.mark?.('entrySynced', { index: message.index, member: message.from });
   }
 
   committed(entries: readonly Entry[]): void {

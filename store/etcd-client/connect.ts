@@ -25,11 +25,11 @@ export interface EtcdClientOptions {
   /** Aborts the wait for the first response. */
   readonly signal?: AbortSignal;
   /** How long to wait for the first response. Default 10 s. */
-  readonly connectMaxMs?: number;
+  readonly connectTimeoutMs?: number;
   /** The request timeout. Default 10 s, which is longer than etcd's own 7 s. */
-  readonly requestMaxMs?: number;
+  readonly requestTimeoutMs?: number;
   /** How long a request keeps retrying while no endpoint is reachable. Default 2.5 s. */
-  readonly unreachableMaxMs?: number;
+  readonly unreachableTimeoutMs?: number;
 }
 
 const retryMs = 200;
@@ -48,8 +48,8 @@ export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueS
   const closed = new AbortController();
   const token = options.user && new AuthTokenCache(endpoints, options.user, clock, closed.signal);
   const limits = {
-    requestMaxMs: options.requestMaxMs ?? 10_000,
-    unreachableMaxMs: options.unreachableMaxMs ?? 2_500,
+    requestTimeoutMs: options.requestTimeoutMs ?? 10_000,
+    unreachableTimeoutMs: options.unreachableTimeoutMs ?? 2_500,
   };
   const client = new RetryingClient(endpoints, token, clock, limits, closed);
   const store = new EtcdStore(client, clock, options.prefix);
@@ -59,7 +59,7 @@ export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueS
       await store.status();
       return store;
     } catch (error) {
-      const isTimedOut = clock.monotonic() - start >= (options.connectMaxMs ?? 10_000);
+      const isTimedOut = clock.monotonic() - start >= (options.connectTimeoutMs ?? 10_000);
       const isFinal = error instanceof StoreError && !transientCodes.includes(error.code);
       if (isTimedOut || isFinal || options.signal?.aborted === true) {
         await store.close();

@@ -14,9 +14,9 @@ import type { AuthTokenCache } from './token.js';
 
 export interface CallLimits {
   /** The timeout of a call, including all retries. */
-  readonly requestMaxMs: number;
+  readonly requestTimeoutMs: number;
   /** How long a call keeps retrying while no endpoint is reachable. */
-  readonly unreachableMaxMs: number;
+  readonly unreachableTimeoutMs: number;
 }
 
 /** The delay after every endpoint has been tried once. */
@@ -66,7 +66,7 @@ export class RetryingClient {
     let serverError: StoreError | undefined;
     for (let attempt = 1; ; attempt++) {
       const endpoint = this.endpoints.current;
-      const remainingMs = this.#limits.requestMaxMs - (this.#clock.monotonic() - start);
+      const remainingMs = this.#limits.requestTimeoutMs - (this.#clock.monotonic() - start);
       // The first read attempt gets half of the time, so that another endpoint can still be tried.
       const deadlineMs = effect === 'reads' && attempt === 1 ? remainingMs / 2 : remainingMs;
       const result = await this.#attempt(endpoint, method, bytes, deadlineMs);
@@ -84,8 +84,8 @@ export class RetryingClient {
         reachedAt = now;
       }
       // An error or timeout from a reachable server is more informative than a connection error.
-      const isTimedOut = now - start >= this.#limits.requestMaxMs - minAttemptMs;
-      if (isTimedOut || now - reachedAt >= this.#limits.unreachableMaxMs)
+      const isTimedOut = now - start >= this.#limits.requestTimeoutMs - minAttemptMs;
+      if (isTimedOut || now - reachedAt >= this.#limits.unreachableTimeoutMs)
         throw serverError ?? failure.error;
       if (attempt % this.endpoints.all.length === 0) await this.pause(retryDelayMs);
     }

@@ -7,7 +7,7 @@ import type { FaultInjector } from '../fault-injection.js';
 
 export function faultInjectingTransport(transport: Transport, faults: FaultInjector): Transport {
   const unlessPartitioned = <T>(call: () => Promise<T>): Promise<T> =>
-    faults.isCutOff ? Promise.reject(new StoreError('timeout')) : call();
+    faults.isPartitioned ? Promise.reject(new StoreError('timeout')) : call();
   let unreachable: (member: MemberId) => void = () => undefined;
   return {
     start(self, handlers) {
@@ -20,11 +20,11 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
       transport.setPeers(peers, removed);
     },
     send(messages) {
-      if (!faults.isCutOff) transport.send(messages);
+      if (!faults.isPartitioned) transport.send(messages);
       else for (const to of new Set(messages.map((message) => message.to))) unreachable(to);
     },
     forward: (leader, payload, term) =>
-      faults.isCutOff ? Promise.resolve('not-sent') : transport.forward(leader, payload, term),
+      faults.isPartitioned ? Promise.resolve('not-sent') : transport.forward(leader, payload, term),
     supportsTermCheck: (member) => transport.supportsTermCheck(member),
     sendSnapshot: (message, chunks) =>
       unlessPartitioned(() => transport.sendSnapshot(message, chunks)),
@@ -32,7 +32,7 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
       unlessPartitioned(() => transport.request(member, request, timeoutMs)),
     requestUrl: (url, request, timeoutMs) =>
       unlessPartitioned(() => transport.requestUrl(url, request, timeoutMs)),
-    activeSince: (member) => (faults.isCutOff ? undefined : transport.activeSince(member)),
+    activeSince: (member) => (faults.isPartitioned ? undefined : transport.activeSince(member)),
     stop: () => transport.stop(),
   };
 }
@@ -42,32 +42,32 @@ function faultInjectingHandlers(
   faults: FaultInjector,
 ): TransportHandlers {
   /** The latest held acknowledgement of each follower, which supersedes its earlier ones. */
-  const parked = new Map<MemberId, Message>();
+  const heldReplies = new Map<MemberId, Message>();
   faults.listen({
     changed() {
-      if (faults.parksReplies || parked.size === 0) return;
-      const messages = [...parked.values()];
-      parked.clear();
+      if (faults.holdsReplies || heldReplies.size === 0) return;
+      const messages = [...heldReplies.values()];
+      heldReplies.clear();
       handlers.messages(messages);
     },
   });
   const throwIfPartitioned = (): void => {
-    if (faults.isCutOff) throw new StoreError('timeout');
+    if (faults.isPartitioned) throw new StoreError('timeout');
   };
   return {
     messages(messages) {
-      if (faults.isCutOff) return;
-      if (!faults.parksReplies) {
+      if (faults.isPartitioned) return;
+      if (!faults.holdsReplies) {
         handlers.messages(messages);
         return;
       }
       const isAck = (message: Message): boolean =>
         message.type === 'append-reply' && !message.rejected;
-      for (const message of messages) if (isAck(message)) parked.set(message.from, message);
+      for (const message of messages) if (isAck(message)) heldReplies.set(message.from, message);
       handlers.messages(messages.filter((message) => !isAck(message)));
     },
     forwarded: (payload, term) =>
-      faults.isCutOff ? 'not-sent' : handlers.forwarded(payload, term),
+      faults.isPartitioned ? 'not-sent' : handlers.forwarded(payload, term),
     async snapshot(message, chunks) {
       throwIfPartitioned();
       await handlers.snapshot(message, chunks);

@@ -84,7 +84,7 @@ export class Maintenance implements NodeMaintenance {
     const { machine, options } = this.#deps;
     machine.auth.checkAdmin(caller);
     await machine.flush();
-    options.trace?.mark?.('copied', { revision: machine.revision });
+    options.trace?.mark?.('snapshotServed', { revision: machine.revision });
     return writeBackup(machine.view());
   }
 

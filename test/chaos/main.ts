@@ -37,7 +37,7 @@ const members = await Members.start(Number(values.members), (member, log) => {
 print(`chaos: ${members.size} members, ${values.seconds} s, seed ${seed}`);
 const stores = await Promise.all(
   members.endpoints.map((endpoint) =>
-    connectEtcd({ endpoints: [endpoint], connectMaxMs: 30_000, requestMaxMs: 3_000 }),
+    connectEtcd({ endpoints: [endpoint], connectTimeoutMs: 30_000, requestTimeoutMs: 3_000 }),
   ),
 );
 const stop = new AbortController();

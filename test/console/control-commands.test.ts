@@ -38,10 +38,10 @@ function cluster(): {
   );
   const [first] = faultInjectors;
   first?.listen({
-    held: ({ id, gate: breakpoint }) => {
+    held: ({ id, breakpoint }) => {
       commands.handleEvent({ type: 'held', at: 0, member: 'member-1', id, breakpoint });
     },
-    released: ({ id, gate: breakpoint }) => {
+    released: ({ id, breakpoint }) => {
       commands.handleEvent({ type: 'released', at: 0, member: 'member-1', id, breakpoint });
     },
   });
@@ -52,7 +52,7 @@ function cluster(): {
     hold() {
       commands.execute({ type: 'hold', breakpoint: 'transaction', client: 'kubectl' });
       first?.track('write', 'kubectl/v1');
-      void first?.at('transaction', 'write')?.catch(() => undefined);
+      void first?.holdAt('transaction', 'write')?.catch(() => undefined);
     },
   };
 }
@@ -68,10 +68,18 @@ describe('a paused write', () => {
   it('suspends timeouts and clears the breakpoint on all members', () => {
     const { commands, faultInjectors, hold } = cluster();
     hold();
-    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
+    expect(faultInjectors.map(({ suspendsDeadlines }) => suspendsDeadlines)).toEqual([
+      true,
+      true,
+      true,
+    ]);
     expect(faultInjectors.map(({ armed }) => armed)).toEqual([[], [], []]);
     commands.execute({ type: 'release', id: 'write' });
-    expect(faultInjectors.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
+    expect(faultInjectors.map(({ suspendsDeadlines }) => suspendsDeadlines)).toEqual([
+      false,
+      false,
+      false,
+    ]);
   });
 
   it.each(['down', 'paused'] as const)(
@@ -80,7 +88,7 @@ describe('a paused write', () => {
       const { commands, faultInjectors, hold } = cluster();
       hold();
       commands.handleEvent(state('member-1', now));
-      expect(faultInjectors[1]?.isPatient).toBe(false);
+      expect(faultInjectors[1]?.suspendsDeadlines).toBe(false);
     },
   );
 });
@@ -98,9 +106,9 @@ it('broadcasts an event when a fault is injected or healed', () => {
   const { commands, faultInjectors, emitted } = cluster();
   commands.execute({ type: 'fault', member: 'member-2', fault: 'cut off' });
   commands.execute({ type: 'fault', member: 'member-3', fault: 'slow disk' });
-  expect([faultInjectors[1]?.isCutOff, faultInjectors[2]?.syncDelayMs]).toEqual([true, 400]);
+  expect([faultInjectors[1]?.isPartitioned, faultInjectors[2]?.syncDelayMs]).toEqual([true, 400]);
   commands.execute({ type: 'heal', member: 'member-2' });
-  expect(faultInjectors[1]?.isCutOff).toBe(false);
+  expect(faultInjectors[1]?.isPartitioned).toBe(false);
   expect(
     emitted.map((event) => (event.type === 'state' ? `${event.member} ${event.state}` : '')),
   ).toEqual(['member-2 cut off', 'member-3 slow disk', 'member-2 running']);
@@ -131,8 +139,8 @@ it('heals the former leader by the name "leader" after leadership has moved', ()
   };
   reportLeader('member-2');
   commands.execute({ type: 'fault', member: 'leader', fault: 'cut off' });
-  expect(faultInjectors[1]?.isCutOff).toBe(true);
+  expect(faultInjectors[1]?.isPartitioned).toBe(true);
   reportLeader('member-3');
   commands.execute({ type: 'heal', member: 'leader' });
-  expect(faultInjectors.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
+  expect(faultInjectors.map(({ isPartitioned }) => isPartitioned)).toEqual([false, false, false]);
 });

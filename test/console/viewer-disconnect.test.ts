@@ -49,7 +49,7 @@ async function leave(viewer: Viewer, { response }: ViewerStream): Promise<void> 
 async function pauseWrite(viewer: Viewer): Promise<{ readonly held: Promise<void> }> {
   await viewer.sendCommand({ type: 'hold', breakpoint: 'admission', client: 'kubectl' });
   faultInjector.track('write', 'kubectl/v1');
-  const held = faultInjector.at('admission', 'write') ?? Promise.resolve();
+  const held = faultInjector.holdAt('admission', 'write') ?? Promise.resolve();
   // Events are batched, so flush the batch.
   clock.advance(100);
   return { held };
@@ -60,13 +60,13 @@ it('resumes timeouts when a paused write ends after the last viewer disconnected
   const stream = await viewer.look();
   const { held } = await pauseWrite(viewer);
   const ended = held.catch(() => 'its client has left');
-  expect(faultInjector.isPatient).toBe(true);
+  expect(faultInjector.suspendsDeadlines).toBe(true);
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
   faultInjector.forget('write');
   await ended;
   clock.advance(2 * viewerCheckMs);
-  expect(faultInjector.isPatient).toBe(false);
+  expect(faultInjector.suspendsDeadlines).toBe(false);
   const before = faultInjector.requestClock.monotonic();
   clock.advance(maxHoldMs);
   expect(faultInjector.requestClock.monotonic() - before).toBe(maxHoldMs);

@@ -39,7 +39,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
 
   it('loses no acknowledged write and no event when etcd is killed and paused under load', async () => {
     const etcd = await start();
-    const store = await connect([etcd], { requestMaxMs: 3_000 });
+    const store = await connect([etcd], { requestTimeoutMs: 3_000 });
     const load = startLoad(store);
     const watch = watchAll(store);
     await load.reached(200);
@@ -81,7 +81,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
 
   it('reports a timeout for a write that was sent but got no response', async () => {
     const etcd = await start();
-    const store = await connect([etcd], { requestMaxMs: 600 });
+    const store = await connect([etcd], { requestTimeoutMs: 600 });
     await etcd.pause();
     const writeCode = codeOf(put(store, 'maybe'));
     const read = codeOf(store.range(all));
@@ -96,7 +96,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
   it('fails over to other members when a member is killed', async () => {
     const members = (await startEtcdCluster(3)).map(stopAfterTest);
     // A member without a leader fails a write only after seven seconds, so retry sooner.
-    const store = await connect(members, { requestMaxMs: 1_500 });
+    const store = await connect(members, { requestTimeoutMs: 1_500 });
     const load = startLoad(store);
     const watch = watchAll(store);
     await load.reached(50);
@@ -116,7 +116,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
   it('reports the loss of quorum and recovers when members return', async () => {
     const members = (await startEtcdCluster(3)).map(stopAfterTest);
     const [first, second, third] = members;
-    const store = await connect(members, { requestMaxMs: 1_000 });
+    const store = await connect(members, { requestTimeoutMs: 1_000 });
     await put(store, 'a');
     await second!.kill();
     await third!.kill();
@@ -234,7 +234,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const etcd = stopAfterTest(await EtcdProcess.start({ tls: tls.server }));
     const store = await connect([etcd], { tls: tls.client });
     expect(await put(store, 'a')).toBe(2);
-    const quick = { connectMaxMs: 500, unreachableMaxMs: 500 };
+    const quick = { connectTimeoutMs: 500, unreachableTimeoutMs: 500 };
     const { ca } = tls.client;
     const failure: unknown = await connect([etcd], { tls: { ca: ca! }, ...quick }).catch(
       (error: unknown) => error,
@@ -274,7 +274,7 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     await etcd.restart();
     await put(store, 'app/a', '2');
     expect((await third).value).toMatchObject({ events: [{ type: 'put' }] });
-    const wrong = { user: { name: 'app', password: 'wrong' }, connectMaxMs: 200 };
+    const wrong = { user: { name: 'app', password: 'wrong' }, connectTimeoutMs: 200 };
     await expect(connect([etcd], wrong)).rejects.toMatchObject({ code: 'auth-failed' });
   });
 });

@@ -8,28 +8,28 @@ function setUp(): { clock: SteppedClock; faults: FaultInjector; events: string[]
   const events: string[] = [];
   const record =
     (what: string) =>
-    ({ id, gate }: HeldWrite): void => {
-      events.push(`${what} ${id} before ${gate}`);
+    ({ id, breakpoint }: HeldWrite): void => {
+      events.push(`${what} ${id} before ${breakpoint}`);
     };
   faults.listen({ held: record('held'), released: record('released') });
   return { clock, faults, events };
 }
-const isKubectl = (agent: string): boolean => agent.startsWith('kubectl');
+const isKubectl = (userAgent: string): boolean => userAgent.startsWith('kubectl');
 
 describe('a breakpoint', () => {
   it('holds only the next write of the selected client', async () => {
     const { faults, events } = setUp();
     faults.arm('transaction', isKubectl);
-    for (const [id, agent] of [
+    for (const [id, userAgent] of [
       ['theirs', 'controller'],
       ['first', 'kubectl/v1'],
       ['second', 'kubectl/v1'],
     ] as const)
-      faults.track(id, agent);
-    expect(faults.at('transaction', 'theirs')).toBeUndefined();
-    expect(faults.at('transaction', 'second')).toBeUndefined();
-    expect(faults.at('admission', 'first')).toBeUndefined();
-    const held = faults.at('transaction', 'first');
+      faults.track(id, userAgent);
+    expect(faults.holdAt('transaction', 'theirs')).toBeUndefined();
+    expect(faults.holdAt('transaction', 'second')).toBeUndefined();
+    expect(faults.holdAt('admission', 'first')).toBeUndefined();
+    const held = faults.holdAt('transaction', 'first');
     faults.release('first');
     await held;
     expect(events).toEqual(['held first before transaction', 'released first before transaction']);
@@ -51,7 +51,7 @@ describe('a breakpoint', () => {
     const { clock, faults, events } = setUp();
     faults.arm('admission', isKubectl);
     faults.track('one', 'kubectl/v1');
-    const held = faults.at('admission', 'one');
+    const held = faults.holdAt('admission', 'one');
     clock.advance(maxHoldMs);
     await held;
     expect(events).toHaveLength(2);
@@ -61,7 +61,7 @@ describe('a breakpoint', () => {
     const { faults } = setUp();
     faults.arm('admission', isKubectl);
     faults.track('one', 'kubectl/v1');
-    const held = faults.at('admission', 'one');
+    const held = faults.holdAt('admission', 'one');
     faults.forget('one');
     await expect(held).rejects.toMatchObject({ code: 'stopped' });
   });
@@ -71,29 +71,29 @@ describe('a breakpoint', () => {
     faults.arm('admission', isKubectl);
     faults.disarm('admission');
     faults.track('one', 'kubectl/v1');
-    expect(faults.at('admission', 'one')).toBeUndefined();
+    expect(faults.holdAt('admission', 'one')).toBeUndefined();
   });
 });
 
 describe('request deadlines', () => {
-  it('are paused while a write is held on this or another member, then resume', () => {
+  it('are paused while a write is held on this or another member, then onRelease', () => {
     const { clock, faults } = setUp();
     const { requestClock } = faults;
     clock.advance(10);
-    faults.isPatient = true;
+    faults.suspendsDeadlines = true;
     clock.advance(60_000);
-    faults.parksReplies = true;
-    faults.isPatient = false;
+    faults.holdsReplies = true;
+    faults.suspendsDeadlines = false;
     clock.advance(60_000);
     expect(requestClock.monotonic()).toBe(10);
-    faults.parksReplies = false;
+    faults.holdsReplies = false;
     clock.advance(5);
     expect(requestClock.monotonic()).toBe(15);
   });
 
-  it('resume after the maximum hold time if a remote hold is never released', () => {
+  it('onRelease after the maximum hold time if a remote hold is never released', () => {
     const { clock, faults } = setUp();
-    faults.isPatient = true;
+    faults.suspendsDeadlines = true;
     clock.advance(maxHoldMs + 5);
     expect(faults.requestClock.monotonic()).toBe(5);
   });

@@ -1,11 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import {
-  requestIdKey,
-  selectRequestMarks,
-  Trace,
-  type TraceMark,
-  type Member,
-} from '../../store/index.js';
+import { requestIdKey, Trace, type TraceMark, type Member } from '../../store/index.js';
+import { selectRequestMarks } from '../support/request-marks.js';
 import { fastClock, TestNodes } from './member/test-nodes.js';
 
 const nodes = new TestNodes();
@@ -62,10 +57,10 @@ describe('tracing in a three-member cluster', () => {
     );
     expect(withoutDisks(journey)).toEqual([
       'proposed',
-      'logged',
+      'entryAppended',
       'committed',
       'applied',
-      'entered',
+      'entryApplied',
     ]);
   });
 
@@ -77,19 +72,19 @@ describe('tracing in a three-member cluster', () => {
     );
     expect(withoutDisks(journey)).toEqual([
       'proposed',
-      'logged',
+      'entryAppended',
       'committed',
       'applied',
-      'entered',
+      'entryApplied',
     ]);
   });
 });
 
 const saversOf = (journey: readonly TraceMark[]): ReadonlySet<bigint> =>
-  new Set(journey.flatMap((each) => (each.mark === 'saved' ? [each.member] : [])));
+  new Set(journey.flatMap((each) => (each.mark === 'entrySynced' ? [each.member] : [])));
 
 const withoutDisks = (journey: readonly TraceMark[]): readonly string[] =>
-  journey.map(({ mark }) => mark).filter((mark) => mark !== 'saved');
+  journey.map(({ mark }) => mark).filter((mark) => mark !== 'entrySynced');
 
 const put = (member: Member, key: string): Promise<unknown> =>
   member.store.txn({

@@ -82,7 +82,7 @@ export class ResourceRoutes {
     const body = { bytes: rawBody, contentType: contentTypeOf(context) };
     if (context.isTraced && rawBody.length > 0) {
       const { bytes, contentType } = body;
-      this.#deps.trace.mark?.('sent', { id: context.auditId, contentType, body: bytes });
+      this.#deps.trace.mark?.('bodyReceived', { id: context.auditId, contentType, body: bytes });
     }
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };

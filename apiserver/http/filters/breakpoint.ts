@@ -18,7 +18,7 @@ export const breakpoint =
     context.onFinish(() => {
       faultInjector.forget(id);
     });
-    const paused = faultInjector.at('admission', id);
+    const paused = faultInjector.holdAt('admission', id);
     // Map the error, because a client that disconnects while paused is not a server error.
     return paused && mapStoreErrors(paused);
   };

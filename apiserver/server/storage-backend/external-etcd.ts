@@ -16,7 +16,7 @@ import {
 import type { Clock } from '../../../runtime/clock.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
-const connectMaxMs = 60_000;
+const connectTimeoutMs = 60_000;
 const firstAttemptTimeoutMs = 2_000;
 const resignTimeoutMs = 500;
 
@@ -32,11 +32,11 @@ export async function openEtcdStore(
     ...(signal && { signal }),
   };
   const endpoints = etcd.endpoints.join(',');
-  const store = await connectEtcd({ ...options, connectMaxMs: firstAttemptTimeoutMs })
+  const store = await connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
     .catch((error: unknown) => {
       if (!isUnreachable(error)) throw error;
       log('etcd cannot be reached yet', { endpoints }, error);
-      return connectEtcd({ ...options, connectMaxMs });
+      return connectEtcd({ ...options, connectTimeoutMs });
     })
     .catch((error: unknown) => {
       throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;

@@ -100,7 +100,7 @@ export class WatcherSet implements WatcherSource {
       if (id !== undefined && ids.length < maxTracedWatchers) ids.push(id);
     });
     const key = this.cache.kind.prefix + path;
-    this.cache.trace.mark?.('watched', { revision, key, watchers, ids });
+    this.cache.trace.mark?.('delivered', { revision, key, watchers, ids });
   }
 
   endAll(): void {

@@ -150,7 +150,7 @@ export class Watcher {
     const failure = error instanceof ApiError ? error : internalError(message, error);
     this.sink.send([errorFrame(failure.toStatus())]);
     if (this.id !== undefined)
-      this.cache.trace.mark?.('answered', { id: this.id, code: failure.code, message });
+      this.cache.trace.mark?.('responded', { id: this.id, code: failure.code, message });
     this.end();
   }
 

@@ -5,7 +5,8 @@ import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { selectRequestMarks, type TraceMark } from '../../../store/index.js';
+import type { TraceMark } from '../../../store/index.js';
+import { selectRequestMarks } from '../../support/request-marks.js';
 import { configMap } from '../../support/objects.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
 
@@ -24,14 +25,16 @@ describe('trace', () => {
     const ended = new Promise<void>((resolve) => {
       server.server.trace.listen((marked) => {
         marks.push(marked);
-        if (marked.mark === 'ended') resolve();
+        if (marked.mark === 'closed') resolve();
       });
     });
     await server.post(configmaps, configMap('seen'), { 'Audit-Id': 'create-1' });
     await ended;
     watching.destroy();
     const requestMarks = selectRequestMarks('create-1', marks);
-    expect(requestMarks.map((each) => (each.mark === 'passed' ? each.name : each.mark))).toEqual([
+    expect(
+      requestMarks.map((each) => (each.mark === 'filterPassed' ? each.name : each.mark)),
+    ).toEqual([
       'received',
       'metrics',
       'request info',
@@ -43,23 +46,23 @@ describe('trace', () => {
       'authorization',
       'read-only history',
       'breakpoint',
-      'sent',
-      'filled',
-      'checked',
-      'asked',
+      'bodyReceived',
+      'mutated',
+      'validated',
+      'txnSubmitted',
       'proposed',
-      'logged',
-      'saved',
+      'entryAppended',
+      'entrySynced',
       'committed',
       'applied',
-      'entered',
-      'watched',
-      'answered',
-      'ended',
+      'entryApplied',
+      'delivered',
+      'responded',
+      'closed',
     ]);
     expect(requestMarks).toContainEqual(
       expect.objectContaining({
-        mark: 'watched',
+        mark: 'delivered',
         key: '/registry/configmaps/default/seen',
         watchers: 1,
       }),

@@ -325,7 +325,7 @@ describe('a lost leader', () => {
     const [leader, other] = [await nodes.leader(), await nodes.follower()];
     const { id } = await other.store.grantLease(600);
     // The leader stops receiving requests, as if it had just died.
-    faultInjectors.get(leader.name)!.isCutOff = true;
+    faultInjectors.get(leader.name)!.isPartitioned = true;
     expect(await other.store.keepLeaseAlive(id)).toMatchObject({ id, ttlSeconds: 600 });
     expect(await other.store.leases()).toEqual([id]);
   }, 60_000);
