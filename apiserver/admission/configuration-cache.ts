@@ -6,14 +6,14 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 
 const none: readonly never[] = [];
 
 export class ConfigurationCache<T> {
   readonly #resources: ResourceRegistry;
-  readonly #caches: WatchCaches;
+  readonly #caches: WatchCacheManager;
   readonly #plural: string;
   readonly #read: (object: KubeObject) => Incremental<T>;
   readonly #cache = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
@@ -21,7 +21,7 @@ export class ConfigurationCache<T> {
   /** @param plural a resource in admissionregistration.k8s.io/v1 */
   constructor(
     resources: ResourceRegistry,
-    caches: WatchCaches,
+    caches: WatchCacheManager,
     plural: string,
     read: (object: KubeObject) => Incremental<T>,
   ) {

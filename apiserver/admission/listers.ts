@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { WatchCache, WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { RangeCondition } from '../storage/preconditions.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
@@ -39,14 +39,14 @@ export type EntryLister = (
 ) => ListerSnapshot | Promise<ListerSnapshot>;
 
 export const createEntryGetter =
-  (resources: ResourceRegistry, caches: WatchCaches): EntryGetter =>
+  (resources: ResourceRegistry, caches: WatchCacheManager): EntryGetter =>
   (kind, path) => {
     const cache = cacheOf(kind, resources, caches);
     return cache.at(path) ?? cache.get(path, { type: 'fresh' });
   };
 
 export const createEntryLister =
-  (resources: ResourceRegistry, caches: WatchCaches): EntryLister =>
+  (resources: ResourceRegistry, caches: WatchCacheManager): EntryLister =>
   (kind, namespace) =>
     snapshotCache(cacheOf(kind, resources, caches), namespace);
 
@@ -77,7 +77,7 @@ const maxIteratedObjects = 3_000;
 
 export const createNamespaceIterator = (
   resources: ResourceRegistry,
-  caches: WatchCaches,
+  caches: WatchCacheManager,
 ): NamespaceIterator =>
   async function* (kind, namespace) {
     const cache = cacheOf(kind, resources, caches);
@@ -91,7 +91,7 @@ export const createNamespaceIterator = (
 function cacheOf(
   { group, version, plural }: ListerResource,
   resources: ResourceRegistry,
-  caches: WatchCaches,
+  caches: WatchCacheManager,
 ): WatchCache {
   const resource = resources.find(group, version, plural);
   assert(resource !== undefined, `${plural} are served`);

@@ -22,7 +22,7 @@ import type { Conversion } from '../storage/codec.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { StorageTarget, ObjectStore } from '../storage/object-store.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
-import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { WatchCache, WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { prefixEnd, type KeyValueStore } from '../../store/index.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { WebhookConverter } from '../webhook-client/conversion-review.js';
@@ -34,7 +34,7 @@ import { WriteYielder } from './write-yielder.js';
 export interface RestDeps {
   readonly store: KeyValueStore;
   readonly objects: ObjectStore;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
   readonly layout: KeyLayout;
   readonly resources: ResourceRegistry;
   readonly types: TypeRegistry;

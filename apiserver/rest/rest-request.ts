@@ -3,7 +3,7 @@
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject } from '../apimachinery/kube-object.js';
-import type { ListedEntry, ListPage, Stop, WatchSink } from '../storage/cache/watch-cache-types.js';
+import type { ListedEntry, ListPage, PreparedWatch } from '../storage/cache/watch-cache-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 
@@ -111,12 +111,13 @@ export type RestReply =
   | { readonly type: 'exec'; readonly command: ScriptedCommand }
   /** A request that a kubelet, a Pod or a Service answers. */
   | { readonly type: 'proxy'; readonly target: ProxyTarget }
-  | {
-      readonly type: 'watch';
-      readonly timeoutMs: number;
-      /** Starts sending events to the sink. The response headers have been sent by then. */
-      readonly start: (sink: WatchSink) => Stop;
-    };
+  | WatchReply;
+
+export interface WatchReply extends PreparedWatch {
+  readonly type: 'watch';
+  /** The caller must stop the watch after this long. */
+  readonly timeoutMs: number;
+}
 
 export interface ProxyTarget {
   /** `stream` stands for exec, attach and portforward. */

@@ -5,7 +5,7 @@ import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js'
 import { parseLabelSelector } from '../apimachinery/selectors/label-selector.js';
 import type { Resource } from '../kinds/resource.js';
 import type { CacheEntry } from '../storage/cache/watch-cache-types.js';
-import type { WatchFilter } from '../storage/cache/watcher.js';
+import type { WatchFilter } from '../storage/cache/cache-watcher.js';
 
 export interface Selection extends WatchFilter {
   /** True if the selectors contradict each other or the URL, so that nothing matches. */

@@ -16,7 +16,7 @@ import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { apiServer } from '../apimachinery/user-info.js';
 import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
-import { WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { tracedStore } from '../storage/traced-store.js';
 import { KeyLayout } from '../storage/keys.js';
 import { ObjectStore } from '../storage/object-store.js';
@@ -54,7 +54,7 @@ export function createApi(
   const types = loadBuiltInTypes();
   context.simulation?.registerMetricsApi({ resources, types });
   const store = encrypted?.(context.store, createKeyToResource(resources, layout)) ?? context.store;
-  const caches = new WatchCaches(store, layout, clock, trace);
+  const caches = new WatchCacheManager(store, layout, clock, trace);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
   const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
@@ -127,7 +127,7 @@ function createResourceRegistry(config: Config): ResourceRegistry {
 }
 
 /** Records each new revision on the timeline, and logs when a restored etcd moves it back. */
-function recordRevisions(caches: WatchCaches, { timeline, log }: ServerContext): void {
+function recordRevisions(caches: WatchCacheManager, { timeline, log }: ServerContext): void {
   caches.follow((revision) => {
     if (revision < timeline.revision)
       log('etcd revision went back', { from: String(timeline.revision), to: String(revision) });

@@ -12,7 +12,7 @@ import {
   getStrings,
 } from '../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import type { SimulatedAddresses } from '../webhook-client/service-resolver.js';
 
 type HostPredicate = (host: string) => boolean;
@@ -85,7 +85,7 @@ async function selectsOnlySimulatedPods(list: EntryLister, service: KubeObject):
 export function createSimulatedAddresses(
   { nodeCount, isStrict }: SimulationConfig,
   resources: ResourceRegistry,
-  caches: WatchCaches,
+  caches: WatchCacheManager,
 ): SimulatedAddresses {
   const list = createEntryLister(resources, caches);
   const isReserved = nodeCount > 0 ? matchHosts(reservedRanges) : undefined;

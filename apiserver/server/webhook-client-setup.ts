@@ -4,7 +4,7 @@ import type { Config } from '../flags/config.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import { getObjects, getString } from '../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import type { WatchCaches } from '../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { WebhookClient } from '../webhook-client/webhook-client.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
@@ -23,7 +23,7 @@ export function createWebhookClients(
   config: Config,
   { lifetime }: Pick<ServerContext, 'lifetime'>,
   resources: ResourceRegistry,
-  caches: WatchCaches,
+  caches: WatchCacheManager,
 ): WebhookClients {
   const client = new WebhookClient(yieldToEventLoop);
   lifetime.signal.addEventListener('abort', () => {
@@ -35,7 +35,7 @@ export function createWebhookClients(
 const serviceLookup = (
   config: Config,
   resources: ResourceRegistry,
-  caches: WatchCaches,
+  caches: WatchCacheManager,
 ): ServiceLookup => ({
   overrides: config.webhookServiceUrls,
   simulated: createSimulatedAddresses(config.simulation, resources, caches),

@@ -3,7 +3,7 @@
 import { sleep, systemClock } from '../../runtime/clock.js';
 import { gone } from '../apimachinery/api-error.js';
 import { readBoolean } from '../rest/query-options.js';
-import { frame } from '../storage/cache/event-history.js';
+import { createWatchEvent } from '../storage/cache/event-history.js';
 import type { WatchFrameEvent, WatchSink } from '../storage/cache/watch-cache-types.js';
 import type { Fault } from './fault.js';
 import type { LoggedRequest, MutableRecord } from './request-log.js';
@@ -75,7 +75,7 @@ export class FaultyWatch implements WatchSink {
     const error = gone(`too old resource version: ${from} (${Math.max(from, oldestRevision) + 1})`);
     const bytes = Buffer.from(JSON.stringify(error.toStatus()));
     const close = (): void => {
-      this.#close([frame('ERROR', { bytes })]);
+      this.#close([createWatchEvent('ERROR', { bytes })]);
     };
     if (this.#isListing) this.#afterListing = close;
     else close();

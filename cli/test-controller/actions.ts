@@ -10,7 +10,7 @@ import type { LocalClient } from '../../apiserver/apimachinery/local-client-type
 import { describeFailure } from '../output/error-message.js';
 import { inNamespace, type Environment } from './environment.js';
 import { ProcessGroup } from './process-group.js';
-import type { Action, Condition, Step } from './scenario.js';
+import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
 
 export interface ActionContext {
@@ -83,7 +83,7 @@ export async function unmetConditions(
   client: LocalClient,
   namespace: string,
 ): Promise<string[]> {
-  const describe = async ({ object, isDeleted }: Condition): Promise<string[]> => {
+  const describe = async ({ object, isDeleted }: WaitCondition): Promise<string[]> => {
     const { kind, metadata } = object;
     const live = await client.get(inNamespace(object, namespace)).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;

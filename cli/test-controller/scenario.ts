@@ -41,7 +41,7 @@ export type Action =
   | { readonly type: 'advanceTime'; readonly ms: number };
 
 /** The object must have the manifest's fields or, with `isDeleted`, must not exist. */
-export interface Condition {
+export interface WaitCondition {
   readonly object: KubeObject;
   readonly isDeleted: boolean;
 }
@@ -52,7 +52,7 @@ export interface Step {
   readonly title: string;
   readonly action: Action;
   /** These come from the `wait` entries that follow the action. */
-  readonly conditions: Condition[];
+  readonly conditions: WaitCondition[];
 }
 
 /** Each member is a pattern with `*`. An undefined one matches everything. */

@@ -21,7 +21,7 @@ import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
 import { Validator } from '../../apiserver/schema/validator.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
 import { ObjectStore } from '../../apiserver/storage/object-store.js';
-import { WatchCaches } from '../../apiserver/storage/cache/watch-cache-manager.js';
+import { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
 import type { WatchFrameEvent } from '../../apiserver/storage/cache/watch-cache-types.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from './in-memory-store.js';
@@ -64,7 +64,7 @@ export class RestFixture {
   ) {
     this.store = decorateStore(openInMemoryStore(this.clock));
     const layout = new KeyLayout();
-    const caches = new WatchCaches(this.store, layout, this.clock);
+    const caches = new WatchCacheManager(this.store, layout, this.clock);
     const types = loadBuiltInTypes();
     const resources = new ResourceRegistry(builtInResources(served));
     const authorizer = new UnionAuthorizer([

@@ -7,13 +7,13 @@ import {
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import { getString } from '../../kinds/validation/field-accessors.js';
-import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
 import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';
 
 export interface ParamLookup {
   readonly resources: ResourceRegistry;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
 }
 
 /** Describes why a policy cannot be evaluated. */

@@ -88,8 +88,8 @@ export class ResourceRoutes {
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
     const call = new HttpRestRequest(context, info, resolved);
     const reply = await (context.intercept?.(call, this.#rest) ?? this.#rest.handle(call));
-    // Send the watch events before the response, so that controllers act on current caches. The
-    // events are written in this event-loop iteration, unless a watcher has fallen behind.
+    // Let the watch events of a write reach their sockets first, so that controllers act on current
+    // caches. This is the last step of "Events before the response" in docs/architecture.md.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
     if (context.record) recordReply(context.record, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;

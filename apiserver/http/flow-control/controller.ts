@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
-import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
 import { startInformer } from '../../storage/informer.js';
 import type { RequestInfo } from '../filters/request-info.js';
 import { SlotArray } from '../filters/slot-array.js';
@@ -37,7 +37,7 @@ export interface FlowControllerDeps {
 
 export interface ConfigWatchDeps {
   readonly resources: ResourceRegistry;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
   readonly signal: AbortSignal;
 }
 

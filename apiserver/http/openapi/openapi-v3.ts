@@ -39,7 +39,7 @@ interface VersionDocument {
   readonly document: CachedDocument;
 }
 
-interface CacheEntry {
+interface CachedOpenApi {
   /** The registry generation for which the document is valid. */
   readonly generation: number;
   readonly built: Promise<VersionDocument>;
@@ -50,7 +50,7 @@ export class OpenApiV3 {
   readonly #types: TypeRegistry;
   readonly #writer: TypeWriter;
   readonly #version: string;
-  readonly #documents = new Map<string, CacheEntry>();
+  readonly #documents = new Map<string, CachedOpenApi>();
   readonly #schemaJsonCache = new WeakMap<SchemaNode, string>();
   readonly #parameterJsonCache = new WeakMap<readonly Parameter[], string>();
   #index: Promise<CachedDocument> | undefined;

@@ -12,7 +12,7 @@ import { getListLayout } from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
 import { ProtobufCache, encodeJson, metadataEncoder, fullObjectEncoder } from './protobuf-cache.js';
 import { protobufListReply } from './protobuf-list.js';
-import type { WatchEncoder } from './watch-stream.js';
+import type { WatchEncoder } from './watch-frames.js';
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 
 /** Space for the length prefix, the event type and the field tags. */

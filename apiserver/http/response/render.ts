@@ -4,7 +4,7 @@
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { Resource } from '../../kinds/resource.js';
-import type { RestReply } from '../../rest/rest-request.js';
+import type { RestReply, WatchReply } from '../../rest/rest-request.js';
 import {
   largeObjectBytes,
   yieldToEventLoop,
@@ -41,7 +41,8 @@ import {
   tableOfObject,
   type TableOptions,
 } from './table.js';
-import { runWatch, sharedFrame, type WatchEncoder } from './watch-stream.js';
+import { sharedFrame, type WatchEncoder } from './watch-frames.js';
+import { streamWatch } from './watch-stream.js';
 import { yamlList, yamlFieldChunks, jsonToYaml } from './yaml-body.js';
 
 export interface RenderDeps {
@@ -221,7 +222,7 @@ function streamedListReply(
 
 function watchReply(
   context: RequestContext,
-  reply: Extract<RestReply, { type: 'watch' }>,
+  watch: WatchReply,
   target: RenderTarget,
   { metrics, protobuf }: RenderDeps,
 ): Reply {
@@ -235,10 +236,9 @@ function watchReply(
     code: 200,
     contentType: isProtobuf ? `${protobufMediaType};stream=watch` : 'application/json',
     start: (output) => {
-      runWatch(context, output, {
-        timeoutMs: reply.timeoutMs,
+      streamWatch(context, output, {
+        watch,
         encoder,
-        feed: reply.start,
         onEvents: (count) => {
           metrics.watchEvents.set(series, (metrics.watchEvents.get(series) ?? 0) + count);
         },

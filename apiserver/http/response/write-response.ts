@@ -4,8 +4,8 @@ import { Readable } from 'node:stream';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { RequestContext, Headers, Reply } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
+import { StreamOutput, type OutputLimits } from './stream-output.js';
 import { acceptsGzip, waitForDrain } from './util.js';
-import { WatchOutput, type OutputLimits } from './watch-stream.js';
 
 /**
  * Node.js discards an unread request body until the request timeout, so that the client can finish
@@ -68,7 +68,7 @@ export async function writeReply(
       if (response.socket === null && !(await waitForSocket(response))) return;
       writeHead(context, reply.code, { 'Content-Type': reply.contentType });
       response.flushHeaders();
-      reply.start(new WatchOutput(context, limits));
+      reply.start(new StreamOutput(context, limits));
   }
 }
 

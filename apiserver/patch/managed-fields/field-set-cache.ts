@@ -17,12 +17,12 @@ import { matchesFingerprint, computeFingerprint, type Fingerprint } from './obje
 
 const maxEntriesPerType = 8;
 
-interface CacheEntry extends Pick<WriteInput, 'ignoreFields' | 'onlyFields'> {
+interface CachedFieldSet extends Pick<WriteInput, 'ignoreFields' | 'onlyFields'> {
   readonly fingerprint: Fingerprint;
   readonly fields: FieldSet;
 }
 
-const cache = new WeakMap<Type, CacheEntry[]>();
+const cache = new WeakMap<Type, CachedFieldSet[]>();
 
 export function* getCreatedFields(input: WriteInput, object: KubeObject): Incremental<FieldSet> {
   const { type, ignoreFields, onlyFields } = input;

@@ -101,7 +101,7 @@ export class ConvertingSink implements WatchSink {
     return new Map(changed.map(({ event, was }, index) => [event, converted[index] ?? was]));
   }
 
-  /** Applies the selector, as Change.frameFor does for objects that need no conversion. */
+  /** Applies the selector, as Change.eventFor does for objects that need no conversion. */
   #filterEvent(
     { type }: WatchFrameEvent,
     object: Converted,

@@ -1,5 +1,5 @@
-// Starts a watch. Invalid requests are rejected before the stream starts, and later failures are
-// sent as an ERROR event.
+// Prepares a watch, which the caller then starts (see PreparedWatch). Invalid requests are rejected
+// here, and later failures are sent as an ERROR event.
 import { historicalState } from '../../storage/cache/lists.js';
 import type { WatchStart } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
@@ -27,7 +27,7 @@ export async function watch(deps: RestDeps, request: RestRequest): Promise<RestR
   const selected = { ...filter, ...(isEmpty ? { selects: () => false } : {}) };
   const from = watchStart(parameters);
   const isHistorical = from.type === 'state' && cache.store.isHistorical === true;
-  const start = await cache.prepareWatch(
+  const { start } = await cache.prepareWatch(
     isHistorical ? { ...from, entries: await historicalState(cache, selected) } : from,
     { ...selected, bookmarks: allowWatchBookmarks, timeoutMs },
   );

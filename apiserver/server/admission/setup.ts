@@ -33,7 +33,7 @@ import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
-import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
 import { typeOf } from '../../schema/compile-type.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
 import { readObject } from '../../schema/read-object.js';
@@ -45,7 +45,7 @@ import type { ServerContext } from '../server-context.js';
 
 export interface AdmissionSetupDeps {
   readonly resources: ResourceRegistry;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
   readonly types: TypeRegistry;
   readonly validator: Validator;
   readonly authorizer: Authorizer;

@@ -1,16 +1,16 @@
 // The store's contents at the moment the cluster became ready. reset() restores them in one step;
 // watches, caches and controllers receive an event for each object that changes.
-import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
 import type { Member, ResetRow } from '../../../store/index.js';
 
 export class ResetPoint {
   readonly #member: Pick<Member, 'reset'>;
-  readonly #caches: WatchCaches;
+  readonly #caches: WatchCacheManager;
   readonly #rows: readonly ResetRow[];
 
   private constructor(
     member: Pick<Member, 'reset'>,
-    caches: WatchCaches,
+    caches: WatchCacheManager,
     rows: readonly ResetRow[],
   ) {
     this.#member = member;
@@ -20,7 +20,7 @@ export class ResetPoint {
 
   static async take(
     member: Pick<Member, 'reset' | 'store'>,
-    caches: WatchCaches,
+    caches: WatchCacheManager,
   ): Promise<ResetPoint> {
     const everything = { key: new Uint8Array(1), end: new Uint8Array(1) };
     const { kvs } = await member.store.range(everything);

@@ -36,7 +36,7 @@ export interface HistoricalApiCacheDeps {
   readonly open: (store: KeyValueStore, signal: AbortSignal) => Promise<Handler>;
 }
 
-interface CacheEntry {
+interface CachedApi {
   readonly revision: number;
   readonly handler: Promise<Handler>;
   readonly stop: AbortController;
@@ -49,8 +49,8 @@ interface CacheEntry {
 export class HistoricalApiCache {
   readonly #deps: HistoricalApiCacheDeps;
   /** Indexed by revision, with the most recently used entry last. */
-  readonly #cached = new Map<number, CacheEntry>();
-  readonly #inMemory = new Set<CacheEntry>();
+  readonly #cached = new Map<number, CachedApi>();
+  readonly #inMemory = new Set<CachedApi>();
   #opening = 0;
   /** The end of the cooldown, from which administrators are exempt. */
   #cooldownEndMs = -Infinity;
@@ -87,14 +87,14 @@ export class HistoricalApiCache {
     }
   }
 
-  #getOrOpen(revision: number, context: RequestContext): CacheEntry {
+  #getOrOpen(revision: number, context: RequestContext): CachedApi {
     const entry = this.#cached.get(revision) ?? this.#open(revision, context);
     this.#cached.delete(revision);
     this.#cached.set(revision, entry);
     return entry;
   }
 
-  #enter(entry: CacheEntry, context: RequestContext): void {
+  #enter(entry: CachedApi, context: RequestContext): void {
     entry.calls++;
     entry.cancelIdleTimeout();
     context.onFinish(() => {
@@ -108,7 +108,7 @@ export class HistoricalApiCache {
     });
   }
 
-  #open(revision: number, { user }: RequestContext): CacheEntry {
+  #open(revision: number, { user }: RequestContext): CachedApi {
     const { store, clock, lifetime, open } = this.#deps;
     const beganMs = clock.monotonic();
     const mayBegin = beganMs >= this.#cooldownEndMs || isMaster(user);

@@ -29,17 +29,17 @@ export class StoredEntry implements CacheEntry {
   readonly revision: number;
   /** See `ListedEntry.decoded`. It is set only while the entry's event is delivered. */
   decoded: KubeObject | undefined;
-  private readonly reader: EntryReader;
+  readonly #reader: EntryReader;
   /** See `Codec.finish`. */
-  private readonly isRecent: boolean;
+  readonly #isRecent: boolean;
   /** The stored bytes, released once the served bytes are computed. */
-  private value: Uint8Array | undefined;
-  private served: Uint8Array | undefined;
+  #value: Uint8Array | undefined;
+  #served: Uint8Array | undefined;
   /** The served bytes if they are much larger than the stored bytes, which are then retained. */
-  private grown: CachedBytes | undefined;
-  private cachedLabels: Readonly<Record<string, string>> | undefined;
-  private shared: WeakRef<KubeObject> | undefined;
-  private cachedFields: Readonly<Record<string, string>> | undefined;
+  #grown: CachedBytes | undefined;
+  #cachedLabels: Readonly<Record<string, string>> | undefined;
+  #shared: WeakRef<KubeObject> | undefined;
+  #cachedFields: Readonly<Record<string, string>> | undefined;
 
   constructor(
     reader: EntryReader,
@@ -48,41 +48,41 @@ export class StoredEntry implements CacheEntry {
     value: Uint8Array,
     isRecent = false,
   ) {
-    this.isRecent = isRecent;
-    this.reader = reader;
+    this.#isRecent = isRecent;
+    this.#reader = reader;
     this.key = key;
     this.revision = revision;
-    this.value = value;
+    this.#value = value;
   }
 
   get bytes(): Uint8Array {
-    return this.served ?? this.grown?.bytes ?? this.finish();
+    return this.#served ?? this.#grown?.bytes ?? this.#finish();
   }
 
   /** The served bytes, if they have been computed and are retained. */
   get computedBytes(): Uint8Array | undefined {
-    return this.served;
+    return this.#served;
   }
 
   /** The size of the served bytes, estimated if they are not computed yet. */
   get sizeBytes(): number {
-    if (this.served !== undefined) return this.served.length;
-    return this.value === undefined ? 0 : this.reader.codec.servedBytes(this.value);
+    if (this.#served !== undefined) return this.#served.length;
+    return this.#value === undefined ? 0 : this.#reader.codec.servedBytes(this.#value);
   }
 
   /** The bytes that this entry retains in memory. */
   get retainedBytes(): number {
-    return (this.served ?? this.value)?.length ?? 0;
+    return (this.#served ?? this.#value)?.length ?? 0;
   }
 
   /** Only meaningful once the served bytes have been computed. */
   get isGrown(): boolean {
-    return this.grown !== undefined;
+    return this.#grown !== undefined;
   }
 
   /** The object's JSON, in stored or served form. Use it to search a large object cheaply. */
   get text(): Uint8Array {
-    const bytes = this.served ?? this.value;
+    const bytes = this.#served ?? this.#value;
     const isReady =
       bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openingBrace;
     return isReady ? bytes : this.bytes;
@@ -96,30 +96,30 @@ export class StoredEntry implements CacheEntry {
   }
 
   get labels(): Readonly<Record<string, string>> {
-    this.cachedLabels ??=
-      scanLabels(this.bytes, this.reader.codec.metadataStart(this.bytes)) ??
+    this.#cachedLabels ??=
+      scanLabels(this.bytes, this.#reader.codec.metadataStart(this.bytes)) ??
       this.parse().metadata.labels ??
       {};
-    return this.cachedLabels;
+    return this.#cachedLabels;
   }
 
   get fields(): Readonly<Record<string, string>> {
-    this.cachedFields ??= this.readFields();
-    return this.cachedFields;
+    this.#cachedFields ??= this.#readFields();
+    return this.#cachedFields;
   }
 
   /** `namespace/name`, or `name`. */
   get path(): string {
-    return this.key.slice(this.reader.prefixLength);
+    return this.key.slice(this.#reader.prefixLength);
   }
 
   get namespace(): string | undefined {
-    return this.reader.isNamespaced ? namespaceOf(this.path) : undefined;
+    return this.#reader.isNamespaced ? namespaceOf(this.path) : undefined;
   }
 
   get name(): string {
     const { path } = this;
-    return this.reader.isNamespaced ? path.slice(path.indexOf('/') + 1) : path;
+    return this.#reader.isNamespaced ? path.slice(path.indexOf('/') + 1) : path;
   }
 
   /**
@@ -127,52 +127,53 @@ export class StoredEntry implements CacheEntry {
    * megabyte-sized CRD once for each of its many readers.
    */
   read(): KubeObject {
-    const known = this.shared?.deref();
+    const known = this.#shared?.deref();
     if (known !== undefined) return known;
     const object = this.parse('shared');
-    this.shared = new WeakRef(object);
+    this.#shared = new WeakRef(object);
     return object;
   }
 
   /** Returns a fresh copy. The caller may mutate it, unless large defaults are `shared`. */
   parse(sharing?: 'shared'): KubeObject {
     // Safe because the served bytes are a serialized object.
-    if (this.value === undefined) return parseTrustedJson(decoder.decode(this.bytes)) as KubeObject;
+    if (this.#value === undefined)
+      return parseTrustedJson(decoder.decode(this.bytes)) as KubeObject;
     try {
-      return this.reader.codec.decode(this.value, this.revision, sharing);
+      return this.#reader.codec.decode(this.#value, this.revision, sharing);
     } catch (error) {
       throw withStorageKey(error, this.key);
     }
   }
 
-  private finish(): Uint8Array {
-    const value = this.value ?? new Uint8Array();
+  #finish(): Uint8Array {
+    const value = this.#value ?? new Uint8Array();
     let bytes: Uint8Array;
     try {
-      bytes = this.reader.codec.finish(value, this.revision, this.isRecent);
+      bytes = this.#reader.codec.finish(value, this.revision, this.#isRecent);
     } catch (error) {
       throw withStorageKey(error, this.key);
     }
-    if (isGrown(bytes.length, value.length)) this.grown = serializationCache.keep(bytes);
+    if (isGrown(bytes.length, value.length)) this.#grown = serializationCache.keep(bytes);
     else {
-      this.served = bytes;
-      this.value = undefined;
+      this.#served = bytes;
+      this.#value = undefined;
     }
     return bytes;
   }
 
-  private readFields(): Record<string, string> {
+  #readFields(): Record<string, string> {
     const { name, namespace } = this;
     const fields: Record<string, string> = { 'metadata.name': name };
     if (namespace !== undefined) fields['metadata.namespace'] = namespace;
-    const selectable = Object.entries(this.reader.selectableFields);
+    const selectable = Object.entries(this.#reader.selectableFields);
     if (selectable.length === 0) return fields;
-    const object = this.decoded ?? this.parseForFields();
+    const object = this.decoded ?? this.#parseForFields();
     for (const [field, valueOf] of selectable) fields[field] = copyString(valueOf(object));
     return fields;
   }
 
-  private parseForFields(): KubeObject {
+  #parseForFields(): KubeObject {
     const { bytes } = this;
     // Safe because the served bytes are a serialized object.
     return this.isGrown

@@ -18,11 +18,11 @@ export class Change {
   readonly after: StoredEntry | undefined;
   /** The retained memory: both states, plus a serialized event for each. */
   readonly sizeBytes: number;
-  private readonly codec: Codec;
-  private added: WatchFrameEvent | undefined;
-  private modified: WatchFrameEvent | undefined;
-  private deleted: WatchFrameEvent | undefined;
-  private cachedHasManyLabels: boolean | undefined;
+  readonly #codec: Codec;
+  #added: WatchFrameEvent | undefined;
+  #modified: WatchFrameEvent | undefined;
+  #deleted: WatchFrameEvent | undefined;
+  #cachedHasManyLabels: boolean | undefined;
 
   constructor(
     codec: Codec,
@@ -30,7 +30,7 @@ export class Change {
     before: StoredEntry | undefined,
     after: StoredEntry | undefined,
   ) {
-    this.codec = codec;
+    this.#codec = codec;
     this.revision = at.revision;
     this.path = at.path;
     this.before = before;
@@ -46,29 +46,30 @@ export class Change {
 
   /** True if evaluating a selector against this change may be slow. */
   get hasManyLabels(): boolean {
-    this.cachedHasManyLabels ??= [this.before, this.after].some(
+    this.#cachedHasManyLabels ??= [this.before, this.after].some(
       (entry) => entry !== undefined && Object.keys(entry.labels).length > fewLabels,
     );
-    return this.cachedHasManyLabels;
+    return this.#cachedHasManyLabels;
   }
 
   /**
-   * What a watcher with this filter sees of the change: an object that leaves the selection is DELETED (its
-   * last selected state, at this revision), one that enters it is ADDED.
+   * Returns the event for a watcher with this selector, or undefined if it gets none. An object that
+   * enters the selection is ADDED. One that leaves it is DELETED, with its last selected state.
    */
-  frameFor(selects: ((entry: CacheEntry) => boolean) | undefined): WatchFrameEvent | undefined {
+  eventFor(selects: ((entry: CacheEntry) => boolean) | undefined): WatchFrameEvent | undefined {
     const { before, after } = this;
-    const was = before !== undefined && (selects === undefined || selects(before));
-    const is = after !== undefined && (selects === undefined || selects(after));
-    if (is && was) return (this.modified ??= frame('MODIFIED', after, before));
-    if (is) return (this.added ??= frame('ADDED', after));
-    if (!was) return undefined;
-    return (this.deleted ??= frame('DELETED', this.lastState(before)));
+    const wasSelected = before !== undefined && (selects === undefined || selects(before));
+    const isSelected = after !== undefined && (selects === undefined || selects(after));
+    if (isSelected && wasSelected)
+      return (this.#modified ??= createWatchEvent('MODIFIED', after, before));
+    if (isSelected) return (this.#added ??= createWatchEvent('ADDED', after));
+    if (!wasSelected) return undefined;
+    return (this.#deleted ??= createWatchEvent('DELETED', this.#lastState(before)));
   }
 
-  private lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'retainedBytes'> {
+  #lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'retainedBytes'> {
     const { retainedBytes } = before;
-    const restamp = (): Uint8Array => this.codec.restamp(before.bytes, this.revision);
+    const restamp = (): Uint8Array => this.#codec.restamp(before.bytes, this.revision);
     const bytes = restamp();
     return before.isGrown
       ? Object.assign(lazyCachedBytes(restamp), { retainedBytes })
@@ -76,7 +77,7 @@ export class Change {
   }
 }
 
-export const frame = (
+export const createWatchEvent = (
   type: WatchFrameEvent['type'],
   object: Pick<CacheEntry, 'bytes'> & { readonly retainedBytes?: number },
   before?: StoredEntry,
@@ -99,58 +100,58 @@ export interface WatchCursor {
  */
 export class EventHistory {
   /** The history contains every change after this revision. */
-  private start: number;
+  #start: number;
   /** Slots before `head` are cleared, so that evicted changes can be garbage-collected. */
-  private changes: (Change | undefined)[] = [];
-  private head = 0;
-  private newest: WatchCursor = { revision: 0 };
+  #changes: (Change | undefined)[] = [];
+  #head = 0;
+  #newest: WatchCursor = { revision: 0 };
   /** The cursor of a watcher that has processed everything except the newest change. */
   beforeNewest: WatchCursor = { revision: 0 };
   /** The position of `changes[0]`. */
-  private offset = 0;
-  private sizeBytes = 0;
-  private readonly maxCount: number;
-  private readonly maxBytes: number;
+  #offset = 0;
+  #sizeBytes = 0;
+  readonly #maxCount: number;
+  readonly #maxBytes: number;
 
   constructor(start: number, maxCount: number, maxBytes: number) {
-    this.start = start;
-    this.maxCount = maxCount;
-    this.maxBytes = maxBytes;
+    this.#start = start;
+    this.#maxCount = maxCount;
+    this.#maxBytes = maxBytes;
   }
 
   /** A watch from this revision (exclusive) or a later one finds everything here. */
   get startRevision(): number {
-    return this.start;
+    return this.#start;
   }
 
   push(change: Change): void {
     const { revision, path } = change;
     this.beforeNewest =
-      this.newest.revision === revision ? this.newest : { revision: revision - 1 };
-    this.newest = { revision, path };
-    this.changes.push(change);
-    this.sizeBytes += change.sizeBytes;
+      this.#newest.revision === revision ? this.#newest : { revision: revision - 1 };
+    this.#newest = { revision, path };
+    this.#changes.push(change);
+    this.#sizeBytes += change.sizeBytes;
     while (
-      this.changes.length - this.head > this.maxCount ||
-      (this.sizeBytes > this.maxBytes && this.changes.length - this.head > 1)
+      this.#changes.length - this.#head > this.#maxCount ||
+      (this.#sizeBytes > this.#maxBytes && this.#changes.length - this.#head > 1)
     ) {
-      this.dropOldest();
+      this.#dropOldest();
     }
   }
 
   /** The position of the oldest retained change. */
   get first(): number {
-    return this.offset + this.head;
+    return this.#offset + this.#head;
   }
 
   /** The position of the next change. */
   get end(): number {
-    return this.offset + this.changes.length;
+    return this.#offset + this.#changes.length;
   }
 
   /** Returns undefined if the change was evicted or has not happened yet. */
   at(position: number): Change | undefined {
-    return this.changes[position - this.offset];
+    return this.#changes[position - this.#offset];
   }
 
   /** Returns the first position after `revision`, which must be at least startRevision. */
@@ -167,21 +168,21 @@ export class EventHistory {
 
   /** Evicts the changes up to and including `revision`. */
   dropThrough(revision: number): void {
-    while ((this.changes[this.head]?.revision ?? Infinity) <= revision) this.dropOldest();
-    this.start = Math.max(this.start, revision);
+    while ((this.#changes[this.#head]?.revision ?? Infinity) <= revision) this.#dropOldest();
+    this.#start = Math.max(this.#start, revision);
   }
 
-  private dropOldest(): void {
-    const oldest = this.changes[this.head];
+  #dropOldest(): void {
+    const oldest = this.#changes[this.#head];
     if (oldest === undefined) return;
-    this.start = oldest.revision;
-    this.sizeBytes -= oldest.sizeBytes;
-    this.changes[this.head] = undefined;
-    this.head += 1;
-    if (this.head > 1024 && this.head * 2 > this.changes.length) {
-      this.changes = this.changes.slice(this.head);
-      this.offset += this.head;
-      this.head = 0;
+    this.#start = oldest.revision;
+    this.#sizeBytes -= oldest.sizeBytes;
+    this.#changes[this.#head] = undefined;
+    this.#head += 1;
+    if (this.#head > 1024 && this.#head * 2 > this.#changes.length) {
+      this.#changes = this.#changes.slice(this.#head);
+      this.#offset += this.#head;
+      this.#head = 0;
     }
   }
 }

@@ -10,7 +10,7 @@ import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
 import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
-import type { WatchFilter } from './watcher.js';
+import type { WatchFilter } from './cache-watcher.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export type ListVersion = ReadVersion | { readonly type: 'exact'; readonly revision: number };

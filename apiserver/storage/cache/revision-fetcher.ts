@@ -5,34 +5,34 @@ import { mapStoreErrors } from '../store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';
 
 export class RevisionFetcher {
-  private readonly store: KeyValueStore;
-  private readonly probe: Uint8Array;
-  private inFlight: Promise<number> | undefined;
-  private next: Promise<number> | undefined;
+  readonly #store: KeyValueStore;
+  readonly #probe: Uint8Array;
+  #inFlight: Promise<number> | undefined;
+  #next: Promise<number> | undefined;
 
   constructor(store: KeyValueStore, root: string) {
-    this.store = store;
+    this.#store = store;
     // The key is inside the prefix, because an etcd user may have no permission outside it.
-    this.probe = encodeKey(`${root}/`);
+    this.#probe = encodeKey(`${root}/`);
   }
 
   revision(): Promise<number> {
-    if (this.inFlight === undefined) return this.fetchRevision();
-    this.next ??= this.inFlight.then(
-      () => this.fetchRevision(),
-      () => this.fetchRevision(),
+    if (this.#inFlight === undefined) return this.#fetchRevision();
+    this.#next ??= this.#inFlight.then(
+      () => this.#fetchRevision(),
+      () => this.#fetchRevision(),
     );
-    return this.next;
+    return this.#next;
   }
 
-  private fetchRevision(): Promise<number> {
-    this.next = undefined;
+  #fetchRevision(): Promise<number> {
+    this.#next = undefined;
     const request = mapStoreErrors(
-      this.store.range({ key: this.probe, countOnly: true, linearizable: true }),
+      this.#store.range({ key: this.#probe, countOnly: true, linearizable: true }),
     ).then(({ revision }) => revision);
-    this.inFlight = request;
+    this.#inFlight = request;
     const clear = (): void => {
-      if (this.inFlight === request) this.inFlight = undefined;
+      if (this.#inFlight === request) this.#inFlight = undefined;
     };
     request.then(clear, clear);
     return request;

@@ -56,7 +56,7 @@ export type KeyObserver = (storagePath: string, objectPath: string) => void;
 const defaultLimits: CacheLimits = { maxHistoryCount: 20_000, maxHistoryBytes: 16 << 20 };
 /** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
 const maxWaitMs = 3_000;
-const retryFeedMs = 500;
+const storeWatchRetryMs = 500;
 /** The maximum number of events dispatched in one event-loop iteration. */
 const maxEventsPerIteration = 200;
 
@@ -65,28 +65,29 @@ interface Waiter {
   readonly resolve: () => void;
 }
 
-export class WatchCaches implements CacheSource {
+export class WatchCacheManager implements CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly layout: KeyLayout;
   readonly revisionFetcher: RevisionFetcher;
   readonly trace: Tracer;
-  private readonly limits: CacheLimits;
-  private readonly rootPrefix: string;
+  readonly #limits: CacheLimits;
+  readonly #rootPrefix: string;
   /** Storage path -> the caches of the versions served from it (nearly always one). */
-  private readonly byPath = new Map<string, WatchCache[]>();
-  private readonly byResource = new Map<string, { row: CachedResource; cache: WatchCache }>();
+  readonly #byPath = new Map<string, WatchCache[]>();
+  readonly #byResource = new Map<string, { resource: CachedResource; cache: WatchCache }>();
   /** The same caches by descriptor, which is the fastest lookup. */
-  private readonly byDescriptor = new Map<CachedResource, WatchCache>();
-  private readonly retired = new WeakSet<CachedResource>();
-  private readonly observers = new Set<KeyObserver>();
-  private onRevision: (revision: number) => void = () => undefined;
+  readonly #byDescriptor = new Map<CachedResource, WatchCache>();
+  readonly #retired = new WeakSet<CachedResource>();
+  readonly #observers = new Set<KeyObserver>();
+  #onRevision: (revision: number) => void = () => undefined;
   /** In order of revision. */
-  private waiters: Waiter[] = [];
-  private seen = 0;
+  #waiters: Waiter[] = [];
+  /** Every event up to this revision has been dispatched. */
+  #revision = 0;
   /** Aborted and replaced when the store turns out to have been restored to an earlier state. */
-  private epoch = new AbortController();
-  private ended: Promise<void> | undefined;
+  #epoch = new AbortController();
+  #ended: Promise<void> | undefined;
 
   constructor(
     store: KeyValueStore,
@@ -99,30 +100,30 @@ export class WatchCaches implements CacheSource {
     this.store = store;
     this.layout = layout;
     this.clock = clock;
-    this.limits = limits;
-    this.rootPrefix = `${layout.root}/`;
+    this.#limits = limits;
+    this.#rootPrefix = `${layout.root}/`;
     this.revisionFetcher = new RevisionFetcher(store, layout.root);
   }
 
   get revision(): number {
-    return this.seen;
+    return this.#revision;
   }
 
   /**
    * Returns the resource's cache. A changed CRD gets a new cache, and the old one's watches end.
    */
   for(resource: CachedResource): WatchCache {
-    const known = this.byDescriptor.get(resource);
+    const known = this.#byDescriptor.get(resource);
     if (known !== undefined) return known;
     const id = idOf(resource);
-    const cache = new WatchCache(this, cachedKind(resource, this.layout), this.limits);
+    const cache = new WatchCache(this, cachedKind(resource, this.layout), this.#limits);
     // A request that started with a replaced descriptor gets a temporary, unregistered cache.
-    if (this.retired.has(resource)) return cache;
-    const old = this.forget(id);
-    this.byResource.set(id, { row: resource, cache });
-    this.byDescriptor.set(resource, cache);
+    if (this.#retired.has(resource)) return cache;
+    const old = this.#unregister(id);
+    this.#byResource.set(id, { resource, cache });
+    this.#byDescriptor.set(resource, cache);
     const path = this.layout.path(resource);
-    this.byPath.set(path, [...(this.byPath.get(path) ?? []), cache]);
+    this.#byPath.set(path, [...(this.#byPath.get(path) ?? []), cache]);
     // Reset last, because the old cache's listeners immediately request the new one.
     old?.reset();
     return cache;
@@ -130,47 +131,48 @@ export class WatchCaches implements CacheSource {
 
   /** Removes a resource whose CRD was replaced or deleted, and ends its watches. */
   remove(resource: CachedResource): void {
-    this.retired.add(resource);
+    this.#retired.add(resource);
     const id = idOf(resource);
-    if (this.byResource.get(id)?.row === resource) this.forget(id)?.reset();
+    if (this.#byResource.get(id)?.resource === resource) this.#unregister(id)?.reset();
   }
 
   /** Evicts the events up to `revision`, so that a watch from an older one reads the store. */
   dropHistory(revision: number): void {
-    for (const { cache } of this.byResource.values()) cache.dropHistory(revision);
+    for (const { cache } of this.#byResource.values()) cache.dropHistory(revision);
   }
 
   /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
-    this.reach(await this.revisionFetcher.revision());
-    this.ended = this.run(signal);
+    this.#advanceTo(await this.revisionFetcher.revision());
+    this.#ended = this.#run(signal);
   }
 
   /** Sets the single callback that is called for each new revision. */
   follow(onRevision: (revision: number) => void): void {
-    this.onRevision = onRevision;
+    this.#onRevision = onRevision;
   }
 
   observe(observer: KeyObserver): Stop {
-    this.observers.add(observer);
-    return () => this.observers.delete(observer);
+    this.#observers.add(observer);
+    return () => this.#observers.delete(observer);
   }
 
   async storeRevision(): Promise<number> {
-    const { seen, epoch } = this;
+    const knownRevision = this.#revision;
+    const epoch = this.#epoch;
     const revision = await this.revisionFetcher.revision();
     // A linearizable read covers every event seen before it, unless etcd was restored in between.
-    if (revision < seen && epoch === this.epoch) {
-      this.epoch = new AbortController();
+    if (revision < knownRevision && epoch === this.#epoch) {
+      this.#epoch = new AbortController();
       epoch.abort();
-      this.reach(revision);
-      this.resetAll();
+      this.#advanceTo(revision);
+      this.#resetAll();
     }
     return revision;
   }
 
   async reached(revision: number): Promise<void> {
-    if (revision <= this.seen) return;
+    if (revision <= this.#revision) return;
     const isReached = await new Promise<boolean>((resolve) => {
       const waiter: Waiter = {
         revision,
@@ -180,49 +182,50 @@ export class WatchCaches implements CacheSource {
         },
       };
       const cancel = this.clock.after(maxWaitMs, () => {
-        this.waiters = this.waiters.filter((other) => other !== waiter);
+        this.#waiters = this.#waiters.filter((other) => other !== waiter);
         resolve(false);
       });
-      this.addWaiter(waiter);
+      this.#addWaiter(waiter);
     });
-    if (!isReached) throw tooLargeVersion(revision, this.seen);
+    if (!isReached) throw tooLargeVersion(revision, this.#revision);
   }
 
   /**
-   * Resolves when all listeners have seen this revision or the feed has stopped. It has no timeout.
+   * Resolves when all listeners have seen this revision or the store watch has stopped. It has no
+   * timeout.
    */
   async dispatched(revision: number): Promise<void> {
-    if (revision <= this.seen) return;
+    if (revision <= this.#revision) return;
     const isDispatched = new Promise<void>((resolve) => {
-      this.addWaiter({ revision, resolve });
+      this.#addWaiter({ revision, resolve });
     });
-    await Promise.race([isDispatched, this.ended]);
+    await Promise.race([isDispatched, this.#ended]);
   }
 
-  private addWaiter(waiter: Waiter): void {
-    let at = this.waiters.length;
-    while (at > 0 && (this.waiters[at - 1]?.revision ?? 0) > waiter.revision) at -= 1;
-    this.waiters.splice(at, 0, waiter);
+  #addWaiter(waiter: Waiter): void {
+    let at = this.#waiters.length;
+    while (at > 0 && (this.#waiters[at - 1]?.revision ?? 0) > waiter.revision) at -= 1;
+    this.#waiters.splice(at, 0, waiter);
   }
 
-  private forget(id: string): WatchCache | undefined {
-    const known = this.byResource.get(id);
+  #unregister(id: string): WatchCache | undefined {
+    const known = this.#byResource.get(id);
     if (known === undefined) return undefined;
-    this.byResource.delete(id);
-    this.byDescriptor.delete(known.row);
-    const path = this.layout.path(known.row);
-    const rest = (this.byPath.get(path) ?? []).filter((cache) => cache !== known.cache);
-    if (rest.length === 0) this.byPath.delete(path);
-    else this.byPath.set(path, rest);
+    this.#byResource.delete(id);
+    this.#byDescriptor.delete(known.resource);
+    const path = this.layout.path(known.resource);
+    const rest = (this.#byPath.get(path) ?? []).filter((cache) => cache !== known.cache);
+    if (rest.length === 0) this.#byPath.delete(path);
+    else this.#byPath.set(path, rest);
     return known.cache;
   }
 
-  private async run(signal: AbortSignal): Promise<void> {
+  async #run(signal: AbortSignal): Promise<void> {
     for (;;) {
       let isCompacted = false;
-      const { epoch } = this;
+      const epoch = this.#epoch;
       try {
-        await this.feed(signal, epoch.signal);
+        await this.#watchStore(signal, epoch.signal);
       } catch (error) {
         // The revision was compacted or the store has no leader. Restart from the current revision.
         isCompacted = error instanceof StoreError && error.code === 'compacted';
@@ -230,27 +233,27 @@ export class WatchCaches implements CacheSource {
       // storeRevision() has already dropped the caches and set the revision to continue from.
       if (epoch.signal.aborted && !signal.aborted) continue;
       if (!isCompacted) {
-        this.resetAll();
+        this.#resetAll();
         if (signal.aborted) return;
-        await sleep(this.clock, retryFeedMs, signal);
+        await sleep(this.clock, storeWatchRetryMs, signal);
       }
       try {
-        this.reach(await this.revisionFetcher.revision());
+        this.#advanceTo(await this.revisionFetcher.revision());
       } catch {
         // The store is still unavailable. The next iteration retries.
       }
       // Caches that were loaded during the outage have missed later events.
-      this.resetAll();
+      this.#resetAll();
     }
   }
 
-  private resetAll(): void {
-    for (const { cache } of [...this.byResource.values()]) cache.reset();
+  #resetAll(): void {
+    for (const { cache } of [...this.#byResource.values()]) cache.reset();
   }
 
-  private async feed(signal: AbortSignal, epoch: AbortSignal): Promise<void> {
-    const key = encodeKey(this.rootPrefix);
-    const query = { key, end: prefixEnd(key), startRevision: this.seen + 1, progress: true };
+  async #watchStore(signal: AbortSignal, epoch: AbortSignal): Promise<void> {
+    const key = encodeKey(this.#rootPrefix);
+    const query = { key, end: prefixEnd(key), startRevision: this.#revision + 1, progress: true };
     for await (const { events, revision } of this.store.watch(
       query,
       AbortSignal.any([signal, epoch]),
@@ -259,34 +262,35 @@ export class WatchCaches implements CacheSource {
         // A cluster reset can produce thousands of events in one batch.
         if (at > 0 && at % maxEventsPerIteration === 0) await scheduler.admit(1);
         if (epoch.aborted) return;
-        this.dispatch(event);
+        this.#dispatch(event);
       }
       if (epoch.aborted) return;
-      this.reach(Math.max(this.seen, revision));
+      this.#advanceTo(Math.max(this.#revision, revision));
     }
   }
 
-  private dispatch(event: WatchEvent): void {
+  #dispatch(event: WatchEvent): void {
     const key = decodeKey(event.kv.key);
-    const below = key.slice(this.rootPrefix.length);
-    const slash = below.indexOf('/');
-    const second = below.indexOf('/', slash + 1);
+    const relativeKey = key.slice(this.#rootPrefix.length);
+    const slash = relativeKey.indexOf('/');
+    const second = relativeKey.indexOf('/', slash + 1);
     // A path has one segment (`pods`) or two (`services/specs`, `example.com/widgets`).
-    const depth = second > 0 && this.byPath.has(below.slice(0, second)) ? second : slash;
-    const storagePath = below.slice(0, depth);
+    const depth = second > 0 && this.#byPath.has(relativeKey.slice(0, second)) ? second : slash;
+    const storagePath = relativeKey.slice(0, depth);
     // A slice of `key` would be several times slower to compare in the cache's B-tree.
-    const pathStart = Buffer.byteLength(key.slice(0, this.rootPrefix.length + depth + 1));
+    const pathStart = Buffer.byteLength(key.slice(0, this.#rootPrefix.length + depth + 1));
     const path = decodeKey(event.kv.key, pathStart);
-    for (const cache of this.byPath.get(storagePath) ?? []) applyTo(cache, event, path);
-    for (const observer of this.observers) observer(storagePath, path);
+    for (const cache of this.#byPath.get(storagePath) ?? []) applyTo(cache, event, path);
+    for (const observer of this.#observers) observer(storagePath, path);
   }
 
-  private reach(revision: number): void {
-    if (revision !== this.seen) this.onRevision(revision);
-    this.seen = revision;
+  #advanceTo(revision: number): void {
+    if (revision !== this.#revision) this.#onRevision(revision);
+    this.#revision = revision;
     let due = 0;
-    while (due < this.waiters.length && (this.waiters[due]?.revision ?? 0) <= this.seen) due += 1;
-    if (due > 0) for (const { resolve } of this.waiters.splice(0, due)) resolve();
+    while (due < this.#waiters.length && (this.#waiters[due]?.revision ?? 0) <= this.#revision)
+      due += 1;
+    if (due > 0) for (const { resolve } of this.#waiters.splice(0, due)) resolve();
   }
 }
 

@@ -48,6 +48,19 @@ export interface WatchFrameEvent {
   readonly endsInitialEvents?: boolean;
 }
 
+/**
+ * A watch that has passed all checks but sends nothing yet. A watch has two phases, because an
+ * error needs an HTTP status, while events can only follow the response headers.
+ */
+export interface PreparedWatch {
+  /**
+   * Starts sending events to the sink. WatcherSet.start implements it. Conversion webhooks and
+   * fault rules wrap it to put a sink of their own in between.
+   */
+  readonly start: (sink: WatchSink) => Stop;
+}
+
+/** The receiver of a watch's events: an HTTP response, or the queue of an in-process client. */
 export interface WatchSink {
   /** The ID of the watch request, for tracing. */
   readonly id?: string;

@@ -13,8 +13,8 @@ import { loadKind } from './initial-list.js';
 import { WatcherSet } from './watcher-set.js';
 import type { ReadVersion, WatchStart } from './read-version.js';
 import { tooLargeVersion } from './version-errors.js';
-import type { Stop, WatchSink } from './watch-cache-types.js';
-import type { WatchFilter, WatchOptions } from './watcher.js';
+import type { PreparedWatch, Stop } from './watch-cache-types.js';
+import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
@@ -24,7 +24,7 @@ export interface KnownEntries {
   values(): Iterable<StoredEntry>;
 }
 
-export interface Listener {
+export interface CacheListener {
   changed(change: Change): void;
   /**
    * Called after the cache was reset and dropped its listeners, which must subscribe again. `known`
@@ -41,79 +41,80 @@ const isRecreated = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry
 
 export class WatchCache {
   readonly kind: CachedKind;
-  private readonly source: CacheSource;
-  private readonly reader: EntryReader;
-  private readonly watches: WatcherSet;
-  private readonly listeners = new Set<Listener>();
-  private entries = new EntryTable();
+  readonly #source: CacheSource;
+  readonly #reader: EntryReader;
+  readonly #watchers: WatcherSet;
+  readonly #listeners = new Set<CacheListener>();
+  #entries = new EntryTable();
   /** The revision the entries were loaded at; 0: not loaded. */
-  private loadedAt = 0;
-  private loading: Promise<void> | undefined;
-  private missed: { event: WatchEvent; path: string }[] | undefined;
+  #loadedAt = 0;
+  #loading: Promise<void> | undefined;
+  /** Set while the cache loads. The events are applied afterwards. */
+  #eventsDuringLoad: { event: WatchEvent; path: string }[] | undefined;
 
   constructor(source: CacheSource, kind: CachedKind, limits: CacheLimits) {
-    this.source = source;
+    this.#source = source;
     this.kind = kind;
-    this.reader = {
+    this.#reader = {
       codec: kind.codec,
       prefixLength: kind.prefix.length,
       isNamespaced: kind.isNamespaced,
       selectableFields: kind.selectableFields,
     };
-    this.watches = new WatcherSet(this, this.reader, limits);
+    this.#watchers = new WatcherSet(this, this.#reader, limits);
   }
 
   get clock(): Clock {
-    return this.source.clock;
+    return this.#source.clock;
   }
 
   get revision(): number {
-    return Math.max(this.source.revision, this.loadedAt);
+    return Math.max(this.#source.revision, this.#loadedAt);
   }
 
   get trace(): Tracer {
-    return this.source.trace;
+    return this.#source.trace;
   }
 
   /** Whether watches can start. */
   get isLoaded(): boolean {
-    return this.loadedAt > 0 || this.store.isHistorical === true;
+    return this.#loadedAt > 0 || this.store.isHistorical === true;
   }
 
   get store(): KeyValueStore {
-    return this.source.store;
+    return this.#source.store;
   }
 
   get watcherCount(): number {
-    return this.watches.size;
+    return this.#watchers.size;
   }
 
   /**
    * Waits until the synchronous accessors satisfy `version`. Returns undefined if they already do.
    */
   ready(version: ReadVersion): Promise<void> | undefined {
-    return this.isReady(version) ? undefined : this.becomeReady(version);
+    return this.#isReady(version) ? undefined : this.#becomeReady(version);
   }
 
-  private isReady(version: ReadVersion): boolean {
+  #isReady(version: ReadVersion): boolean {
     if (this.store.isHistorical === true) return true;
-    if (this.loadedAt === 0) return false;
+    if (this.#loadedAt === 0) return false;
     if (version.type === 'any') return true;
     const revision = version.type === 'fresh' ? this.store.currentRevision : version.revision;
     return revision !== undefined && revision <= this.revision;
   }
 
-  private async becomeReady(version: ReadVersion): Promise<void> {
+  async #becomeReady(version: ReadVersion): Promise<void> {
     if (version.type === 'fresh') {
-      const revision = await this.source.storeRevision();
-      if (revision > this.revision) await this.source.reached(revision);
+      const revision = await this.#source.storeRevision();
+      if (revision > this.revision) await this.#source.reached(revision);
     } else if (version.type === 'at-least' && version.revision > this.revision) {
-      await this.source.reached(version.revision);
+      await this.#source.reached(version.revision);
     }
     // A load is discarded if the cache was reset while it ran.
-    for (let tries = 0; this.loadedAt === 0; tries++) {
+    for (let tries = 0; this.#loadedAt === 0; tries++) {
       if (tries >= maxLoadAttempts) throw serviceUnavailable('the watch cache is being rebuilt');
-      await this.load();
+      await this.#load();
     }
   }
 
@@ -121,28 +122,28 @@ export class WatchCache {
    * Looks up `namespace/name` or `name` without waiting. Also undefined if the cache is not loaded.
    */
   at(path: string): StoredEntry | undefined {
-    return this.entries.get(path);
+    return this.#entries.get(path);
   }
 
   /** Returns the current entries in key order, without waiting. */
   all(namespace?: string): StoredEntry[] {
     return namespace === undefined || !this.kind.isNamespaced
-      ? this.entries.values()
-      : this.entries.inNamespace(namespace);
+      ? this.#entries.values()
+      : this.#entries.inNamespace(namespace);
   }
 
   /** Counts the current entries, up to `max`, without waiting. */
   count(namespace: string | undefined, max: number): number {
-    return this.entries.count(this.kind.isNamespaced ? namespace : undefined, max);
+    return this.#entries.count(this.kind.isNamespaced ? namespace : undefined, max);
   }
 
   async get(path: string, version: ReadVersion): Promise<StoredEntry | undefined> {
-    if (this.store.isHistorical === true) return this.read(path);
+    if (this.store.isHistorical === true) return this.#read(path);
     await this.ready(version);
-    return this.entries.get(path);
+    return this.#entries.get(path);
   }
 
-  private async read(path: string): Promise<StoredEntry | undefined> {
+  async #read(path: string): Promise<StoredEntry | undefined> {
     const key = this.kind.prefix + path;
     const { kvs } = await mapStoreErrors(this.store.range({ key: encodeKey(key) }));
     const [kv] = kvs;
@@ -150,26 +151,21 @@ export class WatchCache {
   }
 
   /** Returns the current state and subscribes the listener to all later changes, in order. */
-  async follow(listener: Listener): Promise<{ entries: StoredEntry[]; stop: Stop }> {
-    if (this.loadedAt === 0) await this.becomeReady({ type: 'any' });
-    this.listeners.add(listener);
-    return { entries: this.all(), stop: () => this.listeners.delete(listener) };
+  async follow(listener: CacheListener): Promise<{ entries: StoredEntry[]; stop: Stop }> {
+    if (this.#loadedAt === 0) await this.#becomeReady({ type: 'any' });
+    this.#listeners.add(listener);
+    return { entries: this.all(), stop: () => this.#listeners.delete(listener) };
   }
 
-  /** Returns a function that starts the watch. Errors that need an HTTP status are thrown first. */
-  async prepareWatch(start: WatchStart, options: WatchOptions): Promise<(sink: WatchSink) => Stop> {
-    await this.ready(start.type === 'state' ? start.version : { type: 'any' });
-    return (sink) => {
-      const watcher = this.watches.open(start, options, sink);
-      return () => {
-        watcher.stop();
-      };
-    };
+  /** Waits until the watch can start. Errors that need an HTTP status are thrown here. */
+  async prepareWatch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
+    await this.ready(from.type === 'state' ? from.version : { type: 'any' });
+    return { start: (sink) => this.#watchers.start(from, options, sink) };
   }
 
   /** Creates an entry for a value that was read from the store. */
   entry(key: string, revision: number, value: Uint8Array): StoredEntry {
-    return new StoredEntry(this.reader, key, revision, value);
+    return new StoredEntry(this.#reader, key, revision, value);
   }
 
   tooLarge(requested: number): ApiError {
@@ -178,56 +174,62 @@ export class WatchCache {
 
   /** Applies a store event. Events up to the revision of the initial load are skipped. */
   apply(event: WatchEvent, path: string): void {
-    if (this.missed !== undefined) {
-      this.missed.push({ event, path });
+    if (this.#eventsDuringLoad !== undefined) {
+      this.#eventsDuringLoad.push({ event, path });
       return;
     }
     const { kv, type } = event;
-    if (this.loadedAt === 0 || kv.modRevision <= this.loadedAt) return;
-    const before = this.entries.get(path);
+    if (this.#loadedAt === 0 || kv.modRevision <= this.#loadedAt) return;
+    const before = this.#entries.get(path);
     let after: StoredEntry | undefined;
     if (type === 'put') {
-      after = new StoredEntry(this.reader, this.kind.prefix + path, kv.modRevision, kv.value, true);
+      after = new StoredEntry(
+        this.#reader,
+        this.kind.prefix + path,
+        kv.modRevision,
+        kv.value,
+        true,
+      );
       const { codec } = this.kind;
       const written = codec.committing.get(kv.value);
       after.decoded = written && codec.asServed(written, kv.modRevision);
-      this.entries.set(path, after);
+      this.#entries.set(path, after);
     } else {
       if (before === undefined) return;
-      this.entries.delete(path);
+      this.#entries.delete(path);
     }
     if (after !== undefined && before !== undefined && isRecreated(event, before, after)) {
-      this.notify(event, path, before, undefined);
-      this.notify(event, path, undefined, after);
-    } else this.notify(event, path, before, after);
+      this.#notify(event, path, before, undefined);
+      this.#notify(event, path, undefined, after);
+    } else this.#notify(event, path, before, after);
     if (after !== undefined) after.decoded = undefined;
   }
 
-  private notify(
+  #notify(
     { kv }: WatchEvent,
     path: string,
     before: StoredEntry | undefined,
     after: StoredEntry | undefined,
   ): void {
     const change = new Change(this.kind.codec, { revision: kv.modRevision, path }, before, after);
-    this.watches.offer(change);
-    for (const listener of this.listeners) listener.changed(change);
+    this.#watchers.offer(change);
+    for (const listener of this.#listeners) listener.changed(change);
   }
 
   dropHistory(revision: number): void {
-    this.watches.history.dropThrough(revision);
+    this.#watchers.history.dropThrough(revision);
   }
 
   /** Clears the cache after the store watch failed. Watches end, so their clients relist. */
   reset(): void {
-    this.watches.endAll();
-    const known = this.entries;
-    this.entries = new EntryTable();
-    this.loadedAt = 0;
-    this.loading = undefined;
-    this.missed = undefined;
-    const listeners = [...this.listeners];
-    this.listeners.clear();
+    this.#watchers.endAll();
+    const known = this.#entries;
+    this.#entries = new EntryTable();
+    this.#loadedAt = 0;
+    this.#loading = undefined;
+    this.#eventsDuringLoad = undefined;
+    const listeners = [...this.#listeners];
+    this.#listeners.clear();
     for (const listener of listeners) listener.lost(known);
   }
 
@@ -240,34 +242,34 @@ export class WatchCache {
     return entry === undefined ? [] : [entry];
   }
 
-  private load(): Promise<void> {
-    if (this.loading) return this.loading;
-    const loading = this.loadAll().finally(() => {
+  #load(): Promise<void> {
+    if (this.#loading) return this.#loading;
+    const loading = this.#loadAll().finally(() => {
       // After a reset, the field can belong to a newer load.
-      if (this.loading === loading) this.loading = undefined;
+      if (this.#loading === loading) this.#loading = undefined;
     });
-    this.loading = loading;
+    this.#loading = loading;
     return loading;
   }
 
-  private async loadAll(): Promise<void> {
-    const missed: { event: WatchEvent; path: string }[] = [];
-    this.missed = missed;
+  async #loadAll(): Promise<void> {
+    const queued: { event: WatchEvent; path: string }[] = [];
+    this.#eventsDuringLoad = queued;
     const entries = new EntryTable();
     let revision: number;
     try {
-      revision = await loadKind(this.source.store, this.kind.prefix, (kvs) => {
+      revision = await loadKind(this.#source.store, this.kind.prefix, (kvs) => {
         entries.load(kvs.map((kv) => this.entry(decodeKey(kv.key), kv.modRevision, kv.value)));
       });
     } catch (error) {
-      if (this.missed === missed) this.missed = undefined;
+      if (this.#eventsDuringLoad === queued) this.#eventsDuringLoad = undefined;
       throw error;
     }
-    if (this.missed !== missed) return; // The cache was reset during the load.
-    this.missed = undefined;
-    this.entries = entries;
-    this.loadedAt = revision;
-    this.watches.restart(revision);
-    for (const { event, path } of missed) this.apply(event, path);
+    if (this.#eventsDuringLoad !== queued) return; // The cache was reset during the load.
+    this.#eventsDuringLoad = undefined;
+    this.#entries = entries;
+    this.#loadedAt = revision;
+    this.#watchers.restart(revision);
+    for (const { event, path } of queued) this.apply(event, path);
   }
 }

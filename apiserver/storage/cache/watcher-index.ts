@@ -1,28 +1,28 @@
 // Indexes the watchers of one kind by object, by namespace or as cluster-wide, so that an event
 // visits only the watchers that may match it.
 import { namespaceOf } from './entry.js';
-import type { Watcher } from './watcher.js';
+import type { CacheWatcher } from './cache-watcher.js';
 
 export class WatcherIndex {
-  private readonly all = new Set<Watcher>();
-  private readonly byNamespace = new Map<string, Set<Watcher>>();
-  private readonly byPath = new Map<string, Set<Watcher>>();
-  private readonly isNamespaced: boolean;
-  private count = 0;
+  readonly #all = new Set<CacheWatcher>();
+  readonly #byNamespace = new Map<string, Set<CacheWatcher>>();
+  readonly #byPath = new Map<string, Set<CacheWatcher>>();
+  readonly #isNamespaced: boolean;
+  #count = 0;
 
   constructor(isNamespaced: boolean) {
-    this.isNamespaced = isNamespaced;
+    this.#isNamespaced = isNamespaced;
   }
 
   get size(): number {
-    return this.count;
+    return this.#count;
   }
 
-  add(watcher: Watcher): void {
-    this.count++;
-    const [map, key] = this.bucketOf(watcher);
+  add(watcher: CacheWatcher): void {
+    this.#count++;
+    const [map, key] = this.#bucketOf(watcher);
     if (map === undefined) {
-      this.all.add(watcher);
+      this.#all.add(watcher);
       return;
     }
     const set = map.get(key);
@@ -30,35 +30,35 @@ export class WatcherIndex {
     else set.add(watcher);
   }
 
-  delete(watcher: Watcher): void {
-    const [map, key] = this.bucketOf(watcher);
+  delete(watcher: CacheWatcher): void {
+    const [map, key] = this.#bucketOf(watcher);
     if (map === undefined) {
-      if (this.all.delete(watcher)) this.count--;
+      if (this.#all.delete(watcher)) this.#count--;
       return;
     }
     const set = map.get(key);
-    if (set?.delete(watcher) === true) this.count--;
+    if (set?.delete(watcher) === true) this.#count--;
     if (set?.size === 0) map.delete(key);
   }
 
-  forEach(path: string, visit: (watcher: Watcher) => void): void {
-    this.all.forEach(visit);
-    if (this.byNamespace.size > 0) this.byNamespace.get(namespaceOf(path))?.forEach(visit);
-    if (this.byPath.size > 0) this.byPath.get(path)?.forEach(visit);
+  forEach(path: string, visit: (watcher: CacheWatcher) => void): void {
+    this.#all.forEach(visit);
+    if (this.#byNamespace.size > 0) this.#byNamespace.get(namespaceOf(path))?.forEach(visit);
+    if (this.#byPath.size > 0) this.#byPath.get(path)?.forEach(visit);
   }
 
-  allWatchers(): readonly Watcher[] {
-    return [this.all, ...this.byNamespace.values(), ...this.byPath.values()].flatMap((set) => [
+  allWatchers(): readonly CacheWatcher[] {
+    return [this.#all, ...this.#byNamespace.values(), ...this.#byPath.values()].flatMap((set) => [
       ...set,
     ]);
   }
 
-  private bucketOf({ options }: Watcher): [Map<string, Set<Watcher>> | undefined, string] {
+  #bucketOf({ options }: CacheWatcher): [Map<string, Set<CacheWatcher>> | undefined, string] {
     const { namespace, name } = options;
-    if (!this.isNamespaced) return name === undefined ? [undefined, ''] : [this.byPath, name];
+    if (!this.#isNamespaced) return name === undefined ? [undefined, ''] : [this.#byPath, name];
     if (namespace === undefined) return [undefined, ''];
     return name === undefined
-      ? [this.byNamespace, namespace]
-      : [this.byPath, `${namespace}/${name}`];
+      ? [this.#byNamespace, namespace]
+      : [this.#byPath, `${namespace}/${name}`];
   }
 }

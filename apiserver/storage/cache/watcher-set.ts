@@ -3,10 +3,15 @@ import type { Codec } from '../codec.js';
 import { replayFromStore, type ReplayVisitor } from '../store-replay.js';
 import type { CachedKind, CacheLimits } from './cache-source.js';
 import type { EntryReader, StoredEntry } from './entry.js';
-import { Change, frame, EventHistory } from './event-history.js';
+import { Change, createWatchEvent, EventHistory } from './event-history.js';
 import type { WatchStart } from './read-version.js';
-import type { WatchFrameEvent, WatchSink } from './watch-cache-types.js';
-import { Watcher, type WatcherSource, type WatchFilter, type WatchOptions } from './watcher.js';
+import type { Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import {
+  CacheWatcher,
+  type WatcherSource,
+  type WatchFilter,
+  type CacheWatcherOptions,
+} from './cache-watcher.js';
 import { WatcherIndex } from './watcher-index.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
@@ -28,19 +33,19 @@ export interface WatchedCache {
 }
 
 export class WatcherSet implements WatcherSource {
-  private readonly cache: WatchedCache;
-  private readonly reader: EntryReader;
-  private readonly limits: CacheLimits;
-  private readonly watchers: WatcherIndex;
+  readonly #cache: WatchedCache;
+  readonly #reader: EntryReader;
+  readonly #limits: CacheLimits;
+  readonly #watchers: WatcherIndex;
   /** Shares replayed changes between watches for as long as their events are referenced. */
-  private readonly replayed = new WeakMap<WatchEvent, Change>();
+  readonly #replayed = new WeakMap<WatchEvent, Change>();
   history: EventHistory;
 
   constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
-    this.cache = cache;
-    this.reader = reader;
-    this.limits = limits;
-    this.watchers = new WatcherIndex(cache.kind.isNamespaced);
+    this.#cache = cache;
+    this.#reader = reader;
+    this.#limits = limits;
+    this.#watchers = new WatcherIndex(cache.kind.isNamespaced);
     // On a historical store, earlier changes are replayed from the store.
     const { isHistorical, currentRevision = 0 } = cache.store;
     const start = isHistorical === true ? currentRevision : 0;
@@ -48,77 +53,77 @@ export class WatcherSet implements WatcherSource {
   }
 
   get trace(): Tracer {
-    return this.cache.trace;
+    return this.#cache.trace;
   }
 
   get clock(): Clock {
-    return this.cache.clock;
+    return this.#cache.clock;
   }
 
   get revision(): number {
-    return this.cache.revision;
+    return this.#cache.revision;
   }
 
   get isNamespaced(): boolean {
-    return this.cache.kind.isNamespaced;
+    return this.#cache.kind.isNamespaced;
   }
 
   get size(): number {
-    return this.watchers.size;
+    return this.#watchers.size;
   }
 
-  open(start: WatchStart, options: WatchOptions, sink: WatchSink): Watcher {
-    const watcher = new Watcher(this, options, sink);
-    if (!this.cache.isLoaded) {
+  /** Takes any initial state and registers the watcher in one step, so that no change is missed. */
+  start(from: WatchStart, options: CacheWatcherOptions, sink: WatchSink): Stop {
+    const watcher = new CacheWatcher(this, options, sink);
+    if (!this.#cache.isLoaded) {
       watcher.end(); // The cache was reset in the meantime, so the client must start over.
-      return watcher;
+      return () => undefined;
     }
-    this.watchers.add(watcher);
-    if (start.type === 'after') watcher.beginAfter(start.revision);
-    else if (start.type === 'now') watcher.beginAfter(this.revision);
-    else {
-      const entries = start.entries ?? this.cache.inScope(options);
-      const state = asAdded(this.cache.kind.codec, entries);
-      watcher.beginWith(state, start.endBookmark);
-    }
-    return watcher;
+    this.#watchers.add(watcher);
+    if (from.type === 'state') {
+      const entries = from.entries ?? this.#cache.inScope(options);
+      watcher.startWithState(asAdded(this.#cache.kind.codec, entries), from.endBookmark);
+    } else watcher.startAfter(from.type === 'after' ? from.revision : this.revision);
+    return () => {
+      watcher.stop();
+    };
   }
 
   offer(change: Change): void {
     this.history.push(change);
-    this.watchers.forEach(change.path, (watcher) => {
+    this.#watchers.forEach(change.path, (watcher) => {
       watcher.offer(change);
     });
-    if (this.cache.trace.mark !== undefined) this.traceChange(change);
+    if (this.#cache.trace.mark !== undefined) this.#traceChange(change);
   }
 
-  private traceChange({ revision, path }: Change): void {
+  #traceChange({ revision, path }: Change): void {
     const ids: string[] = [];
     let watchers = 0;
-    this.watchers.forEach(path, ({ id }) => {
+    this.#watchers.forEach(path, ({ id }) => {
       watchers++;
       if (id !== undefined && ids.length < maxTracedWatchers) ids.push(id);
     });
-    const key = this.cache.kind.prefix + path;
-    this.cache.trace.mark?.('delivered', { revision, key, watchers, ids });
+    const key = this.#cache.kind.prefix + path;
+    this.#cache.trace.mark?.('delivered', { revision, key, watchers, ids });
   }
 
   endAll(): void {
-    for (const watcher of this.watchers.allWatchers()) watcher.end();
+    for (const watcher of this.#watchers.allWatchers()) watcher.end();
   }
 
   /** Starts a new history after the kind was loaded at `revision`. */
   restart(revision: number): void {
-    const { maxHistoryCount, maxHistoryBytes } = this.limits;
+    const { maxHistoryCount, maxHistoryBytes } = this.#limits;
     this.history = new EventHistory(revision, maxHistoryCount, maxHistoryBytes);
   }
 
-  detach(watcher: Watcher): void {
-    this.watchers.delete(watcher);
+  detach(watcher: CacheWatcher): void {
+    this.#watchers.delete(watcher);
   }
 
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent {
-    const { kind, apiVersion } = this.cache.kind.codec.form;
+    const { kind, apiVersion } = this.#cache.kind.codec.form;
     const annotations = endsInitialEvents
       ? { annotations: { 'k8s.io/initial-events-end': 'true' } }
       : {};
@@ -127,14 +132,14 @@ export class WatcherSet implements WatcherSource {
       apiVersion,
       metadata: { resourceVersion: String(revision), creationTimestamp: null, ...annotations },
     };
-    const event = frame('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
+    const event = createWatchEvent('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
     return endsInitialEvents ? { ...event, endsInitialEvents } : event;
   }
 
   async replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void> {
-    const { store, kind } = this.cache;
+    const { store, kind } = this.#cache;
     await replayFromStore(
-      { store, prefix: kind.prefix, reader: this.reader, shared: this.replayed },
+      { store, prefix: kind.prefix, reader: this.#reader, shared: this.#replayed },
       after,
       signal,
       visit,

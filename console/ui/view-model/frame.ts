@@ -11,7 +11,7 @@ import type { Column } from '../state/records.js';
 import type { ColumnView, EntryState, View } from './types.js';
 import { throughputAt, type Throughput } from './throughput.js';
 import { requestPositionAt, type RequestPosition } from './request-position.js';
-import { watchersAt, type Watcher } from './watchers.js';
+import { watchersAt, type WatcherView } from './watchers.js';
 
 export interface MemberDeath {
   readonly member: number;
@@ -34,7 +34,7 @@ export interface Frame {
   readonly columns: readonly ColumnView[];
   readonly rows: readonly TimelineRow[];
   readonly others: OtherKeysRow;
-  readonly watchers: readonly Watcher[];
+  readonly watchers: readonly WatcherView[];
   readonly watcherCount: number;
   readonly members: readonly MemberView[];
   readonly deaths: readonly MemberDeath[];

@@ -10,7 +10,7 @@ import type { ColumnView } from './types.js';
 import type { RequestRecord } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
-export interface Watcher {
+export interface WatcherView {
   readonly id: string;
   readonly name: string;
   readonly does: string;
@@ -60,7 +60,7 @@ function watcherOf(
   eventStore: EventStore,
   { first, ids }: Group,
   { columns, real }: WatcherContext,
-): Watcher {
+): WatcherView {
   const delivered: { place: number; at: Time }[] = [];
   let last = '';
   for (const { column } of columns) {

@@ -6,7 +6,7 @@ import { indentJson } from '../../../apiserver/http/response/json-body.js';
 import { listBody, getListLayout } from '../../../apiserver/http/response/list-body.js';
 import { partialMetadata } from '../../../apiserver/http/response/partial-metadata.js';
 import { warningHeader } from '../../../apiserver/http/response/util.js';
-import { jsonWatchFrame, sharedFrame } from '../../../apiserver/http/response/watch-stream.js';
+import { jsonWatchFrame, sharedFrame } from '../../../apiserver/http/response/watch-frames.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';

@@ -7,7 +7,7 @@ import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { Resource } from '../../../kinds/resource.js';
 import { getOrCreateObject } from '../../../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { WatchCaches } from '../../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
 import type { Codec } from '../../../storage/codec.js';
 import {
   requireUnchanged,
@@ -25,7 +25,7 @@ import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
 
 interface UsageTrackerDeps {
   readonly resources: ResourceRegistry;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
   readonly clock: Clock;
 }
 

@@ -21,13 +21,13 @@ export interface NodeRequest {
 /**
  * Returns undefined if the condition holds, and otherwise the denial reason, which may be empty.
  */
-type Condition = (request: NodeRequest) => string | undefined;
+type NodeCheck = (request: NodeRequest) => string | undefined;
 
 /**
  * Space-separated verbs, a subresource and conditions. An empty subresource means the object
  * itself, and `any` matches everything.
  */
-type NodeRule = readonly [verbs: string, subresource: string, ...conditions: readonly Condition[]];
+type NodeRule = readonly [verbs: string, subresource: string, ...conditions: readonly NodeCheck[]];
 
 const any = '*';
 const readVerbs = 'get list watch';
@@ -35,11 +35,11 @@ const objectVerbs = 'get update patch delete';
 
 const deny = (reason: string) => () => reason;
 
-const requireNamespace: Condition = ({ namespace }) =>
+const requireNamespace: NodeCheck = ({ namespace }) =>
   namespace === '' ? 'can only read namespaced object of this type' : undefined;
 
 /** Requires the object to be related to the node in the graph. */
-const requireRelated: Condition = ({ graph, node, plural, namespace, name }) => {
+const requireRelated: NodeCheck = ({ graph, node, plural, namespace, name }) => {
   if (name === '') return 'No Object name found';
   const path = namespace === '' ? name : `${namespace}/${name}`;
   return graph.isRelated(node, plural, path)
@@ -49,11 +49,11 @@ const requireRelated: Condition = ({ graph, node, plural, namespace, name }) => 
 
 /** Requires the object to have the same name as the node. */
 const requireNodeName =
-  (kind: string): Condition =>
+  (kind: string): NodeCheck =>
   ({ node, name }) =>
     name === node ? undefined : `can only access ${kind} with the same name as the requesting node`;
 
-const requireOwnNode: Condition = ({ node, name }) => {
+const requireOwnNode: NodeCheck = ({ node, name }) => {
   if (name === node) return undefined;
   const target = name === '' ? 'all nodes' : `'${name}'`;
   return `node '${node}' cannot read ${target}, only its own Node object`;
@@ -62,14 +62,14 @@ const requireOwnNode: Condition = ({ node, name }) => {
 const isOnNode = ({ selection, node }: NodeRequest) =>
   requiresFieldValue(selection, 'spec.nodeName', node);
 
-const podsOnNode: Condition = (request) => {
+const podsOnNode: NodeCheck = (request) => {
   if (isOnNode(request)) return undefined;
   return request.name === ''
     ? 'can only list/watch pods with spec.nodeName field selector'
     : requireRelated(request);
 };
 
-const slicesOnNode: Condition = (request) =>
+const slicesOnNode: NodeCheck = (request) =>
   isOnNode(request)
     ? undefined
     : 'can only list/watch/deletecollection resourceslices with nodeName field selector';
@@ -77,13 +77,13 @@ const slicesOnNode: Condition = (request) =>
 const sliceVerbs =
   'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection';
 
-const requireLeaseNamespace: Condition = ({ namespace }) =>
+const requireLeaseNamespace: NodeCheck = ({ namespace }) =>
   namespace === 'kube-node-lease'
     ? undefined
     : 'can only access leases in the "kube-node-lease" system namespace';
 
 const tokenOnlyReason = 'can only create tokens for individual service accounts';
-const requireServiceAccountName: Condition = ({ name }) =>
+const requireServiceAccountName: NodeCheck = ({ name }) =>
   name === '' ? tokenOnlyReason : undefined;
 
 const podReferenceRules: readonly NodeRule[] = [
@@ -156,7 +156,7 @@ const ruleTable: Readonly<Record<string, readonly NodeRule[]>> = {
   ],
 };
 
-function compileRules(resourceRules: readonly NodeRule[]): Condition {
+function compileRules(resourceRules: readonly NodeRule[]): NodeCheck {
   const split = resourceRules.map(([verbs, subresource, ...conditions]) => ({
     verbs: verbs.split(' '),
     subresource,
@@ -178,6 +178,6 @@ function compileRules(resourceRules: readonly NodeRule[]): Condition {
 }
 
 /** The compiled rules, keyed by `resource.group`, such as `leases.coordination.k8s.io`. */
-export const nodeRulesByResource: Readonly<Record<string, Condition>> = Object.fromEntries(
+export const nodeRulesByResource: Readonly<Record<string, NodeCheck>> = Object.fromEntries(
   Object.entries(ruleTable).map(([kind, resourceRules]) => [kind, compileRules(resourceRules)]),
 );

@@ -4,7 +4,7 @@ import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
-import type { WatchCaches } from '../../../storage/cache/watch-cache-manager.js';
+import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
 import { startInformer, type InformerEvent } from '../../../storage/informer.js';
 import { chargeIteration, runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
 import type {
@@ -46,7 +46,7 @@ export interface EffectiveRules {
 
 export interface AuthorizerInformerDeps {
   readonly resources: ResourceRegistry;
-  readonly caches: WatchCaches;
+  readonly caches: WatchCacheManager;
   readonly signal: AbortSignal;
 }
 

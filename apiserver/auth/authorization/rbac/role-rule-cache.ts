@@ -26,7 +26,7 @@ export interface StoredRole {
   read(): KubeObject;
 }
 
-interface CacheEntry {
+interface CachedRules {
   readonly rules: readonly PolicyRule[];
   readonly size: number;
 }
@@ -34,7 +34,7 @@ interface CacheEntry {
 export class RoleRuleCache {
   readonly #stored = new Map<string, StoredRole>();
   /** In insertion order, so the oldest entry is evicted first. */
-  readonly #cache = new Map<string, CacheEntry>();
+  readonly #cache = new Map<string, CachedRules>();
   readonly #maxSize: number;
   #size = 0;
   /** Large roles that wait to be parsed, which takes up to 100 ms each. */
@@ -88,7 +88,7 @@ export class RoleRuleCache {
     return rules;
   }
 
-  #insert(path: string, { rules, size }: CacheEntry): void {
+  #insert(path: string, { rules, size }: CachedRules): void {
     this.#cache.set(path, { rules, size });
     this.#size += size;
     for (const oldest of this.#cache.keys()) {

@@ -5,7 +5,7 @@ import { connect, type AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { writeReply } from '../../../../apiserver/http/response/write-response.js';
 import type { RequestContext } from '../../../../apiserver/http/request-context.js';
-import type { OutputLimits } from '../../../../apiserver/http/response/watch-stream.js';
+import type { OutputLimits } from '../../../../apiserver/http/response/stream-output.js';
 
 it('writes a large body in chunks and waits for the client', async () => {
   const server = createServer().listen(0, '127.0.0.1');

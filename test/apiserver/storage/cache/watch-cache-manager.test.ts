@@ -4,7 +4,7 @@ import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/li
 import { ObjectStore } from '../../../../apiserver/storage/object-store.js';
 import {
   codecFor,
-  WatchCaches,
+  WatchCacheManager,
   type CachedResource,
 } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.js';
@@ -54,11 +54,11 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
     const clock = new SteppedClock(0);
     let connection: InterruptibleStore;
     let stop: AbortController;
-    let caches: WatchCaches;
+    let caches: WatchCacheManager;
     beforeEach(async () => {
       connection = new InterruptibleStore(openInMemoryStore(clock));
       stop = new AbortController();
-      caches = new WatchCaches(connection.store, new KeyLayout(layout), clock);
+      caches = new WatchCacheManager(connection.store, new KeyLayout(layout), clock);
       await caches.start(stop.signal);
     });
     afterEach(async () => {
@@ -121,7 +121,10 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       const cache = caches.for(services);
       const watch = async (namespace: string) => {
         const events: string[] = [];
-        const start = await cache.prepareWatch({ type: 'now' }, { namespace, bookmarks: false });
+        const { start } = await cache.prepareWatch(
+          { type: 'now' },
+          { namespace, bookmarks: false },
+        );
         start({
           send: (sent) =>
             events.push(...sent.map((it) => Buffer.from(it.object.bytes).toString())) > 0,
@@ -155,7 +158,7 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       await put('a');
       const seen: WatchFrameEvent[] = [];
       let ended = 0;
-      const open = await caches
+      const { start: open } = await caches
         .for(services)
         .prepareWatch(
           { type: 'state', version: { type: 'fresh' }, endBookmark: false },
@@ -188,7 +191,7 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
     });
 
     it('replays events from the store that its own history has evicted', async () => {
-      const small = new WatchCaches(
+      const small = new WatchCacheManager(
         connection.store,
         caches.layout,
         clock,
@@ -205,7 +208,10 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       for (const name of ['a', 'b', 'c', 'd', 'e']) await put(name);
       await cache.ready({ type: 'fresh' });
       const lines: string[] = [];
-      const open = await cache.prepareWatch({ type: 'after', revision }, { bookmarks: false });
+      const { start: open } = await cache.prepareWatch(
+        { type: 'after', revision },
+        { bookmarks: false },
+      );
       open({
         send: (events) => {
           for (const { type, object } of events) {

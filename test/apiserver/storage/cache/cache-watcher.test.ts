@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.js';
 import {
-  WatchCaches,
+  WatchCacheManager,
   type CachedResource,
 } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import type {
@@ -72,13 +72,13 @@ class SlowClient implements WatchSink {
 
 describe('a watch', () => {
   let store: KeyValueStore;
-  let caches: WatchCaches;
+  let caches: WatchCacheManager;
   let stop: AbortController;
   beforeEach(async () => {
     const clock = new SteppedClock(0);
     store = openInMemoryStore(clock);
     const limits = { maxHistoryCount: 5, maxHistoryBytes: 1 << 20 };
-    caches = new WatchCaches(store, new KeyLayout(), clock, {}, limits);
+    caches = new WatchCacheManager(store, new KeyLayout(), clock, {}, limits);
     stop = new AbortController();
     await caches.start(stop.signal);
   });
@@ -109,7 +109,9 @@ describe('a watch', () => {
       return entry.labels['on'] === on;
     };
     const selects = on === undefined ? undefined : isOn;
-    const begin = await caches.for(configMaps).prepareWatch(start, { bookmarks: false, selects });
+    const { start: begin } = await caches
+      .for(configMaps)
+      .prepareWatch(start, { bookmarks: false, selects });
     return begin(sink);
   };
 

@@ -1,0 +1,114 @@
+// The body of a streaming response, such as a watch or a followed log. It combines small writes,
+// reports backpressure, and disconnects a client that stops reading.
+import type { Stop } from '../../storage/cache/watch-cache-types.js';
+import type { RequestContext, Output } from '../request-context.js';
+import type { HttpResponse } from '../transport/types.js';
+import { waitForDrain } from './util.js';
+
+export interface OutputLimits {
+  /** The number of buffered bytes at which a watch pauses until the client catches up. */
+  readonly maxWatchQueueBytes: number;
+  /** How long buffered data may stay unread before the client is disconnected. */
+  readonly maxUnreadMs: number;
+}
+
+/**
+ * The maximum size of one write. Frames are shared by all watchers, but written bytes are copied
+ * per connection (more than once with TLS), so a long frame is written in pieces.
+ */
+const pieceBytes = 64 * 1024;
+
+export class StreamOutput implements Output {
+  readonly #context: RequestContext;
+  readonly #response: HttpResponse;
+  readonly #limits: OutputLimits;
+  /** Data that is queued until the client has read the previous pieces. */
+  #queue: Uint8Array[] = [];
+  /**
+   * Consecutive small writes, which a microtask sends as one chunk or HTTP/2 frame. A timer would
+   * be too late: see "Events before the response" in docs/architecture.md.
+   */
+  #batch: Uint8Array[] = [];
+  #batchBytes = 0;
+  #isEnding = false;
+
+  constructor(context: RequestContext, limits: OutputLimits) {
+    this.#context = context;
+    this.#response = context.response;
+    this.#limits = limits;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    if (this.#isClosed) return false;
+    if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
+    if (bytes.length > pieceBytes) this.#send(bytes);
+    else {
+      if (this.#batch.push(bytes) === 1) void Promise.resolve().then(this.#flushBatch);
+      this.#batchBytes += bytes.length;
+    }
+    return (
+      this.#queue.length === 0 && this.#response.writableLength < this.#limits.maxWatchQueueBytes
+    );
+  }
+
+  readonly #flushBatch = (): void => {
+    const [first] = this.#batch;
+    if (first === undefined) return;
+    const bytes = this.#batch.length === 1 ? first : Buffer.concat(this.#batch);
+    this.#batch = [];
+    this.#batchBytes = 0;
+    if (!this.#isClosed) this.#send(bytes);
+  };
+
+  #send(bytes: Uint8Array): void {
+    if (this.#queue.length === 0 && bytes.length <= pieceBytes) this.#response.write(bytes);
+    else if (this.#queue.push(bytes) === 1) this.#flushQueue();
+  }
+
+  end(): void {
+    if (this.#isClosed) return;
+    this.#flushBatch();
+    this.#isEnding = true;
+    if (this.#queue.length === 0) this.#response.end();
+    this.#context.onFinish(this.#startStallTimer());
+  }
+
+  async drained(): Promise<void> {
+    if (!this.#isBehind()) return;
+    const cancel = this.#startStallTimer();
+    while (this.#isBehind()) await waitForDrain(this.#response);
+    cancel();
+  }
+
+  get #isClosed(): boolean {
+    return this.#isEnding || this.#response.writableEnded || this.#response.destroyed;
+  }
+
+  #isBehind(): boolean {
+    if (this.#response.destroyed) return false;
+    return this.#queue.length > 0 || this.#response.writableNeedDrain;
+  }
+
+  readonly #flushQueue = (): void => {
+    for (let [bytes] = this.#queue; bytes !== undefined; [bytes] = this.#queue) {
+      if (this.#response.writableNeedDrain) {
+        this.#response.once('drain', this.#flushQueue);
+        return;
+      }
+      this.#response.write(bytes.subarray(0, pieceBytes));
+      if (bytes.length > pieceBytes) this.#queue[0] = bytes.subarray(pieceBytes);
+      else this.#queue.shift();
+    }
+    if (this.#isEnding) this.#response.end();
+  };
+
+  onClose(task: () => void): void {
+    this.#context.onFinish(task);
+  }
+
+  #startStallTimer(): Stop {
+    return this.#context.clock.after(this.#limits.maxUnreadMs, () => {
+      this.#context.disconnect();
+    });
+  }
+}

@@ -1,0 +1,336 @@
+// One client's watch on the watch cache. It filters the changes of a kind by the client's selectors
+// and sends them to a WatchSink, each once and in order. It has no queue: a watcher that cannot
+// send keeps only its place in the kind's EventHistory, so a slow client costs no memory here.
+//
+// A watcher is in one of four states:
+//
+//   start --> catching up <-- the history covers the rest -- replaying
+//               |     ^   --- its next change was evicted -->
+//               |     |
+//   no change is left | the sink is full, or the event loop's work budget is spent
+//               v     |
+//                live                       any state --> stopped
+//
+// - Catching up (`#catchUp`): an async loop sends any initial state, then reads the history from
+//   `#position` and waits whenever the sink is full. `offer` ignores new changes, because the loop
+//   will find them in the history.
+// - Replaying (`#replay`): the same loop reads evicted changes from the store. If the store has
+//   compacted them, the watch ends with 410 Gone.
+// - Live (`#isLive`): no loop runs, and `offer` sends each change synchronously. `#position` and
+//   `#cursor` are not updated, so `#fallBehind` sets both when it starts the loop again.
+// - Stopped (`isStopped`): final. It can happen during any await, so the loop checks after each.
+//
+// Nothing is missed or repeated between the states, for two reasons. WatcherSet.offer adds a change
+// to the history before it offers it. And the loop becomes live in the same synchronous step in
+// which it finds `#position` at the end of the history.
+//
+// The place is kept in two forms. `#position` is an index into the history, and is useless after an
+// eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
+// one transaction can change several objects and the sink can fill up between them.
+import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
+import type { ReplayVisitor } from '../store-replay.js';
+import { UnreadableValue } from '../decryption-state.js';
+import {
+  createWatchEvent,
+  type Change,
+  type EventHistory,
+  type WatchCursor,
+} from './event-history.js';
+import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { Tracer } from '../../../store/index.js';
+import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+
+export interface WatchFilter {
+  readonly namespace?: string | undefined;
+  readonly name?: string | undefined;
+  /** The label and field selector. If unset, every object in scope matches. */
+  readonly selects?: ((entry: CacheEntry) => boolean) | undefined;
+}
+
+export interface CacheWatcherOptions extends WatchFilter {
+  readonly bookmarks: boolean;
+  /** The server ends the watch after this long: a last bookmark goes out shortly before. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** The parts of the watch cache that a watcher uses. */
+export interface WatcherSource {
+  readonly clock: Clock;
+  readonly trace: Tracer;
+  /** Everything up to this revision is in the history, and has been offered to live watchers. */
+  readonly revision: number;
+  readonly history: EventHistory;
+  readonly isNamespaced: boolean;
+  bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
+  /** Changes after a revision, from the store. */
+  replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void>;
+  detach(watcher: CacheWatcher): void;
+}
+
+/** While a watcher catches up, it sends events in batches of about this size. */
+const maxBatchBytes = 64 * 1024;
+const bookmarkIntervalMs = 60_000;
+const lastBookmarkBeforeMs = 2_000;
+
+export class CacheWatcher {
+  readonly options: CacheWatcherOptions;
+  readonly #sink: WatchSink;
+  readonly #cache: WatcherSource;
+  readonly #isInScope: (path: string) => boolean;
+  readonly #aborter = new AbortController();
+  #isLive = false;
+  /** The last change that was sent or filtered out. It is not updated while live. */
+  #cursor: WatchCursor = { revision: 0 };
+  /** The history position of the next change to process. It is not updated while live. */
+  #position = 0;
+  #cancelPeriodicBookmark: Stop | undefined;
+  #cancelLastBookmark: Stop | undefined;
+
+  constructor(cache: WatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
+    this.#cache = cache;
+    this.options = options;
+    this.#sink = sink;
+    this.#isInScope = watcherScope(cache.isNamespaced, options);
+  }
+
+  /** The request ID, if any. */
+  get id(): string | undefined {
+    return this.#sink.id;
+  }
+
+  get isStopped(): boolean {
+    return this.#aborter.signal.aborted;
+  }
+
+  /** Starts sending the changes after a revision. */
+  startAfter(revision: number): void {
+    const { history } = this.#cache;
+    this.#cursor = { revision };
+    // A position before the first one makes the loop replay from the store.
+    this.#position =
+      revision < history.startRevision ? history.first - 1 : history.positionAfter(revision);
+    this.#scheduleBookmarks();
+    this.#run(() => this.#catchUp());
+  }
+
+  /** Sends `state`, which must be current, followed by later changes. */
+  startWithState(state: Iterable<Change>, endBookmark: boolean): void {
+    const { revision, history } = this.#cache;
+    this.#cursor = { revision };
+    this.#position = history.end;
+    this.#scheduleBookmarks();
+    this.#run(async () => {
+      await this.#sendChanges(state, endBookmark ? [this.#cache.bookmark(revision, true)] : []);
+      await this.#catchUp();
+    });
+  }
+
+  /** A watcher that is not live reads the change from the history later. */
+  offer(change: Change): void {
+    if (!this.#isLive || this.#isProcessed(change)) return;
+    try {
+      this.#offerLive(change);
+    } catch (error) {
+      if (!(error instanceof UnreadableValue)) throw error;
+      this.#fail(error);
+    }
+  }
+
+  #offerLive(change: Change): void {
+    const { history } = this.#cache;
+    const { selects } = this.options;
+    // A kind may have thousands of watchers. Once the work budget is spent, catch up from the
+    // history.
+    const deferChange = (): void => {
+      this.#fallBehind(history.beforeNewest, history.end - 1);
+    };
+    if (selects !== undefined && change.hasManyLabels && !tryChargeEvent(change.readBytes)) {
+      deferChange();
+      return;
+    }
+    const event = change.eventFor(selects);
+    if (event === undefined) return;
+    if (tryChargeEvent(event.object.bytes.length)) this.#sendLive(event, change);
+    else deferChange();
+  }
+
+  /** Ends the watch from the server side and notifies the client. */
+  end(): void {
+    if (this.isStopped) return;
+    this.stop();
+    this.#sink.end();
+  }
+
+  /** Ends the watch without notifying the client. */
+  stop(): void {
+    if (this.isStopped) return;
+    this.#isLive = false;
+    this.#aborter.abort();
+    this.#cancelPeriodicBookmark?.();
+    this.#cancelLastBookmark?.();
+    this.#cache.detach(this);
+  }
+
+  #run(work: () => Promise<void>): void {
+    work().catch((error: unknown) => {
+      this.#fail(error);
+    });
+  }
+
+  /** Ends the watch with an ERROR event. */
+  #fail(error: unknown): void {
+    if (this.isStopped) return;
+    const { message } = error instanceof Error ? error : { message: String(error) };
+    const failure = error instanceof ApiError ? error : internalError(message, error);
+    this.#sink.send([createErrorEvent(failure.toStatus())]);
+    if (this.id !== undefined)
+      this.#cache.trace.mark?.('responded', { id: this.id, code: failure.code, message });
+    this.end();
+  }
+
+  #isProcessed({ revision }: Change): boolean {
+    const cursor = this.#cursor;
+    return (
+      revision < cursor.revision || (revision === cursor.revision && cursor.path === undefined)
+    );
+  }
+
+  #sendLive(event: WatchFrameEvent, cursor: WatchCursor): void {
+    if (this.#sink.send([event])) return;
+    this.#fallBehind(cursor, this.#cache.history.end, () => this.#drained());
+  }
+
+  /** Leaves live mode and catches up from a position in the history. */
+  #fallBehind(
+    { revision, path }: WatchCursor,
+    position: number,
+    waitForSink?: () => Promise<void>,
+  ): void {
+    this.#isLive = false;
+    this.#cursor = { revision, path };
+    this.#position = position;
+    this.#run(async () => {
+      await waitForSink?.();
+      await this.#catchUp();
+    });
+  }
+
+  /** Catches up until the watcher is live. */
+  async #catchUp(): Promise<void> {
+    const { history } = this.#cache;
+    while (!this.isStopped) {
+      await this.#sendChanges(this.#unprocessed(history));
+      if (this.#position < history.first) await this.#replay(history);
+      else if (this.#position === history.end) {
+        this.#isLive = !this.isStopped;
+        return;
+      }
+    }
+  }
+
+  *#unprocessed(history: EventHistory): Generator<Change> {
+    for (;;) {
+      const change = history.at(this.#position);
+      if (change === undefined) return;
+      this.#position += 1;
+      if (this.#isProcessed(change)) continue;
+      this.#cursor = { revision: change.revision, path: change.path };
+      yield change;
+    }
+  }
+
+  /** Replays evicted changes from the store until the history covers the rest. */
+  async #replay(history: EventHistory): Promise<void> {
+    const { revision, path } = this.#cursor;
+    const after = path === undefined ? revision : revision - 1;
+    try {
+      await this.#cache.replay(after, this.#aborter.signal, async (changes, reached) => {
+        // The cursor can be in the middle of a revision, whose earlier changes were already sent.
+        const isPartlySent = path !== undefined && reached === revision;
+        const from = isPartlySent ? changes.findIndex((change) => change.path === path) + 1 : 0;
+        await this.#sendChanges(changes.slice(from));
+        if (this.isStopped) return 'stop';
+        this.#cursor = { revision: reached };
+        if (reached < history.startRevision) return 'go-on';
+        this.#position = history.positionAfter(reached);
+        return 'stop';
+      });
+    } catch (error) {
+      if (error instanceof UnreadableValue) throw error;
+      // The revision was compacted or the store is unavailable, so the client must relist.
+      throw gone(`too old resource version: ${revision} (${history.startRevision})`);
+    }
+  }
+
+  /** Sends the changes and then `last`, respecting backpressure and the work budget. */
+  async #sendChanges(
+    changes: Iterable<Change>,
+    last: readonly WatchFrameEvent[] = [],
+  ): Promise<void> {
+    let events: WatchFrameEvent[] = [];
+    let bytes = 0;
+    for (const change of changes) {
+      const admitted = yieldBeforeItem(change.readBytes);
+      if (admitted) await admitted;
+      if (this.isStopped) return;
+      const event = this.#isInScope(change.path)
+        ? change.eventFor(this.options.selects)
+        : undefined;
+      if (event === undefined) continue;
+      events.push(event);
+      bytes += event.object.bytes.length;
+      if (bytes < maxBatchBytes) continue;
+      await this.#send(events);
+      events = [];
+      bytes = 0;
+    }
+    await this.#send([...events, ...last]);
+  }
+
+  async #send(events: readonly WatchFrameEvent[]): Promise<void> {
+    if (this.isStopped || events.length === 0 || this.#sink.send(events)) return;
+    await this.#drained();
+  }
+
+  async #drained(): Promise<void> {
+    if (this.#sink.drained === undefined) this.end();
+    else await this.#sink.drained();
+  }
+
+  #scheduleBookmarks(): void {
+    if (!this.options.bookmarks) return;
+    const { clock } = this.#cache;
+    const repeat = (): void => {
+      this.#cancelPeriodicBookmark = clock.after(bookmarkIntervalMs, () => {
+        this.#sendBookmark();
+        if (!this.isStopped) repeat();
+      });
+    };
+    repeat();
+    const { timeoutMs } = this.options;
+    if (timeoutMs !== undefined && timeoutMs > lastBookmarkBeforeMs) {
+      this.#cancelLastBookmark = clock.after(timeoutMs - lastBookmarkBeforeMs, () => {
+        this.#sendBookmark();
+      });
+    }
+  }
+
+  /** Only sent while live, because a bookmark promises that all earlier events were sent. */
+  #sendBookmark(): void {
+    const { revision } = this.#cache;
+    if (this.#isLive) this.#sendLive(this.#cache.bookmark(revision, false), { revision });
+  }
+}
+
+const createErrorEvent = (status: object): WatchFrameEvent =>
+  createWatchEvent('ERROR', { bytes: Buffer.from(JSON.stringify(status)) });
+
+/** Returns a predicate for the paths in a filter's scope, matching WatcherIndex. */
+function watcherScope(isNamespaced: boolean, filter: WatchFilter): (path: string) => boolean {
+  const { namespace, name } = filter;
+  if (!isNamespaced) return name === undefined ? () => true : (path) => path === name;
+  if (namespace === undefined) return () => true;
+  if (name !== undefined) return (path) => path === `${namespace}/${name}`;
+  return (path) => path.startsWith(`${namespace}/`);
+}
