@@ -7,6 +7,11 @@ export interface Measurement {
   readonly label: string;
   readonly value: number;
   readonly unit: 'µs' | 'ms' | 's' | 'KiB' | 'MiB' | '%' | 'times';
+  /**
+   * The report shows the mean of the rounds instead of their median. A median would leave out the
+   * round in which a full garbage collection happens, although all rounds caused it.
+   */
+  readonly isAmortized?: boolean;
 }
 
 /** Multiplies a default count by --scale. The result is at least 1. */
@@ -55,11 +60,14 @@ export function loadCase({ label, count = 5000, setUp, request, ...rest }: LoadO
       await setUp?.(server, scale);
       let next = 0;
       const send = (total: number) => server.client.sendAll(total, () => request(next++, scale));
-      // Go has no JIT compiler, so the real server needs little warm-up.
-      await send(scale(server.target.kind === 'real' ? count / 8 : count * 2));
+      // Every server gets the same warm-up, because the cost of garbage collection depends on the
+      // number of stored objects.
+      await send(scale(count));
+      await server.waitUntilIdle();
       return async () => {
         const { cpuMs } = await server.measure(() => send(scale(count)));
-        return [{ label: `${label}: CPU`, value: (cpuMs * 1000) / scale(count), unit: 'µs' }];
+        const value = (cpuMs * 1000) / scale(count);
+        return [{ label: `${label}: CPU`, value, unit: 'µs', isAmortized: true }];
       };
     },
   };

@@ -1,12 +1,15 @@
 // Formats the results as Markdown for docs/performance.md.
 import { cpus, availableParallelism, totalmem, type } from 'node:os';
 import { median, type Measurement } from './case.js';
-import type { Target } from './server.js';
+import { sum, type Target } from './server.js';
 
 interface Row {
   readonly unit: Measurement['unit'];
+  readonly isAmortized: boolean;
   readonly samples: Map<Target, number[]>;
 }
+
+const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 const formatNumber = (value: number): string =>
   value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
@@ -30,8 +33,12 @@ export class Report {
     this.#targets = targets;
   }
 
-  add(target: Target, { label, value, unit }: Measurement): void {
-    const row = this.#rows.get(label) ?? { unit, samples: new Map<Target, number[]>() };
+  add(target: Target, { label, value, unit, isAmortized = false }: Measurement): void {
+    const row = this.#rows.get(label) ?? {
+      unit,
+      isAmortized,
+      samples: new Map<Target, number[]>(),
+    };
     this.#rows.set(label, row);
     row.samples.set(target, [...(row.samples.get(target) ?? []), value]);
   }
@@ -43,17 +50,19 @@ export class Report {
     return [
       `- Servers: ${this.#targets.map(({ version }) => version).join('; ')}.`,
       `- Machine: ${availableParallelism()} cores of ${cpus()[0]?.model}, ${memory}, ${type()}, Node.js ${process.versions.node}.`,
-      `- Values are medians at scale ${scale}, and lower is better. Ratios are relative to the column ${names[0]}.`,
+      `- The CPU time of a request is the mean of the rounds, and other values are medians. The scale is ${scale}.`,
+      `- Lower is better. Ratios are relative to the column ${names[0]}.`,
       '',
       formatTable([['Measurement', ...names], ...rows]),
     ].join('\n');
   }
 
-  #formatCells({ unit, samples }: Row): string[] {
-    const medians = this.#targets.map((target) => median(samples.get(target) ?? []));
-    return medians.map((value, column) => {
+  #formatCells({ unit, isAmortized, samples }: Row): string[] {
+    const average = isAmortized ? mean : median;
+    const averages = this.#targets.map((target) => average(samples.get(target) ?? []));
+    return averages.map((value, column) => {
       if (Number.isNaN(value)) return '';
-      const ratio = value / medians[0]!;
+      const ratio = value / averages[0]!;
       const hasRatio = column > 0 && unit !== '%' && Number.isFinite(ratio);
       const suffix = hasRatio ? ` (${ratio.toFixed(ratio < 2 ? 2 : 1)}x)` : '';
       return formatValue({ value, unit }) + suffix;

@@ -31,8 +31,9 @@ const validity = { notBeforeMs: Date.now() - 86_400_000, notAfterMs: Date.now() 
 const ca = createCa('bench-ca', validity);
 const serving = createServerCertificate(ca, 'bench-ca', 'bench', ['127.0.0.1'], validity);
 const msPerClockTick = 10;
-/** Work that a server defers until after the response, such as a backend commit, counts too. */
-const settleMs = 150;
+/** A server is idle if it uses less than a twentieth of a core in an interval of this length. */
+const idleIntervalMs = 150;
+const maxIdleIntervals = 10;
 
 const running = new Set<Server>();
 process.once('exit', () => {
@@ -142,13 +143,24 @@ export class Server {
     return sum(this.#serverProcesses.map(readRssBytes));
   }
 
-  /** Measures `work`. A CPU profile, if requested, covers the same interval. */
+  /** Waits for the work that follows a load, such as backend commits and garbage collection. */
+  async waitUntilIdle(): Promise<void> {
+    for (let interval = 0; interval < maxIdleIntervals; interval++) {
+      const beforeMs = this.cpuMs();
+      await sleep(idleIntervalMs);
+      if (this.cpuMs() - beforeMs < idleIntervalMs / 20) return;
+    }
+  }
+
+  /**
+   * Measures `work`. The CPU time and a CPU profile, if requested, continue until the server is idle.
+   */
   async measure(work: () => Promise<unknown>): Promise<Usage> {
     await this.#callProfiler('start');
     const [cpuBeforeMs, startedMs] = [this.cpuMs(), performance.now()];
     await work();
     const elapsedMs = performance.now() - startedMs;
-    await sleep(settleMs);
+    await this.waitUntilIdle();
     const cpuMs = this.cpuMs() - cpuBeforeMs;
     await this.#callProfiler('stop');
     return { elapsedMs, cpuMs };
