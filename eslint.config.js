@@ -65,9 +65,9 @@ export const mayImport = {
   'store/index': ['store', 'runtime'],
   'store/start-store': ['store', 'runtime'],
 
-  'apiserver/apimachinery': ['runtime/scheduler/incremental'],
+  'apiserver/apimachinery': ['runtime/scheduler/incremental', 'runtime/compare', 'runtime/utf8'],
   'apiserver/paths': [],
-  'apiserver/patch': ['apiserver/apimachinery'],
+  'apiserver/patch': ['apiserver/apimachinery', 'runtime/compare'],
   'apiserver/schema': apiBase,
   'apiserver/pki': [...apiBase, 'store/index'],
   'apiserver/storage': [...apiBase, 'apiserver/schema', 'store/index'],

@@ -2,6 +2,7 @@
 // control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
+import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
 import { waitForDrain } from '../apiserver/http/response/util.js';
 import { StoreError } from '../store/index.js';
 import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
@@ -176,8 +177,6 @@ async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): 
   response.end(']}');
 }
 
-const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '');
-
 /** The log names all users and objects, so a viewer with limited permissions cannot read it. */
 function readRequestLog(
   { requests, permissions }: ConsoleAppDeps,
@@ -215,7 +214,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
   '/key': ({ registry: keyBrowser, permissions }) => {
     const readings = createReadLimiter();
     return async ({ query }, response, { user }) => {
-      const key = stringOf(query['key']);
+      const key = stringOrEmpty(query['key']);
       const isVisible =
         key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
       const reveals = query['reveal'] === '1';
@@ -230,7 +229,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
   '/table': ({ registry: keyBrowser, permissions, now }) => {
     const tables = createReadLimiter();
     return async ({ query }, response, { user }) => {
-      const folder = stringOf(query['folder']);
+      const folder = stringOrEmpty(query['folder']);
       if (!folder.startsWith(`${keyBrowser.root}/`) || !folder.endsWith('/'))
         throw new ConsoleRequestError(`invalid key prefix ${folder}`);
       const revision = parseNonNegativeInt(query['revision']);
@@ -244,9 +243,9 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
     (deps) =>
     ({ query }, response, viewer) => {
       const filter = {
-        user: stringOf(query['user']),
-        resource: stringOf(query['resource']),
-        status: stringOf(query['status']),
+        user: stringOrEmpty(query['user']),
+        resource: stringOrEmpty(query['resource']),
+        status: stringOrEmpty(query['status']),
         showsBackground: query['showsBackground'] === 'true',
         beforeId: parseNonNegativeInt(query['beforeId']),
       };

@@ -1,5 +1,6 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
+import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../store/index.js';
 import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
@@ -12,8 +13,6 @@ import { getKind, parseStoredObject, formatStoredValue } from './stored-value.js
 import type { ConsoleEvent, KeyChange } from './events.js';
 import { summarizeObject } from './value-summary.js';
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 /** The maximum number of changes that are listed per revision. The rest are only counted. */
 const maxChangesPerRevision = 50;
 /** The number of bytes to parse before yielding to the event loop. */
@@ -54,9 +53,9 @@ export class KeyBrowser {
   }
 
   async key(key: string, revision: number, revealSecret: boolean): Promise<object | undefined> {
-    const { kvs } = await this.#store.range({ key: encoder.encode(key), revision });
+    const { kvs } = await this.#store.range({ key: encodeUtf8(key), revision });
     const { oldest, revision: newest } = await this.revisionRange();
-    const history = await keyHistory(this.#store, encoder.encode(key), oldest, revision || newest);
+    const history = await keyHistory(this.#store, encodeUtf8(key), oldest, revision || newest);
     const [kv] = kvs;
     if (kv === undefined && history.length === 0) return undefined;
     const flags = revision === 0 ? '' : ` --rev=${revision}`;
@@ -84,7 +83,7 @@ export class KeyBrowser {
     signal: AbortSignal,
     now: () => number,
   ): Promise<void> {
-    const key = encoder.encode(`${this.root}/`);
+    const key = encodeUtf8(`${this.root}/`);
     const query = { key, end: prefixEnd(key), startRevision: from };
     let bytesSinceYield = 0;
     for await (const { revision, events } of this.#store.watch(query, signal)) {
@@ -104,7 +103,7 @@ export const isCompacted = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'compacted';
 
 const toKeyChange = ({ type, kv }: WatchEvent): KeyChange => ({
-  key: decoder.decode(kv.key),
+  key: decodeUtf8(kv.key),
   type,
   bytes: kv.value.length,
   version: kv.version,

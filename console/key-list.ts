@@ -1,5 +1,6 @@
 // Lists the keys at one revision, page by page. The first 10,000 keys include a summary of their
 // value; the rest are listed without values. Pages are limited to a few megabytes.
+import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../store/index.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import { parseStoredObject } from './stored-value.js';
@@ -23,8 +24,6 @@ export interface KeyPage {
   readonly keys: readonly KeyRow[];
 }
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 const maxKeys = 300_000;
 const maxValues = 10_000;
 const valuesPerPage = 200;
@@ -35,7 +34,7 @@ const bytesPerYield = 256 * 1024;
 
 export function toKeyRow(kv: KeyValue): KeyRow {
   return {
-    key: decoder.decode(kv.key),
+    key: decodeUtf8(kv.key),
     bytes: kv.value.length,
     create: kv.createRevision,
     mod: kv.modRevision,
@@ -55,8 +54,8 @@ export async function* listKeys(
   mayRead: (key: string) => boolean,
   measuresAll = false,
 ): AsyncGenerator<KeyPage> {
-  const end = prefixEnd(encoder.encode(`${root}/`));
-  let key: Uint8Array = encoder.encode(`${root}/`);
+  const end = prefixEnd(encodeUtf8(`${root}/`));
+  let key: Uint8Array = encodeUtf8(`${root}/`);
   let readRevision = revision;
   let values = valuesPerPage;
   for (let listedCount = 0; ;) {
@@ -66,7 +65,7 @@ export async function* listKeys(
     if (readRevision === 0) readRevision = page.revision;
     const keys: KeyRow[] = [];
     const bytes = await forEachYielding(page.kvs, (kv) => {
-      if (mayRead(decoder.decode(kv.key))) keys.push(toKeyRow(kv));
+      if (mayRead(decodeUtf8(kv.key))) keys.push(toKeyRow(kv));
     });
     yield { revision: readRevision, count: listedCount + page.count, keys };
     listedCount += page.kvs.length;

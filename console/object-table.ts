@@ -1,5 +1,6 @@
 // Renders the objects under a key prefix as a `kubectl get` table, at any revision that has not
 // been compacted.
+import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { prefixEnd, type KeyValueStore } from '../store/index.js';
 import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
 import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
@@ -32,8 +33,6 @@ export interface TableQuery {
 const maxRows = 200;
 /** The number of bytes to parse before yielding to the event loop. */
 const bytesPerYield = 256 * 1024;
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 export async function objectTable(
   store: KeyValueStore,
@@ -43,12 +42,12 @@ export async function objectTable(
 ): Promise<ObjectTable> {
   const { columnsFor } = await loadColumns();
   const columns = columnsFor(folder.slice(root.length + 1));
-  const key = encoder.encode(folder);
+  const key = encodeUtf8(folder);
   const { kvs, count } = await store.range({ key, end: prefixEnd(key), revision, limit: maxRows });
   const rows: string[][] = [];
   let bytesSinceYield = 0;
   for (const kv of kvs) {
-    const name = decoder.decode(kv.key);
+    const name = decodeUtf8(kv.key);
     if (!mayRead(name)) continue;
     rows.push(
       renderCells(columns, kv.value, nowMs) ?? placeholderRow(columns, name.slice(folder.length)),
@@ -72,7 +71,7 @@ function renderCells(
   nowMs: number,
 ): string[] | undefined {
   try {
-    const object = parseTrustedJson(decoder.decode(protobufToJson(value)));
+    const object = parseTrustedJson(decodeUtf8(protobufToJson(value)));
     if (!isJsonObject(object)) return undefined;
     return columns.map(({ cell }) => String(cell(object, nowMs) ?? '<none>'));
   } catch {

@@ -1,5 +1,6 @@
 // Describes a write for the console: the fields set by defaulting and admission, and the store
 // transaction.
+import { decodeUtf8 } from '../runtime/utf8.js';
 import type { Txn } from '../store/index.js';
 import { changedFields } from '../apiserver/apimachinery/json/diff.js';
 
@@ -14,7 +15,6 @@ interface WriteDescription {
   readonly value: Uint8Array | undefined;
 }
 
-const decoder = new TextDecoder();
 const maxFields = 200;
 const maxValueLength = 200;
 /**
@@ -36,7 +36,7 @@ export function describeWrite({ compare, success }: Txn): WriteDescription | und
   return {
     value,
     payload: {
-      key: decoder.decode(primary.key),
+      key: decodeUtf8(primary.key),
       expected,
       deletes: value === undefined,
       bytes: value?.length ?? 0,
@@ -99,7 +99,7 @@ export const diffObjects = (
   );
 
 function parseJsonOrYaml(bytes: Uint8Array): unknown {
-  const text = decoder.decode(bytes);
+  const text = decodeUtf8(bytes);
   try {
     return JSON.parse(text);
   } catch {

@@ -1,8 +1,8 @@
 // Decodes stored values for display.
+import { decodeUtf8 } from '../runtime/utf8.js';
 import { jsonToYaml } from '../apiserver/http/response/yaml-body.js';
 import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
 
-const decoder = new TextDecoder();
 /** Larger values are not parsed, because that would block the event loop. */
 const maxParsedBytes = 256 * 1024;
 const maxDisplayedBytes = 64 * 1024;
@@ -13,7 +13,7 @@ export const isSmallEnoughToParse = (value: Uint8Array): boolean => value.length
 export function parseStoredObject(value: Uint8Array): unknown {
   if (!isSmallEnoughToParse(value)) return undefined;
   try {
-    return JSON.parse(decoder.decode(protobufToJson(value)));
+    return JSON.parse(decodeUtf8(protobufToJson(value)));
   } catch {
     return undefined;
   }
@@ -31,7 +31,7 @@ export function formatStoredValue(value: Uint8Array): string {
     return Buffer.from(jsonToYaml(protobufToJson(value))).toString();
   const start = value.subarray(0, maxDisplayedBytes);
   const isText = start[0] === 0x7b; // '{'
-  const text = isText ? decoder.decode(start) : Buffer.from(start).toString('base64');
+  const text = isText ? decodeUtf8(start) : Buffer.from(start).toString('base64');
   if (start.length === value.length) return text;
   const [totalKib, displayedKib] = [value.length, start.length].map((bytes) =>
     Math.round(bytes / 1024),

@@ -1,6 +1,7 @@
 // Runs the mutating and validating admission plugins in a fixed order. Mutation runs before the
 // kind's own preparation and validation, and validating admission runs after them. Both phases also
 // run for dry-run requests.
+import { errorMessage } from '../../runtime/error-message.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.js';
@@ -191,7 +192,7 @@ function restoreInvalidManagedFields(
   } catch (error) {
     if (before === undefined) delete metadata.managedFields;
     else metadata.managedFields = before;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     warn(
       `.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests: ${message}`,
     );

@@ -1,4 +1,5 @@
 // Helpers with which admission plugins select requests, change objects and build errors.
+import { errorMessage } from '../../runtime/error-message.js';
 import { forbidden, ApiError } from '../apimachinery/api-error.js';
 import { displayName, type AdmissionRequest, type Operation } from './chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -36,4 +37,4 @@ export function replaceFields(object: KubeObject, changed: KubeObject): void {
  * reason and the plain message.
  */
 export const unclassifiedError = (error: unknown): ApiError =>
-  new ApiError(500, '', error instanceof Error ? error.message : String(error));
+  new ApiError(500, '', errorMessage(error));

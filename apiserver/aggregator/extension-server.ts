@@ -2,6 +2,7 @@
 // no request for discovery or OpenAPI ever waits for it.
 import { Agent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../runtime/error-message.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../apimachinery/user-info.js';
 import type { AggregatedVersion } from '../http/proxy/aggregated-documents.js';
@@ -239,5 +240,5 @@ async function get(endpoint: Endpoint, path: string, signal: AbortSignal, tag?: 
 
 export function messageOf(error: unknown): string {
   if (error instanceof AggregateError) return messageOf(error.errors[0]);
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

@@ -1,12 +1,9 @@
 // Finds the addresses of an APIService's Service. It follows the rules for webhooks, and explains a
 // failure with kube-apiserver's reasons.
+import { hostAndPort } from '../../runtime/net/host-and-port.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { getBool, getInt, getObjects, getString } from '../kinds/validation/field-accessors.js';
-import {
-  hostAndPort,
-  readyEndpoints,
-  type ServiceLookup,
-} from '../webhook-client/service-resolver.js';
+import { readyEndpoints, type ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { WebhookTlsConfig } from '../webhook-client/webhook-agent.js';
 
 export interface Address {

@@ -68,3 +68,5 @@ export function parseApiVersion(apiVersion: string): { group: string; version: s
 export function isJsonObject(value: Json | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -1,5 +1,6 @@
 // Quantities (`500m`, `1Gi`, `1e3`): parsed exactly as apimachinery's resource.Quantity, kept as a bigint of
 // nano-units, printed in Go's canonical form. Smaller fractions than nano round up (away from zero), as in Go.
+import { compareAscending } from '../../runtime/compare.js';
 import type { Json } from './kube-object.js';
 
 export type QuantityFormat = 'BinarySI' | 'DecimalSI' | 'DecimalExponent';
@@ -112,7 +113,7 @@ function scaled(digits: bigint, { base2, base10 }: Scale, fractionDigits: number
 }
 
 export const compareQuantities = (a: Quantity, b: Quantity): -1 | 0 | 1 =>
-  a.nano < b.nano ? -1 : a.nano > b.nano ? 1 : 0;
+  compareAscending(a.nano, b.nano);
 
 export const addQuantities = (a: Quantity, b: Quantity): Quantity => ({
   nano: a.nano + b.nano,

@@ -1,5 +1,6 @@
 // Creates required objects that do not exist yet, many per transaction. They are written in their
 // final form, with defaults and status, so that startup does not load any schema.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -85,7 +86,7 @@ function createOp(deps: RestDeps, object: KubeObject, now: string): Op | undefin
   for (const allocation of target.claims?.(created) ?? []) {
     const allocationKey = encodeKey(allocation.key);
     compare.push({ key: allocationKey, target: 'create', result: 'equal', number: 0 });
-    const allocationValue = new TextEncoder().encode(stringifyJson(allocation.value));
+    const allocationValue = encodeUtf8(stringifyJson(allocation.value));
     success.push({ type: 'put', key: allocationKey, value: allocationValue });
   }
   return { type: 'txn', txn: { compare, success, failure: [] } };

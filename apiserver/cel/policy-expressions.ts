@@ -1,6 +1,6 @@
 // Compiles the expressions of an admission policy. Each entry of `variables` may reference those
 // declared before it.
-import type { JsonObject } from '../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { compileAs, policyVariables } from './admission-variables.js';
 import { formatCelType, types, type ObjectType, type Type } from './checker/types.js';
@@ -33,7 +33,7 @@ export interface PolicyExpressions {
 
 const stringField = (object: JsonObject, name: string): string => {
   const value = object[name];
-  return typeof value === 'string' ? value : '';
+  return stringOrEmpty(value);
 };
 
 function tryCompile(text: string, declarations: CelDeclarations): CompileResult {

@@ -2,13 +2,14 @@
 // revision of the previous round. Older watches and continue tokens then get 410 Gone. API servers
 // that share a store coordinate through `compact_rev_key`: the one that increments the key's
 // version performs the round.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
 import type { Clock } from '../../runtime/clock.js';
 
 export const defaultCompactionIntervalMs = 5 * 60_000;
 
 /** The key that kube-apiserver uses, outside /registry. Its value is the revision to compact to. */
-const compactRevKey = new TextEncoder().encode('compact_rev_key');
+const compactRevKey = encodeUtf8('compact_rev_key');
 
 interface Round {
   /** The key's version, which counts the rounds so far. */
@@ -63,7 +64,7 @@ async function claimRound(
   const key = compactRevKey;
   const { succeeded, revision, responses } = await store.txn({
     compare: [{ key, target: 'version', result: 'equal', number }],
-    success: [{ type: 'put', key, value: new TextEncoder().encode(String(seen)) }],
+    success: [{ type: 'put', key, value: encodeUtf8(String(seen)) }],
     failure: [{ type: 'range', key }],
   });
   if (succeeded) return { next: { number: number + 1, revision }, target: seen };

@@ -2,6 +2,7 @@
 // loops. A client can delete an IPAddress, and another Service could then get the same IP. Each
 // leadership term starts with a full scan, because deletions are missed while there is no leader
 // and kube-apiserver records node ports in a different format.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -114,7 +115,7 @@ async function restoreAllocations(deps: RestDeps, services: Resource, path: stri
  */
 function putIfAbsent(deps: RestDeps, allocation: HeldClaim): Op {
   const key = encodeKey(allocation.key);
-  const value = new TextEncoder().encode(stringifyJson(withNewIdentity(deps, allocation.value)));
+  const value = encodeUtf8(stringifyJson(withNewIdentity(deps, allocation.value)));
   const isAbsent = { key, target: 'create', result: 'equal', number: 0 } as const;
   return {
     type: 'txn',

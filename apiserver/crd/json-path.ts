@@ -1,6 +1,7 @@
 // JSONPath as used by kubectl and printer columns, following client-go's util/jsonpath. Supports
 // `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
 // `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices, unions and `..name`.
+import { compareAscending } from '../../runtime/compare.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 
 export class JsonPathError extends Error {}
@@ -175,7 +176,7 @@ function matchesFilter(
 function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
   const areNumbers = isNumber(a) && isNumber(b);
   if (!areNumbers && !(typeof a === 'string' && typeof b === 'string')) return false;
-  const order = a < b ? -1 : a > b ? 1 : 0;
+  const order = compareAscending(a, b);
   if (order === 0) return operator.length === 2;
   return operator.startsWith('<') ? order < 0 : order > 0;
 }

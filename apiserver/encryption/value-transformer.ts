@@ -1,5 +1,6 @@
 // Encrypts and decrypts stored values. A resource's first key is used for writes, and all of its
 // keys for reads. A value written with another key is stale, so even a no-op update rewrites it.
+import { errorMessage } from '../../runtime/error-message.js';
 import { isEncrypted, markStale, markUndecryptable } from '../storage/decryption-state.js';
 import type { Cipher } from './ciphers.js';
 
@@ -56,7 +57,7 @@ export function decryptValue(
       return plain;
     } catch (error) {
       // A later key may have the same name.
-      failures.push(error instanceof Error ? error.message : String(error));
+      failures.push(errorMessage(error));
     }
   }
   const undecrypted = value.subarray();

@@ -1,4 +1,5 @@
 // Flags for external authenticators: OIDC issuers and the TokenReview webhook.
+import { dayMs } from '../../runtime/time-units.js';
 import type { FlagTable } from './parser/parse.js';
 import {
   claimValues,
@@ -7,8 +8,6 @@ import {
   oneOf,
   signingAlgorithms,
 } from './parser/value-parsers.js';
-
-const dayMs = 24 * 3600 * 1000;
 
 export const authenticationFlags = {
   'authentication-config': {

@@ -1,4 +1,5 @@
 // Flags that select and configure authorizers.
+import { dayMs } from '../../runtime/time-units.js';
 import { requireFlag, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import {
   authorizationModes,
@@ -7,8 +8,6 @@ import {
   oneOf,
   type AuthorizationMode,
 } from './parser/value-parsers.js';
-
-const dayMs = 24 * 3600 * 1000;
 
 export const authorizationFlags = {
   'authorization-mode': {

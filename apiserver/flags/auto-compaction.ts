@@ -1,10 +1,10 @@
 // Parses --auto-compaction-mode and --auto-compaction-retention as etcd does. A plain number means
 // hours in periodic mode and revisions in revision mode. 0 disables auto-compaction.
+import { hourMs } from '../../runtime/time-units.js';
 import { UsageError } from './parser/parse.js';
 import { parseGoDuration } from '../apimachinery/duration.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 
-const hourMs = 3_600_000;
 /** Ten years. A longer retention indicates a wrong unit. */
 const maxRetentionMs = 10 * 365 * 24 * hourMs;
 

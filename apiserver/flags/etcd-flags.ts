@@ -1,8 +1,7 @@
 // Flags for using an external etcd. Their names and meanings follow kube-apiserver.
+import { dayMs } from '../../runtime/time-units.js';
 import { etcdServers, durationIn, keyPrefix, nonEmpty } from './parser/value-parsers.js';
 import type { FlagTable } from './parser/parse.js';
-
-const dayMs = 24 * 3600 * 1000;
 
 export const etcdFlags = {
   'etcd-servers': {

@@ -1,5 +1,6 @@
 // The server's flag table, which drives parsing, --help and the library's options. Names and
 // meanings follow kube-apiserver and etcd.
+import { dayMs } from '../../runtime/time-units.js';
 import { serviceAccountFlags } from './service-account-flags.js';
 import { admissionFlags } from './admission-flags.js';
 import { auditFlags } from './audit-flags.js';
@@ -24,8 +25,6 @@ import { proxyFlags } from './proxy-flags.js';
 import { processFlags } from './process-flags.js';
 import { authenticationFlags } from './authentication-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
-
-const dayMs = 24 * 3600 * 1000;
 
 export const flags = {
   'bind-address': {

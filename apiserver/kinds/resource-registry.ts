@@ -1,5 +1,6 @@
 // A registry of all served resources, indexed by URL path and by kind. CRDs add and remove entries
 // at run time. Every change increments `generation`, which invalidates derived documents.
+import { compareAscending } from '../../runtime/compare.js';
 import type { Resource } from './resource.js';
 
 export interface RegisteredGroup {
@@ -95,9 +96,9 @@ export class ResourceRegistry {
     this.#resources = resources.sort(
       (a, b) =>
         rank(a.group) - rank(b.group) ||
-        compareStrings(a.group, b.group) ||
+        compareAscending(a.group, b.group) ||
         compareVersions(a.version, b.version) ||
-        compareStrings(a.plural, b.plural),
+        compareAscending(a.plural, b.plural),
     );
     this.#byKind = this.#indexByKind(resources);
     this.#byPlural = new Map();
@@ -121,8 +122,6 @@ const kindKey = ({ group, version, kind }: Resource): string => `${group}/${vers
 const resourceKey = (resource: Resource): string =>
   `${resource.group}/${resource.version}/${resource.plural}`;
 
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
 /**
  * Orders versions by priority like kube-aggregator: v10, v2, v1, v2beta1, v1beta2, v1alpha1, then
  * all others alphabetically.
@@ -132,7 +131,7 @@ export function compareVersions(a: string, b: string): number {
   const right = rankVersion(b);
   if (left === undefined || right === undefined) {
     if (left !== undefined) return -1;
-    return right === undefined ? compareStrings(a, b) : 1;
+    return right === undefined ? compareAscending(a, b) : 1;
   }
   for (let i = 0; i < 3; i++) {
     const order = (right[i] ?? 0) - (left[i] ?? 0);

@@ -5,6 +5,7 @@ import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { dayMs } from '../../runtime/time-units.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
@@ -37,7 +38,6 @@ export interface PkiOptions {
   readonly known?: Pki;
 }
 
-const dayMs = 24 * 3600 * 1000;
 const caValidityDays = 3650;
 export const leafValidityDays = 365;
 const renewBeforeMs = 30 * dayMs;

@@ -1,17 +1,16 @@
 // Exposes a watch as an async iterator. A bounded number of events is buffered, and the rest stay
 // in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
+import { decodeUtf8 } from '../../runtime/utf8.js';
 import { ApiError, type Status } from '../apimachinery/api-error.js';
 import { parseTrustedJson } from '../apimachinery/json/json.js';
 import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../storage/cache/watch-cache-types.js';
 
-const decoder = new TextDecoder();
-
 /** Parses a serialized object into a copy that the caller owns. */
 export const parseStoredObject = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>
   // Safe because the bytes are a serialized object.
-  parseTrustedJson(decoder.decode(bytes)) as unknown as Stored<T>;
+  parseTrustedJson(decodeUtf8(bytes)) as unknown as Stored<T>;
 
 /**
  * Ends normally when the signal aborts or the server closes the watch.
@@ -45,7 +44,7 @@ export async function* iterateWatch<T>(
 
 function toWatchError({ object: { bytes } }: WatchFrameEvent): ApiError {
   // Safe because an ERROR event carries a Status.
-  const status = JSON.parse(decoder.decode(bytes)) as Status;
+  const status = JSON.parse(decodeUtf8(bytes)) as Status;
   const { code = 500, reason = '', message = '', details } = status;
   return new ApiError(code, reason, message, details === undefined ? {} : { details });
 }

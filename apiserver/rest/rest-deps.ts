@@ -1,4 +1,5 @@
 // The dependencies of the verb handlers, built once at startup, and the per-write context.
+import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import type { AdmissionChain } from '../admission/chain.js';
 import type { TokenReviewResult } from '../auth/authentication/authenticator.js';
 import {
@@ -259,8 +260,7 @@ export async function listKeySuffixes(
   store: KeyValueStore,
   prefix: string,
 ): Promise<ReadonlySet<string>> {
-  const key = new TextEncoder().encode(prefix);
+  const key = encodeUtf8(prefix);
   const { kvs } = await mapStoreErrors(store.range({ key, end: prefixEnd(key), keysOnly: true }));
-  const decoder = new TextDecoder();
-  return new Set(kvs.map((kv) => decoder.decode(kv.key).slice(prefix.length)));
+  return new Set(kvs.map((kv) => decodeUtf8(kv.key).slice(prefix.length)));
 }

@@ -1,9 +1,11 @@
 // Handles virtual resources such as reviews. A POST returns the object with a status, and nothing
 // is stored.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import { badRequest, methodNotSupported, notFound } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
+  stringOrEmpty,
   type Json,
   type JsonObject,
   type KubeObject,
@@ -72,7 +74,7 @@ function responseOverrides({ clock }: RestDeps, plural: string): Partial<KubeObj
 
 function reply({ kind, apiVersion, metadata, ...rest }: KubeObject, status: JsonObject): RestReply {
   const object = { kind, apiVersion, metadata, ...rest, status };
-  const bytes = new TextEncoder().encode(stringifyJson(object));
+  const bytes = encodeUtf8(stringifyJson(object));
   return { type: 'object', code: 201, entry: { bytes } };
 }
 
@@ -105,9 +107,9 @@ async function reviewToken(
   request: RestRequest,
   spec: JsonObject,
 ): Promise<JsonObject> {
-  const token = text(spec['token']);
+  const token = stringOrEmpty(spec['token']);
   if (token === '') throw badRequest('token is required for TokenReview in authentication');
-  const requested = Array.isArray(spec['audiences']) ? spec['audiences'].map(text) : [];
+  const requested = Array.isArray(spec['audiences']) ? spec['audiences'].map(stringOrEmpty) : [];
   const { user, audiences, errors } = await deps.reviewToken(
     token,
     requested.length > 0 ? requested : undefined,
@@ -131,7 +133,7 @@ async function reviewRules(
   request: RestRequest,
   spec: JsonObject,
 ): Promise<JsonObject> {
-  const namespace = text(spec['namespace']);
+  const namespace = stringOrEmpty(spec['namespace']);
   if (namespace === '') throw badRequest('no namespace on request');
   const {
     rules,
@@ -192,5 +194,3 @@ function ruleJson(rule: PolicyRule): JsonObject {
 }
 
 const ruleFields = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
-
-const text = (value: Json | undefined): string => (typeof value === 'string' ? value : '');

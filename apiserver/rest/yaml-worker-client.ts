@@ -1,6 +1,7 @@
 // Parses large YAML bodies in a worker thread (yaml-worker.ts), because js-yaml is synchronous and
 // takes up to 600 ms per megabyte. The worker returns JSON, which parses ten times faster.
 import { Worker } from 'node:worker_threads';
+import { decodeUtf8 } from '../../runtime/utf8.js';
 import { badRequest, tooManyRequests } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
 import { fairnessKey } from '../apimachinery/user-info.js';
@@ -38,7 +39,7 @@ type YamlSource = Pick<RestRequest, 'body' | 'signal' | 'user'>;
 export function parseLargeYaml(source: YamlSource, kind = ''): Promise<Decoded> | undefined {
   if (source.body.length <= maxInlineBytes) return undefined;
   // kubectl sends apply configurations as JSON.
-  const value = parseJsonInYaml(new TextDecoder().decode(source.body));
+  const value = parseJsonInYaml(decodeUtf8(source.body));
   if (value !== undefined) return Promise.resolve({ value, duplicates: [] });
   return readInThread(source, kind);
 }

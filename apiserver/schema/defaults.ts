@@ -1,5 +1,6 @@
 // Applies schema defaults wherever the parent exists, as Go's defaulting does. Defaults apply to
 // every list item, so `maxDefaultBytes` stops a small object from growing without bound.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson, ownValue, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
@@ -113,7 +114,7 @@ function serializeIfComplete(value: Json, type: Type | undefined): Uint8Array | 
   if (type !== undefined) fill(copy.value, type, state);
   if (state.isChanged) return undefined;
   if (typeof value === 'object' && value !== null) freezeJson(value);
-  return new TextEncoder().encode(stringifyJson(value));
+  return encodeUtf8(stringifyJson(value));
 }
 
 /** Iterates over the smaller key set, because a schema may have thousands of absent fields. */

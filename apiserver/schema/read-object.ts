@@ -5,6 +5,7 @@ import {
   apiVersionOf,
   isJsonObject,
   parseApiVersion,
+  stringOrEmpty,
   type GroupVersionKind,
   type JsonObject,
   type KubeObject,
@@ -133,8 +134,8 @@ function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): 
       );
     }
   }
-  const actualVersion = typeof apiVersion === 'string' ? apiVersion : '';
-  const actualKind = typeof kind === 'string' ? kind : '';
+  const actualVersion = stringOrEmpty(apiVersion);
+  const actualKind = stringOrEmpty(kind);
   if (!isBuiltIn) requirePresent(value, actualVersion, actualKind);
   if (isBuiltIn && actualKind !== '' && actualKind !== gvk.kind) {
     const displayVersion = parseApiVersion(actualVersion === '' ? expected : actualVersion).version;

@@ -3,7 +3,7 @@
 import { badRequest, type ApiError } from '../apimachinery/api-error.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type { WholeFloat } from '../apimachinery/json/json.js';
-import { parseApiVersion, type JsonObject } from '../apimachinery/kube-object.js';
+import { parseApiVersion, stringOrEmpty, type JsonObject } from '../apimachinery/kube-object.js';
 import { typeOf } from './compile-type.js';
 import { findDecodeError, findFieldDecodeError, findWholeFloatError } from './decode-error.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
@@ -38,7 +38,7 @@ export class Validator {
     }
     if (problem === undefined) return undefined;
     const { apiVersion } = object;
-    const { version } = parseApiVersion(typeof apiVersion === 'string' ? apiVersion : '');
+    const { version } = parseApiVersion(stringOrEmpty(apiVersion));
     return badRequest(
       `${kind} in version ${JSON.stringify(version)} cannot be handled as a ${kind}: ${problem}`,
     );

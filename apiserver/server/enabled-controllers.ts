@@ -1,5 +1,6 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
 // simulated controllers also need --simulated-nodes, and are loaded only on demand.
+import { errorMessage } from '../../runtime/error-message.js';
 import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
 import { UsageError, type Config } from '../flags/config.js';
 import type { Controller } from '../controllers/framework/types.js';
@@ -46,8 +47,7 @@ export async function selectControllers(
   try {
     rules.push(...parseRules(podBehaviorRules));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`podBehaviorRules: ${reason}`, 'podBehaviorRules');
+    throw new UsageError(`podBehaviorRules: ${errorMessage(error)}`, 'podBehaviorRules');
   }
   if (config.behaviorFile !== undefined) {
     const read = (text: string) => parseRules(parseYamlDocument(text) ?? []);

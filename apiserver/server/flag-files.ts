@@ -1,5 +1,6 @@
 // Reads files that flags name, and reports failures as a UsageError that includes the flag.
 import { readFile } from 'node:fs/promises';
+import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../flags/config.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
 
@@ -17,7 +18,7 @@ export async function readFlagFile<T>(
 }
 
 export function flagFileError(flag: string, path: string, error: unknown): UsageError {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   // System errors already include the path.
   return new UsageError(`--${flag}${reason.includes(path) ? '' : ` ${path}`}: ${reason}`);
 }

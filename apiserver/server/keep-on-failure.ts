@@ -1,5 +1,6 @@
 // FRONTDESK_KEEP_ON_FAILURE, which keeps the cluster of a failed run open for inspection.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../runtime/error-message.js';
 import { shellQuote } from '../apimachinery/shell-quote.js';
 import { UsageError } from '../flags/parser/parse.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
@@ -17,8 +18,7 @@ export function readKeepOnFailureMs(env = process.env): number {
   try {
     return text === '' ? 0 : durationIn(0, maxMs)(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : '';
-    throw new UsageError(`invalid ${variable} ${JSON.stringify(text)}: ${reason}`);
+    throw new UsageError(`invalid ${variable} ${JSON.stringify(text)}: ${errorMessage(error)}`);
   }
 }
 

@@ -1,5 +1,6 @@
 // Serves metrics.k8s.io from the behaviors of Pods. A request reads the Pods or Nodes through the
 // usual verbs, so selectors and paging work, and a server that does not lead can answer too.
+import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { notFound } from '../apimachinery/api-error.js';
 import { parseTrustedJson, stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
@@ -90,8 +91,7 @@ function formatUsage(containers: readonly ContainerUsage[]): JsonObject {
 }
 
 // Safe because the bytes are a stored object, whose kind the caller knows.
-const parse = (bytes: Uint8Array): Pod & Node =>
-  parseTrustedJson(new TextDecoder().decode(bytes)) as Pod & Node;
+const parse = (bytes: Uint8Array): Pod & Node => parseTrustedJson(decodeUtf8(bytes)) as Pod & Node;
 
 type Measure = (object: Pod & Node) => JsonObject | undefined;
 
@@ -143,7 +143,7 @@ export async function readMetrics(
     const { name, namespace, labels }: Observed['metadata'] = object.metadata;
     const metadata = { name, namespace, creationTimestamp: timestamp, labels };
     const json = { kind, apiVersion, metadata, timestamp, window: '15s', ...metrics };
-    return { bytes: new TextEncoder().encode(stringifyJson(json)) };
+    return { bytes: encodeUtf8(stringifyJson(json)) };
   };
   if (reply.type === 'list') {
     const entries = [];

@@ -1,6 +1,7 @@
 // Converts between objects, stored bytes and served bytes. Stored bytes are compact JSON with a
 // fixed prefix (`{"kind":..,"apiVersion":..,"metadata":{`) and no resourceVersion. Served bytes
 // insert the resourceVersion after that prefix, so a typical read neither parses nor serializes.
+import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { SplicedDefaults, type DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
@@ -35,9 +36,6 @@ export interface ObjectForm {
   /** Estimates the bytes that defaults add to an object. */
   readonly addedBytes?: () => number;
 }
-
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 export class Codec {
   readonly form: ObjectForm;
@@ -167,7 +165,7 @@ export class Codec {
     const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
     // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
     return spliced === undefined || spliced.count === 0
-      ? encoder.encode(serialize(shaped))
+      ? encodeUtf8(serialize(shaped))
       : spliced.print(shaped, object);
   }
 
@@ -203,7 +201,7 @@ function parseStored(stored: Uint8Array): KubeObject {
   try {
     const object = isProtobuf(value)
       ? decodeStoredProtobuf(value)
-      : parseTrustedJson(decoder.decode(value));
+      : parseTrustedJson(decodeUtf8(value));
     if (!isJsonObject(object) || !isJsonObject(object['metadata']))
       throw new Error('the value is not a Kubernetes object');
     return object as KubeObject; // Safe because it has metadata.

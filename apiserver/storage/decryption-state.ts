@@ -1,5 +1,6 @@
 // The encryption layer records here what the codec needs to know about a stored value. The notes
 // are keyed by the byte array, so the caches in between do not have to carry them.
+import { errorMessage } from '../../runtime/error-message.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import type { KeyValue, KeyValueStore } from '../../store/index.js';
 
@@ -56,7 +57,7 @@ export class UnreadableValue extends ApiError {
 export function unreadable(value: Uint8Array, cause: unknown): UnreadableValue {
   const note = failures.get(value);
   if (note !== undefined) return new UnreadableValue(note.why, cause, true);
-  const parsing = cause instanceof Error ? cause.message : String(cause);
+  const parsing = errorMessage(cause);
   return new UnreadableValue(isEncrypted(value) ? encryptedMessage : parsing, cause, false);
 }
 

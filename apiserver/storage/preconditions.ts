@@ -1,5 +1,6 @@
 // The preconditions and extra operations that commit in one transaction with an object, on the
 // built-in store and on etcd alike. A cache may reject a write early, but only these can permit it.
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { ApiError } from '../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
@@ -98,7 +99,7 @@ export function allocationPrecondition(
 const putOf = (key: string, value: JsonObject): Op => ({
   type: 'put',
   key: encodeKey(key),
-  value: new TextEncoder().encode(stringifyJson(value)),
+  value: encodeUtf8(stringifyJson(value)),
 });
 
 /**

@@ -1,4 +1,5 @@
 // Decides the output of commands in simulated Pods. Nothing is executed.
+import { errorMessage } from '../../runtime/error-message.js';
 import { fieldsOf, integer, isRecord, string, type FieldReader } from '../../runtime/fields.js';
 import { internalError } from '../apimachinery/api-error.js';
 import type { CommandOutput, ScriptedCommand } from '../rest/rest-request.js';
@@ -95,8 +96,8 @@ export class ExecScripts implements ExecScriptSource {
   }
 }
 
-const messageOf = (error: unknown): string =>
-  `the exec function failed: ${error instanceof Error ? error.message : String(error)}`;
+const describeFailure = (error: unknown): string =>
+  `the exec function failed: ${errorMessage(error)}`;
 
 /**
  * The client sends its input only after the upgrade. A function therefore takes the command by
@@ -111,7 +112,11 @@ function start(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand |
           provide(bytes);
           return output.then(
             (result) => result ?? { stdout: '', stderr: '', exitCode: 0 },
-            (error: unknown) => ({ stdout: '', stderr: `${messageOf(error)}\n`, exitCode: 1 }),
+            (error: unknown) => ({
+              stdout: '',
+              stderr: `${describeFailure(error)}\n`,
+              exitCode: 1,
+            }),
           );
         });
       }).then((bytes) => Buffer.from(bytes).toString()));
@@ -124,7 +129,7 @@ function start(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand |
         resolve(result && (() => Promise.resolve(result)));
       },
       (error: unknown) => {
-        reject(internalError(messageOf(error)));
+        reject(internalError(describeFailure(error)));
       },
     );
   });

@@ -1,4 +1,5 @@
 // The JSON routes of --enable-test-controls. They only translate HTTP to calls of TestControls.
+import { errorMessage } from '../../runtime/error-message.js';
 import { InputError, fieldsOf, required, string, type Field } from '../../runtime/fields.js';
 import { ApiError, badRequest, timeout } from '../apimachinery/api-error.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
@@ -204,7 +205,7 @@ function parseBody(bytes: Uint8Array): JsonObject {
   try {
     value = JSON.parse(decodeText(bytes).trim() || '{}');
   } catch (error) {
-    throw badRequest(`the body is not JSON: ${error instanceof Error ? error.message : ''}`);
+    throw badRequest(`the body is not JSON: ${errorMessage(error)}`);
   }
   if (typeof value !== 'object' || Array.isArray(value))
     throw badRequest('the body must be a JSON object');

@@ -1,6 +1,7 @@
 // The one implementation of each test control. The library and the JSON routes both call it, so it
 // validates all of its input.
 import { setMaxListeners } from 'node:events';
+import { errorMessage } from '../../runtime/error-message.js';
 import { InputError, fieldsOf } from '../../runtime/fields.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';
 import { ApiError } from '../apimachinery/api-error.js';
@@ -205,8 +206,7 @@ export class TestControls {
       await (simulation?.reset(restore) ?? restore());
     } catch (error) {
       this.checkRunning(error);
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new ClusterError(`the cluster was not reset: ${reason}`, { cause: error });
+      throw new ClusterError(`the cluster was not reset: ${errorMessage(error)}`, { cause: error });
     }
     requestLog.clear();
     // Concurrent resets must not each add a copy.

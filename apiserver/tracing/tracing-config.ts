@@ -1,6 +1,7 @@
 // Parses the TracingConfiguration of --tracing-config-file, which sets the collector endpoint and
 // the sampling rate.
 import { readFile } from 'node:fs/promises';
+import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../flags/config.js';
 import {
   readConfigFile,
@@ -30,8 +31,7 @@ export async function readTracingConfig(path: string): Promise<TracingConfig> {
   try {
     return parseTracingConfig(decodeText(await readFile(path)));
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`--tracing-config-file ${path}: ${message}`);
+    throw new UsageError(`--tracing-config-file ${path}: ${errorMessage(error)}`);
   }
 }
 

@@ -1,4 +1,5 @@
 // Calls CRD conversion webhooks, sending the objects in batches.
+import { errorMessage } from '../../runtime/error-message.js';
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { formatFieldErrors } from '../apimachinery/validation/field-error.js';
 import { cloneJson, equalJson, stringifyJson } from '../apimachinery/json/json.js';
@@ -84,7 +85,7 @@ export const createWebhookConverter =
     } catch (error) {
       if (error instanceof SimulatedWebhookError)
         return objects.map((object) => ({ ...cloneJson(object), apiVersion }));
-      const detail = error instanceof Error ? error.message : String(error);
+      const detail = errorMessage(error);
       const outcome = error instanceof InvalidConversionError ? 'returned' : 'failed:';
       // kube-apiserver also returns this as a 500 without a reason.
       const { apiVersion: from = '', kind = '' } = objects[0] ?? {};

@@ -2,9 +2,10 @@
 // them.
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
+import { errorMessage } from '../../runtime/error-message.js';
 import { quote } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { isJsonObject, stringOrEmpty, type Json } from '../apimachinery/kube-object.js';
 import { maxResponseDepth, checkResponseValues } from './response-limits.js';
 
 export interface WebhookResponse {
@@ -59,7 +60,7 @@ function messageOf(body: Buffer): string {
     if (typeof status !== 'object' || status === null) return '';
     // Safe because it was checked to be an object.
     const { kind, message } = status as Record<string, unknown>;
-    return kind === 'Status' && typeof message === 'string' ? message : '';
+    return kind === 'Status' ? stringOrEmpty(message) : '';
   } catch {
     return '';
   }
@@ -77,7 +78,7 @@ function parseBody(json: string, request: string, extraValues?: number): Json {
       ? parseWebhookJson(json, request, extraValues)
       : parseScalar(json);
   } catch (error) {
-    throw new Error(prefix + (error instanceof Error ? error.message : ''), { cause: error });
+    throw new Error(prefix + errorMessage(error), { cause: error });
   }
   if (value === null || isJsonObject(value)) return value;
   const type = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');

@@ -1,6 +1,8 @@
 // Resolves a webhook's clientConfig to an endpoint: its URL, a configured override for its Service,
 // or a ready endpoint of that Service. It never returns a simulated address.
 import { posix } from 'node:path';
+import { hostAndPort } from '../../runtime/net/host-and-port.js';
+import { errorMessage } from '../../runtime/error-message.js';
 import {
   getObject,
   getObjects,
@@ -36,11 +38,6 @@ export interface ServiceLookup {
 }
 
 const httpsPort = 443;
-
-export const hostAndPort = (url: string): { readonly host: string; readonly port: number } => {
-  const { hostname, port } = new URL(url);
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? httpsPort : Number(port) };
-};
 
 /**
  * Normalizes a path as Go's path.Join does. It drops a trailing slash, which matters to some
@@ -99,7 +96,7 @@ const withUrl =
   (url: string) =>
   (error: unknown): never => {
     if (error instanceof SimulatedWebhookError) throw error;
-    throw new Error(`Post ${JSON.stringify(url)}: ${error instanceof Error ? error.message : ''}`);
+    throw new Error(`Post ${JSON.stringify(url)}: ${errorMessage(error)}`);
   };
 
 type Address = WebhookEndpoint['address'];

@@ -5,7 +5,11 @@ import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
 import type { Credentials } from '../../apiserver/kubeconfig/connection.js';
 import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+} from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 
 const group = 'client.authentication.k8s.io';
@@ -82,7 +86,7 @@ function parseExecCredential(output: string, apiVersion: string): ExpiringCreden
   const { status } = credential;
   const field = (name: string): string => {
     const value = isJsonObject(status) ? status[name] : undefined;
-    return typeof value === 'string' ? value : '';
+    return stringOrEmpty(value);
   };
   const token = field('token');
   const certificate = field('clientCertificateData');

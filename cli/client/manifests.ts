@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { errorMessage } from '../../runtime/error-message.js';
 import type { ClientArguments } from './flags.js';
 import { describeFailure } from '../output/error-message.js';
 import { checkName, type ServedResource } from './rest-mapper.js';
@@ -82,10 +83,7 @@ async function* readInputs(
 async function download(url: string): Promise<Uint8Array> {
   const response = await fetch(url).catch((error: unknown) => {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    throw new Error(
-      `cannot read ${url}: ${cause instanceof Error ? cause.message : String(cause)}`,
-      { cause },
-    );
+    throw new Error(`cannot read ${url}: ${errorMessage(cause)}`, { cause });
   });
   if (!response.ok) throw new Error(`cannot read ${url}: the server returned ${response.status}`);
   return new Uint8Array(await response.arrayBuffer());

@@ -1,9 +1,10 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { ApiClient, ServerError } from '../client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { reportError } from '../client/manifests.js';
-import { formatDocument, formatValue, withoutManagedFields } from './inspect-format.js';
+import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
   checkName,

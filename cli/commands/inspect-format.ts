@@ -1,4 +1,5 @@
 // The response format of /inspect/v1/keys, and the formatting of keys and values for output.
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientArguments } from '../client/flags.js';
@@ -33,14 +34,6 @@ export function filterKeyFields(entry: InspectedKey, flags: Flags): InspectedKey
   }
   if (flags['show-managed-fields'] === true || entry.value === undefined) return entry;
   return { ...entry, value: withoutManagedFields(entry.value) };
-}
-
-export function withoutManagedFields(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || !('metadata' in value)) return value;
-  const { metadata } = value;
-  if (typeof metadata !== 'object' || metadata === null) return value;
-  const retained = Object.entries(metadata).filter(([name]) => name !== 'managedFields');
-  return { ...value, metadata: Object.fromEntries(retained) };
 }
 
 /**

@@ -1,6 +1,7 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
+import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError, envVariableName } from '../../apiserver/flags/parser/parse.js';
 import {
   isJsonObject,
@@ -100,7 +101,7 @@ function readYaml(path: string): JsonObject {
   try {
     text = decodeText(readFileSync(path));
   } catch (error) {
-    throw new UsageError(`--config-file: ${messageOf(error)}`);
+    throw new UsageError(`--config-file: ${errorMessage(error)}`);
   }
   try {
     const document = parseYamlDocument(text);
@@ -108,9 +109,6 @@ function readYaml(path: string): JsonObject {
     if (!isJsonObject(document)) throw new Error('expected a mapping');
     return document;
   } catch (error) {
-    throw new UsageError(`--config-file ${path}: ${messageOf(error)}`);
+    throw new UsageError(`--config-file ${path}: ${errorMessage(error)}`);
   }
 }
-
-const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);

@@ -1,5 +1,6 @@
 // The etcd flags that `frontdesk etcd` implements, with etcd's defaults. The store flags are shared
 // with `serve`. unsupported-flags.ts has the remaining flags of etcd 3.6.
+import { hourMs } from '../../runtime/time-units.js';
 import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 import {
   boolean,
@@ -13,7 +14,6 @@ import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/st
 import { bindUrls, nonEmptyBindUrls } from '../../apiserver/flags/parser/url-parsers.js';
 import { tlsFlags } from './tls-flags.js';
 
-const hourMs = 3_600_000;
 const yearMs = 8760 * hourMs;
 
 export const supportedFlags = {

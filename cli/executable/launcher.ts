@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getAsset } from 'node:sea';
+import { errorMessage } from '../../runtime/error-message.js';
 import { userCacheDir } from '../process/user-cache-dir.js';
 import { ensureUnpacked } from './unpack.js';
 
@@ -20,7 +21,7 @@ function unpack(): string {
     try {
       return ensureUnpacked(parent(), build, () => Buffer.from(getAsset('files')));
     } catch (error) {
-      reasons.push(error instanceof Error ? error.message : String(error));
+      reasons.push(errorMessage(error));
     }
   }
   process.stderr.write(

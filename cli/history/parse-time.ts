@@ -1,5 +1,6 @@
 // Parses the argument of `frontdesk at`: a revision (1234), an age (10m, 1h30m), a time of day
 // (14:30, 14:30:05), a full date and time, or `now`.
+import { dayMs } from '../../runtime/time-units.js';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 
@@ -7,8 +8,6 @@ export type PointInTime =
   | { readonly type: 'now' }
   | { readonly type: 'revision'; readonly revision: number }
   | { readonly type: 'time'; readonly time: Date };
-
-const dayMs = 24 * 3_600_000;
 
 /** Throws a UsageError if the text has none of the accepted formats. */
 export function parsePointInTime(text: string, now: Date): PointInTime {

@@ -2,6 +2,7 @@
 // existing kubeconfigs keep working. docs/backup-restore.md has the manual steps.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { encodeUtf8 } from '../../runtime/utf8.js';
 import type { RestoreResult } from '../../console/processes.js';
 import { restoreBackup, statusOfBackup, type KeyValueStore } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
@@ -49,7 +50,7 @@ export async function restoreAll(
   const at = systemClock.now();
   await Promise.all(members.map((member) => member.start()));
   // The client retries this read until a member can serve it.
-  await store.range({ key: new TextEncoder().encode('/') });
+  await store.range({ key: encodeUtf8('/') });
   return { snapshotRevision: saved.revision, revision: saved.revision + bumpRevision, at };
 }
 

@@ -1,5 +1,6 @@
 // The flags of `frontdesk test-controller`. They have their own file so that help does not load the
 // server.
+import { dayMs } from '../../runtime/time-units.js';
 import {
   durationIn,
   integerIn,
@@ -35,8 +36,6 @@ function parseServiceAccount(text: string): { namespace: string | undefined; nam
   if (name === undefined) throw new Error('expected NAME or NAMESPACE/NAME');
   return { namespace, name };
 }
-
-const dayMs = 24 * 3600_000;
 
 export const testControllerFlags = {
   filename: {

@@ -1,4 +1,5 @@
 // Records what happens to each object during a run. The request log cannot, as it holds no bodies.
+import { decodeUtf8 } from '../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { KindRef, LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
@@ -157,7 +158,5 @@ function objectsOf(reply: WriteReply): KubeObject[] {
   const entries =
     reply.type === 'object' ? [reply.entry] : reply.type === 'list' ? reply.page.entries : [];
   // Safe because each entry is an API object.
-  return entries.map(
-    ({ bytes }) => parseTrustedJson(new TextDecoder().decode(bytes)) as KubeObject,
-  );
+  return entries.map(({ bytes }) => parseTrustedJson(decodeUtf8(bytes)) as KubeObject);
 }

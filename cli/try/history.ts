@@ -1,5 +1,6 @@
 // Records the objects of a run and their lifetimes, so that the checks also cover objects that are
 // gone, such as Helm hooks. Times are those of `performance.now()`.
+import { decodeUtf8 } from '../../runtime/utf8.js';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
@@ -202,7 +203,7 @@ export class History {
     const { resource, subresource, userAgent } = request;
     if (reply.type !== 'object' || (subresource ?? 'status') !== 'status') return;
     // Safe because the reply is an API object.
-    const object = JSON.parse(new TextDecoder().decode(reply.entry.bytes)) as AnyObject;
+    const object = JSON.parse(decodeUtf8(reply.entry.bytes)) as AnyObject;
     const { apiVersion, kind, metadata } = object;
     const atMs = performance.now();
     const type = typeOf(resource);

@@ -1,6 +1,7 @@
 // Derives member and cluster IDs as etcd does, so that the same flags produce the same IDs. A
 // member ID is the first 8 bytes of the SHA-1 of the sorted peer URLs and the cluster token.
 import { createHash } from 'node:crypto';
+import { compareAscending } from '../../runtime/compare.js';
 import type { MemberId } from './raft/message.js';
 
 const sha1Prefix = (parts: readonly (string | Uint8Array)[]): bigint => {
@@ -23,7 +24,7 @@ export function computeMemberId(
 }
 
 export function computeClusterId(members: readonly MemberId[]): bigint {
-  const sorted = [...members].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const sorted = [...members].sort(compareAscending);
   return sha1Prefix(
     sorted.map((id) => {
       const bytes = new Uint8Array(8);

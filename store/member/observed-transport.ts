@@ -1,5 +1,6 @@
 // A Transport decorator that reports membership changes, completed snapshot transfers and snapshots
 // that could not be stored.
+import { errorMessage } from '../../runtime/error-message.js';
 import type { MemberId } from '../consensus/raft/message.js';
 import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
 import type { Transport } from '../consensus/transport.js';
@@ -42,7 +43,7 @@ export function observedTransport(
           try {
             await handlers.snapshot(message, counted);
           } catch (error) {
-            const why = error instanceof Error ? error.message : String(error);
+            const why = errorMessage(error);
             if (!(error instanceof SnapshotRejectedError))
               observer()?.onSnapshot({ type: 'snapshot-failed', other: message.from, why });
             throw error;

@@ -3,7 +3,7 @@
 import { getObject, getObjects } from '../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
@@ -81,7 +81,7 @@ function applyNodeSelector(
   for (const [key, value] of Object.entries(fromClass)) {
     const podValue = ownValue(fromPod, key);
     if (podValue === undefined || podValue === value) continue;
-    const [ours, theirs] = [value, podValue].map((text) => (typeof text === 'string' ? text : ''));
+    const [ours, theirs] = [value, podValue].map((text) => stringOrEmpty(text));
     throw forbidden(
       request.resource,
       displayName(request),

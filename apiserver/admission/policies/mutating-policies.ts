@@ -1,5 +1,6 @@
 // The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
 // ApplyConfiguration or a JSON Patch.
+import { errorMessage } from '../../../runtime/error-message.js';
 import { CelError } from '../../cel/interpreter/values.js';
 import { celToJson } from '../../cel/schema/cel-to-json.js';
 import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
@@ -241,7 +242,7 @@ function decodePatched(
   try {
     return pruneAndDefault(matched, changed);
   } catch (error) {
-    throw new InvalidPatchResultError(error instanceof Error ? error.message : String(error), {
+    throw new InvalidPatchResultError(errorMessage(error), {
       cause: error,
     });
   }

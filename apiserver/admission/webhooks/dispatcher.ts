@@ -1,6 +1,7 @@
 // The MutatingAdmissionWebhook and ValidatingAdmissionWebhook plugins. Mutating webhooks are called
 // in sequence, each with the previous result. Validating webhooks are called in parallel with the
 // final object.
+import { errorMessage } from '../../../runtime/error-message.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
@@ -190,8 +191,10 @@ async function callWebhook(
       return undefined;
     }
     if (!hook.failsClosed && !isResponseTooLarge(error)) return undefined;
-    const detail = error instanceof Error ? error.message : String(error);
-    throw internalError(`failed calling webhook ${name}: ${problem}: ${detail}`, error);
+    throw internalError(
+      `failed calling webhook ${name}: ${problem}: ${errorMessage(error)}`,
+      error,
+    );
   }
 }
 

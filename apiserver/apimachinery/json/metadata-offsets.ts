@@ -1,5 +1,6 @@
 // Locates metadata in a serialized object without parsing it. Metadata informers and tables often
 // need nothing else, and managedFields can be half the object. The JSON must have no whitespace.
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
@@ -9,10 +10,8 @@ const quoteMark = 0x22;
 const backslash = 0x5c;
 const comma = 0x2c;
 
-const decoder = new TextDecoder();
-const encoder = new TextEncoder();
-const metadataKey = encoder.encode('"metadata"');
-const managedFieldsKey = encoder.encode('"managedFields"');
+const metadataKey = encodeUtf8('"metadata"');
+const managedFieldsKey = encodeUtf8('"managedFields"');
 
 /** Start and end of a value, as for subarray(). */
 export type Span = readonly [start: number, end: number];
@@ -64,9 +63,9 @@ export function metadataText(json: Uint8Array): string {
 }
 
 function textWithout(json: Uint8Array, [start, end]: Span, omitted: Span | undefined): string {
-  if (omitted === undefined) return decoder.decode(json.subarray(start, end));
+  if (omitted === undefined) return decodeUtf8(json.subarray(start, end));
   const [from, to] = omitted;
-  return `${decoder.decode(json.subarray(start, from))}[]${decoder.decode(json.subarray(to, end))}`;
+  return `${decodeUtf8(json.subarray(start, from))}[]${decodeUtf8(json.subarray(to, end))}`;
 }
 
 function isKey(json: Uint8Array, start: number, end: number, key: Uint8Array): boolean {

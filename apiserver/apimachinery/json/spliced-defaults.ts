@@ -1,9 +1,8 @@
 // Splices pre-serialized defaults into an object's JSON, instead of copying and serializing them
 // for each object. A CRD's defaults can be 500 KB while its objects are 100 bytes.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { stringifyJson } from './json.js';
 import type { Json, JsonObject } from '../kube-object.js';
-
-const encoder = new TextEncoder();
 
 /** Avoids copying defaults: splice them when only serializing, or share them when only reading. */
 export type DefaultsSharing = SplicedDefaults | 'shared';
@@ -47,7 +46,7 @@ export class SplicedDefaults {
         const known = texts?.get(name);
         if (known === undefined) write(member);
         else {
-          pieces.push(encoder.encode(text), known);
+          pieces.push(encodeUtf8(text), known);
           text = '';
         }
       }
@@ -65,6 +64,6 @@ export class SplicedDefaults {
       } else members(part, this.#texts.get(part));
     };
     members(value, this.#texts.get(source));
-    return Buffer.concat([...pieces, encoder.encode(text)]);
+    return Buffer.concat([...pieces, encodeUtf8(text)]);
   }
 }

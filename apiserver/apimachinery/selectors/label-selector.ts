@@ -1,7 +1,8 @@
 // Builds label matchers from a query string or a LabelSelector object, and validates the latter.
+import { compareAscending } from '../../../runtime/compare.js';
 import { ownValue } from '../json/json.js';
 import { required, invalid, maxFieldErrors, type FieldError } from '../validation/field-error.js';
-import { isJsonObject, type Json } from '../kube-object.js';
+import { isJsonObject, stringOrEmpty, type Json } from '../kube-object.js';
 import { createLabelMatcher } from './label-matcher.js';
 import { isLabelValue, isQualifiedName } from '../validation/names.js';
 import {
@@ -109,7 +110,7 @@ export function validateRequirement(expression: Json, field: string): FieldError
   } else {
     errors.push(invalid(`${field}.operator`, operator ?? '', 'not a valid selector operator'));
   }
-  const keyText = typeof key === 'string' ? key : '';
+  const keyText = stringOrEmpty(key);
   errors.push(...isQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)));
   for (const [index, value] of strings.entries()) {
     if (errors.length >= maxFieldErrors) break;
@@ -127,7 +128,7 @@ function createSelector(requirements: readonly LabelRequirement[]): LabelSelecto
     empty: false,
     get text() {
       return [...requirements]
-        .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+        .sort((a, b) => compareAscending(a.key, b.key))
         .map(formatRequirement)
         .join(',');
     },

@@ -1,5 +1,6 @@
 // Webhook token authentication. Tokens that no other authenticator accepts are sent to a webhook in
 // a TokenReview. Positive and negative responses are cached, but failed calls are not.
+import { errorMessage } from '../../../runtime/error-message.js';
 import {
   getObject,
   getBool,
@@ -118,7 +119,7 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
       else this.#failureCache.add(id, result, cacheTtlMs);
       return result;
     } catch (error) {
-      return { type: 'refused', why: error instanceof Error ? error.message : String(error) };
+      return { type: 'refused', why: errorMessage(error) };
     } finally {
       this.#inFlight.delete(id);
     }

@@ -1,5 +1,6 @@
 // The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
+import { errorMessage } from '../../../runtime/error-message.js';
 import { getObject, getBool, getString } from '../../kinds/validation/field-accessors.js';
 import { checkTypes, type Shape } from '../../apimachinery/config-file.js';
 import { parseJson } from '../../apimachinery/json/json.js';
@@ -114,8 +115,7 @@ function readPolicy(line: string, number: number): Policy {
       throw new Error(`expected a Policy of ${apiVersion}`);
     return parsePolicySpec(getObject(policy, 'spec') ?? {});
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    throw new Error(`line ${number}: ${message}`, { cause: error });
+    throw new Error(`line ${number}: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -1,5 +1,6 @@
 // CEL equality and ordering. Numbers compare by value across int, uint and double; other values of
 // different types are never equal.
+import { compareAscending } from '../../../runtime/compare.js';
 import { runtimeTypeName } from '../checker/types.js';
 import {
   CelError,
@@ -113,7 +114,7 @@ function compareStrings(first: string, second: string): number {
   if (length > maxShortStringLength) {
     chargeTraversal(length / comparedCharsPerWorkUnit);
     // If either string is Latin-1, code unit order equals code point order.
-    if (isLatin1(first) || isLatin1(second)) return first < second ? -1 : first > second ? 1 : 0;
+    if (isLatin1(first) || isLatin1(second)) return compareAscending(first, second);
     chargeTraversal(length / charsPerWorkUnit);
   }
   for (let index = 0; index < length; index++) {

@@ -1,4 +1,5 @@
 // The type conversion functions and `size`.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import {
   overload,
   type Implementation,
@@ -81,7 +82,7 @@ const charsPerWorkUnit = 200;
 
 const stringToBytes = (text: string): Uint8Array => {
   chargeTraversal(text.length / charsPerWorkUnit);
-  return new TextEncoder().encode(text);
+  return encodeUtf8(text);
 };
 
 const bytesToString = (bytes: Uint8Array): CelResult => {

@@ -1,4 +1,5 @@
 // The Kubernetes CEL libraries for resource quantities and semantic versions.
+import { compareAscending } from '../../../runtime/compare.js';
 import {
   addQuantities,
   compareQuantities,
@@ -172,12 +173,9 @@ function isTooLarge(id: string): boolean {
   return digits.length > 20 || (digits.length === 20 && BigInt(digits) >= 2n ** 64n);
 }
 
-const order = <T extends bigint | string>(first: T, second: T): number =>
-  first < second ? -1 : first > second ? 1 : 0;
-
 function compareVersions({ parts: first }: SemverValue, { parts: second }: SemverValue): number {
   for (const [index, number] of first.numbers.entries()) {
-    const found = order(number, second.numbers[index] ?? 0n);
+    const found = compareAscending(number, second.numbers[index] ?? 0n);
     if (found !== 0) return found;
   }
   // A release sorts after all of its pre-releases.
@@ -188,7 +186,9 @@ function compareVersions({ parts: first }: SemverValue, { parts: second }: Semve
     if (other === undefined) return 1;
     const [isNumber, isOtherNumber] = [name, other].map((each) => /^\d+$/.test(each));
     if (isNumber !== isOtherNumber) return isNumber ? -1 : 1;
-    const found = isNumber ? order(BigInt(name), BigInt(other)) : order(name, other);
+    const found = isNumber
+      ? compareAscending(BigInt(name), BigInt(other))
+      : compareAscending(name, other);
     if (found !== 0) return found;
   }
   return first.pre.length < second.pre.length ? -1 : 0;

@@ -1,4 +1,5 @@
 // Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { Uint, maxInt64, minInt64, maxUint64, type CelValue } from '../interpreter/values.js';
 import type { Token } from './lexer.js';
 
@@ -27,7 +28,7 @@ export function readStringLiteral({ text }: Token): LiteralResult {
     const value = raw === '' ? unescapeString(plain) : plain;
     return value === undefined ? 'invalid unicode code point' : { value };
   }
-  return { value: raw === '' ? unescapeBytes(plain) : new TextEncoder().encode(plain) };
+  return { value: raw === '' ? unescapeBytes(plain) : encodeUtf8(plain) };
 }
 
 const escape = /\\(?:[uU]([0-9a-fA-F]+)|[xX]([0-9a-fA-F]{2})|([0-3][0-7]{2})|([^]))/g;

@@ -2,6 +2,7 @@
 // pending, or once their certificate has expired. Equivalent to kube-controller-manager's CSR
 // cleaner.
 import { X509Certificate } from 'node:crypto';
+import { hourMs } from '../../../runtime/time-units.js';
 import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { cacheOf } from '../../rest/rest-deps.js';
@@ -13,7 +14,6 @@ import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export const csrCleanerName = 'certificatesigningrequest-cleaner-controller';
 
-const hourMs = 3600 * 1000;
 const pendingTtlMs = 24 * hourMs;
 
 export function startCsrCleaner(context: ControllerContext): void {

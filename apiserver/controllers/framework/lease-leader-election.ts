@@ -2,6 +2,7 @@
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
 // that it rarely overlaps with its successor. Its writes require that it still holds the key.
 import assert from 'node:assert/strict';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { StoreError, type KeyValueStore, type Revision } from '../../../store/index.js';
 import type { Fence } from '../../storage/fence.js';
@@ -56,7 +57,7 @@ class LeaseElector implements LeaseLeadership {
 
   constructor(options: LeaseOptions) {
     this.#options = options;
-    this.#key = new TextEncoder().encode(options.key);
+    this.#key = encodeUtf8(options.key);
     this.settled = new Promise((resolve) => {
       this.#settle = resolve;
     });
@@ -134,7 +135,7 @@ class LeaseElector implements LeaseLeadership {
     const grantedAt = clock.monotonic();
     const { id } = await store.grantLease(ttlSeconds);
     this.#lease = id;
-    const value = new TextEncoder().encode(identity);
+    const value = encodeUtf8(identity);
     const won = await store.txn({
       compare: [{ key: this.#key, target: 'create', result: 'equal', number: 0 }],
       success: [{ type: 'put', key: this.#key, value, lease: id }],

@@ -1,6 +1,7 @@
 // Invalidates auto-generated ServiceAccount token Secrets, from before Kubernetes 1.24, that have
 // been unused for a year, and deletes them a year later. Manually created Secrets are kept.
 // Equivalent to kube-controller-manager's legacy token cleaner.
+import { dayMs } from '../../../runtime/time-units.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
 import { parseTime } from '../../apimachinery/time.js';
 import { cacheOf } from '../../rest/rest-deps.js';
@@ -12,7 +13,6 @@ import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export const legacyTokenCleanerName = 'legacy-serviceaccount-token-cleaner-controller';
 
-const dayMs = 24 * 3600 * 1000;
 const unusedMs = 365 * dayMs;
 const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
 const invalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since';

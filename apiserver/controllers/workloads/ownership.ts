@@ -1,5 +1,6 @@
 // Adoption and release: a workload controls the objects that its selector matches, unless another
 // controller has them already.
+import { compareAscending } from '../../../runtime/compare.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { getStringMap } from '../../kinds/validation/field-accessors.js';
 import {
@@ -85,6 +86,4 @@ export const watchOrphans = (kind: Kind, ownerKind: Kind): Watch =>
 
 /** Orders objects from oldest to newest. Timestamps have whole seconds, so names break ties. */
 export const byAge = ({ metadata: a }: Observed, { metadata: b }: Observed): number =>
-  compareStrings(a.creationTimestamp, b.creationTimestamp) || compareStrings(a.name, b.name);
-
-const compareStrings = (a: string, b: string): number => Number(a > b) - Number(a < b);
+  compareAscending(a.creationTimestamp, b.creationTimestamp) || compareAscending(a.name, b.name);

@@ -1,5 +1,6 @@
 // Parses `--flag value`, `--flag=value` and FRONTDESK_* or ETCD_* environment variables against a
 // table of flag definitions. Invalid input causes a UsageError with a one-line message.
+import { errorMessage } from '../../../runtime/error-message.js';
 import { didYouMean } from './suggest.js';
 
 export interface Flag<T> {
@@ -129,8 +130,9 @@ function parseValue(name: string, flag: Flag<unknown>, text: string): unknown {
   try {
     return flag.parse(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`invalid value ${JSON.stringify(text)} for --${name}: ${reason}`);
+    throw new UsageError(
+      `invalid value ${JSON.stringify(text)} for --${name}: ${errorMessage(error)}`,
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 // Collects the audit data of one request and serializes it as an audit.k8s.io/v1 Event.
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import type { Status } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
@@ -187,12 +188,6 @@ function getMetadataString(value: Json, field: string): string | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
   const text = isJsonObject(metadata) ? metadata[field] : undefined;
   return typeof text === 'string' ? truncate(text) : undefined;
-}
-
-/** The body may also be a patch or an options object, without metadata. */
-function withoutManagedFields(value: Json): Json {
-  if (!isJsonObject(value) || !isJsonObject(value['metadata'])) return value;
-  return { ...value, metadata: { ...value['metadata'], managedFields: undefined } };
 }
 
 /**

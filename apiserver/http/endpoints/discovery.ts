@@ -2,6 +2,7 @@
 // Field order and sorting are part of the interface, because clients and their tests compare the
 // text.
 import { createHash } from 'node:crypto';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
   customPriority,
@@ -32,7 +33,6 @@ import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 type DiscoveryVersion = 'v2' | 'v2beta1';
 
 const json = 'application/json';
-const encoder = new TextEncoder();
 
 /** Serves the discovery documents under /api and /apis. */
 export class Discovery {
@@ -95,7 +95,7 @@ export class Discovery {
       case 'json':
         return new CachedDocument(encode(value), json);
       case 'yaml':
-        return new CachedDocument(encoder.encode(stringifyYaml(value)), 'application/yaml');
+        return new CachedDocument(encodeUtf8(stringifyYaml(value)), 'application/yaml');
       case 'protobuf':
         return new CachedDocument(bodyOf(encodeJson(encode(value))), protobufMediaType);
     }
@@ -223,7 +223,7 @@ export function servedGroups(
   }));
 }
 
-const encode = (value: JsonObject): Uint8Array => encoder.encode(`${JSON.stringify(value)}\n`);
+const encode = (value: JsonObject): Uint8Array => encodeUtf8(`${JSON.stringify(value)}\n`);
 
 /**
  * Returns the client's preferred aggregated discovery version, or undefined if it prefers plain

@@ -3,6 +3,7 @@
 //   ?summary=1    counts the keys per resource
 //   ?history=KEY  lists the revisions of a key that are not compacted
 //   ?watch=1      streams the changes below the prefix as JSON lines; before=1 adds the old value
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { isAdministrator } from '../../auth/authorization/impersonation.js';
 import { badRequest, forbidden, gone } from '../../apimachinery/api-error.js';
@@ -22,8 +23,6 @@ import type { RequestContext, Output, Reply } from '../request-context.js';
 import { ChunkBuilder } from '../response/chunk-builder.js';
 import { indentChunks, jsonReply, prefersPretty } from '../response/json-body.js';
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 const maxKeys = 10_000;
 const encryptionPrefix = /^k8s:enc:\w+:v\d+:[^:]*/;
 
@@ -53,13 +52,13 @@ async function routeInspect(context: RequestContext, deps: InspectDeps): Promise
   if (context.query.get('summary') === '1')
     return jsonReply(context, await summarizeKeys(store, keyRoot));
   const key = context.query.get('history');
-  if (key !== null) return history(context, deps, encoder.encode(key));
+  if (key !== null) return history(context, deps, encodeUtf8(key));
   const prefix = context.query.get('prefix') ?? `${keyRoot}/`;
   if (prefix === '') throw badRequest('prefix must not be empty');
   const watch = context.query.get('watch');
   if (watch !== null && watch !== '0' && watch !== 'false')
     return watchReply(context, deps, prefix);
-  return list(context, deps, encoder.encode(prefix));
+  return list(context, deps, encodeUtf8(prefix));
 }
 
 /**
@@ -94,9 +93,9 @@ function streamRows<Row>(
 function formatKeyValue(kv: KeyValue, { apiStore }: InspectDeps): string {
   const plain = isEncrypted(kv.value) ? (apiStore.decrypt?.(kv) ?? kv.value) : kv.value;
   const json = jsonLine(protobufToJson(plain));
-  const encryption = encryptionPrefix.exec(decoder.decode(kv.value.subarray(0, 256)))?.[0];
+  const encryption = encryptionPrefix.exec(decodeUtf8(kv.value.subarray(0, 256)))?.[0];
   const fields = JSON.stringify({
-    key: decoder.decode(kv.key),
+    key: decodeUtf8(kv.key),
     createRevision: kv.createRevision,
     modRevision: kv.modRevision,
     version: kv.version,
@@ -114,7 +113,7 @@ function formatKeyValue(kv: KeyValue, { apiStore }: InspectDeps): string {
 
 /** Returns JSON text without line breaks, or undefined if the bytes are not JSON. */
 function jsonLine(bytes: Uint8Array): string | undefined {
-  const json = decoder.decode(bytes);
+  const json = decodeUtf8(bytes);
   try {
     JSON.parse(json);
     // A line break in valid JSON is always whitespace between tokens.
@@ -164,7 +163,7 @@ async function history(
     if (batch.revision >= revision || events.length >= maxKeys) break;
   }
   stop.abort();
-  const fields = { key: decoder.decode(key), revision, compactRevision };
+  const fields = { key: decodeUtf8(key), revision, compactRevision };
   return streamRows(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
 }
 
@@ -179,8 +178,8 @@ function watchReply(context: RequestContext, deps: InspectDeps, prefix: string):
         stop.abort();
       });
       const query = {
-        key: encoder.encode(prefix),
-        end: prefixEnd(encoder.encode(prefix)),
+        key: encodeUtf8(prefix),
+        end: prefixEnd(encodeUtf8(prefix)),
         prevKv: context.query.get('before') === '1',
       };
       void pump(deps, query, output, stop.signal);
@@ -198,18 +197,16 @@ async function pump(
     for await (const { revision, events } of deps.store.watch(query, signal)) {
       for (const { type, kv, prevKv } of events) {
         const formatted =
-          type === 'put'
-            ? formatKeyValue(kv, deps)
-            : JSON.stringify({ key: decoder.decode(kv.key) });
+          type === 'put' ? formatKeyValue(kv, deps) : JSON.stringify({ key: decodeUtf8(kv.key) });
         const before = prevKv === undefined ? '' : `,"before":${formatKeyValue(prevKv, deps)}`;
         const line = `{"type":"${type}","revision":${revision},"kv":${formatted}${before}}\n`;
-        if (!output.write(encoder.encode(line))) await output.drained();
+        if (!output.write(encodeUtf8(line))) await output.drained();
       }
     }
   } catch (error) {
     // The headers have been sent, so the error is reported in the stream, as for an API watch.
     const status = error instanceof StoreError ? gone(error.message).toStatus() : undefined;
-    if (status !== undefined) output.write(encoder.encode(`${JSON.stringify(status)}\n`));
+    if (status !== undefined) output.write(encodeUtf8(`${JSON.stringify(status)}\n`));
   } finally {
     output.end();
   }

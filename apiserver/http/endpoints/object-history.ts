@@ -2,6 +2,7 @@
 // /inspect/v1/changes?of=/api/v1/namespaces/default/pods/web. The first line has the oldest
 // retained revision and the object at that revision. Each change follows, oldest first, with its
 // author if this server knows it.
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
 import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-error.js';
@@ -26,9 +27,6 @@ interface ObjectLocation {
   readonly key: string;
 }
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-
 export async function objectHistoryReply(
   context: RequestContext,
   historyDeps: ObjectHistoryDeps,
@@ -47,7 +45,7 @@ export async function objectHistoryReply(
   const status = await mapStoreErrors(historyDeps.deps.store.status());
   const oldest = Math.max(1, status.compactRevision);
   const { kvs } = await mapStoreErrors(
-    historyDeps.deps.store.range({ key: encoder.encode(location.key), revision: oldest }),
+    historyDeps.deps.store.range({ key: encodeUtf8(location.key), revision: oldest }),
   );
   return {
     type: 'stream',
@@ -92,14 +90,14 @@ async function streamHistory({
   });
   const write = async (line: object, kv?: KeyValue): Promise<void> => {
     await yieldBeforeItem(kv?.value.length);
-    const object = kv && decoder.decode(cache.entry(location.key, kv.modRevision, kv.value).bytes);
+    const object = kv && decodeUtf8(cache.entry(location.key, kv.modRevision, kv.value).bytes);
     const fields = JSON.stringify(line);
     const json = object === undefined ? fields : `${fields.slice(0, -1)},"object":${object}}`;
-    if (!output.write(encoder.encode(`${json}\n`))) await output.drained();
+    if (!output.write(encodeUtf8(`${json}\n`))) await output.drained();
   };
   try {
     await write({ revision, oldest }, first);
-    const key = encoder.encode(location.key);
+    const key = encodeUtf8(location.key);
     const query = { key, startRevision: oldest + 1, progress: true };
     for await (const batch of deps.store.watch(query, stop.signal)) {
       if (batch.revision > revision) break;
@@ -117,7 +115,7 @@ async function streamHistory({
     // Compaction or a store failure interrupted the history. The missing `ended` line tells the
     // client that it is incomplete.
     if (error instanceof ApiError)
-      output.write(encoder.encode(`${JSON.stringify({ failure: error.message })}\n`));
+      output.write(encodeUtf8(`${JSON.stringify({ failure: error.message })}\n`));
   } finally {
     stop.abort();
     output.end();

@@ -1,6 +1,7 @@
 // Serves /openapi/v3: an index with one URL per group version, and the document for each. A URL
 // contains its document's hash, so clients cache documents indefinitely and fetch only those that
 // changed.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { Descriptions } from '../../schema/field-descriptions.js';
@@ -28,7 +29,6 @@ import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
 
 const json = 'application/json';
-const encoder = new TextEncoder();
 
 const documentUrl = (root: string, { hash }: CachedDocument): string =>
   `/openapi/v3${root}?hash=${hash}`;
@@ -137,7 +137,7 @@ export class OpenApiV3 {
     for (const { group, version, isAvailable, openApiV3Url: url } of this.#aggregated)
       paths[`apis/${group}/${version}`] =
         isAvailable && url ? { serverRelativeURL: url } : undefined;
-    return new CachedDocument(encoder.encode(JSON.stringify({ paths })), json);
+    return new CachedDocument(encodeUtf8(JSON.stringify({ paths })), json);
   }
 
   async #documentOf(group: string, version: string): Promise<CachedDocument> {

@@ -1,16 +1,15 @@
 // Builds JSON response bodies, either compact with a trailing newline (like Go's encoder) or
 // pretty-printed. Pretty-printing works on serialized JSON, so it preserves numbers and key order.
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { RequestContext, Reply } from '../request-context.js';
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 const newline = 0x0a;
 
 export function encodeJsonBody(value: object, pretty = false): Uint8Array {
   // Safe because Status objects and documents are plain JSON with readonly fields.
   const json = stringifyJson(value as Parameters<typeof stringifyJson>[0]);
-  return encoder.encode(pretty ? indentJson(json) : `${json}\n`);
+  return encodeUtf8(pretty ? indentJson(json) : `${json}\n`);
 }
 
 export const jsonReply = (context: RequestContext, document: object, code = 200): Reply => ({
@@ -36,7 +35,7 @@ export function withNewline(bytes: Uint8Array): Uint8Array {
 }
 
 export const indentBytes = (bytes: Uint8Array): Uint8Array =>
-  encoder.encode(indentJson(decoder.decode(bytes)));
+  encodeUtf8(indentJson(decodeUtf8(bytes)));
 
 /**
  * Returns true if ?pretty= or the User-Agent calls for indented JSON, like kube-apiserver's
@@ -63,12 +62,12 @@ export const indentJson = (json: string): string => new Indenter().indent(json);
 /** Indents a sequence of chunks, which must be split at token boundaries. */
 export function* indentChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
   const indenter = new Indenter();
-  for (const chunk of chunks) yield encoder.encode(indenter.indent(decoder.decode(chunk)));
+  for (const chunk of chunks) yield encodeUtf8(indenter.indent(decodeUtf8(chunk)));
 }
 
 /** Indents one large document lazily, one part at a time. */
 export function* indentParts(json: Uint8Array): Generator<Uint8Array> {
-  for (const part of new Indenter().parts(decoder.decode(json))) yield encoder.encode(part);
+  for (const part of new Indenter().parts(decodeUtf8(json))) yield encodeUtf8(part);
 }
 
 /** About a few milliseconds of work. */

@@ -2,6 +2,7 @@
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
@@ -33,7 +34,6 @@ export function getListLayout({ group, version, kind, listKind, isCustom }: Reso
   return { kind: listKind, apiVersion, itemStart: isCustom === true ? 0 : prefix.length };
 }
 
-const encoder = new TextEncoder();
 const comma = 0x2c;
 const openBrace = 0x7b;
 /**
@@ -44,7 +44,7 @@ const entriesPerClockCheck = 100;
 const bytesPerClockCheck = 64 * 1024;
 const maxSliceMs = 8;
 const chunkBytes = 128 * 1024;
-const suffix = encoder.encode(']}\n');
+const suffix = encodeUtf8(']}\n');
 
 export interface ListBody {
   readonly chunks: Iterable<Uint8Array>;
@@ -54,7 +54,7 @@ export interface ListBody {
 }
 
 export function listBody(layout: ListLayout, page: ListPage): ListBody {
-  const prefix = encoder.encode(listPrefix(layout, page));
+  const prefix = encodeUtf8(listPrefix(layout, page));
   const { itemStart } = layout;
   const items = page.entries.map(({ bytes }) => bytes.subarray(itemStart));
   let length = prefix.length + suffix.length + Math.max(0, items.length - 1);

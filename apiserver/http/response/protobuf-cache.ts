@@ -2,6 +2,7 @@
 // request the same objects, so an encoding is retained while its entry is alive and the cache has
 // capacity.
 import assert from 'node:assert/strict';
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
@@ -85,8 +86,6 @@ export class ProtobufCache {
   }
 }
 
-const decoder = new TextDecoder();
-
 // Safe because every response body is a JSON object.
 const parse = (json: string): JsonObject => parseTrustedJson(json) as JsonObject;
 
@@ -123,7 +122,7 @@ const viewOf = (json: Uint8Array): Buffer =>
 function readObject(json: Uint8Array): JsonObject {
   const { managedFields } = metadataSpans(json);
   return managedFields === undefined
-    ? parse(decoder.decode(json))
+    ? parse(decodeUtf8(json))
     : read(viewOf(json), [0, json.length], managedFields);
 }
 
@@ -154,4 +153,4 @@ export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
 });
 
 /** Encodes an object that is not a stored entry, such as a Status or a discovery document. */
-export const encodeJson = (json: Uint8Array): Encoded => writeObject(parse(decoder.decode(json)));
+export const encodeJson = (json: Uint8Array): Encoded => writeObject(parse(decodeUtf8(json)));

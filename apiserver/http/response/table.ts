@@ -1,6 +1,7 @@
 // Server-side printing: converts an object, a list or a watch event to a meta.k8s.io Table. Rows
 // are built from the entries' serialized JSON, which is embedded unchanged for
 // `includeObject=Object`.
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -31,9 +32,6 @@ export interface TableOptions {
   readonly subresource?: string | undefined;
 }
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-
 /** Parses the `includeObject` query parameter. */
 export function parseIncludeObject(value: string | null): IncludeObject {
   if (value === null || value === '' || value === 'Metadata') return 'Metadata';
@@ -45,7 +43,7 @@ export const tableOfObject = (
   resource: Resource,
   entry: ListedEntry,
   options: TableOptions,
-): Uint8Array => encoder.encode(objectTable(resource, entry, options, true));
+): Uint8Array => encodeUtf8(objectTable(resource, entry, options, true));
 
 export const tableOfList = (
   resource: Resource,
@@ -143,7 +141,7 @@ function parseForCells(resource: Resource, entry: ListedEntry, spans: MetadataSp
   const cached = isGrown === true ? entry.read?.() : undefined;
   if (cached !== undefined) return cached;
   return parseEntry(
-    resource.isCustom === true ? decoder.decode(bytes) : textWithoutManagedFields(bytes, spans),
+    resource.isCustom === true ? decodeUtf8(bytes) : textWithoutManagedFields(bytes, spans),
   );
 }
 
@@ -163,9 +161,9 @@ export function tableOfEvent(
   // An ERROR event carries a Status, which is sent unconverted.
   const body =
     event.type === 'ERROR'
-      ? decoder.decode(event.object.bytes)
+      ? decodeUtf8(event.object.bytes)
       : objectTable(resource, event.object, options, isFirst);
-  const frame = encoder.encode(`{"type":"${event.type}","object":${body}}\n`);
+  const frame = encodeUtf8(`{"type":"${event.type}","object":${body}}\n`);
   event.frames.set(cacheKey, frame);
   return frame;
 }
@@ -223,9 +221,9 @@ function rowObject(
   { metadata }: MetadataSpans,
   { includeObject, version }: TableOptions,
 ): string {
-  if (includeObject === 'Object') return decoder.decode(bytes);
+  if (includeObject === 'Object') return decodeUtf8(bytes);
   if (includeObject === 'None') return 'null';
-  const json = decoder.decode(bytes.subarray(...metadata));
+  const json = decodeUtf8(bytes.subarray(...metadata));
   return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${json}}`;
 }
 

@@ -1,5 +1,6 @@
 // Response helpers for gzip negotiation, backpressure, plain-text replies and Warning headers.
 import type { Writable } from 'node:stream';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Reply } from '../request-context.js';
 
 /** Returns true if Accept-Encoding lists gzip without q=0 (RFC 9110 §12.5.3). */
@@ -35,13 +36,11 @@ export async function waitForDrain(response: Writable): Promise<void> {
 
 // Plain-text responses in the format of Go's http.Error and the healthz handlers.
 
-const encoder = new TextEncoder();
-
 export const textReply = (code: number, text: string): Reply => ({
   type: 'bytes',
   code,
   contentType: 'text/plain; charset=utf-8',
-  body: encoder.encode(text),
+  body: encodeUtf8(text),
   headers: { 'X-Content-Type-Options': 'nosniff' },
 });
 

@@ -1,20 +1,18 @@
 // Converts JSON response bodies to YAML for clients that ask for application/yaml.
+import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-
 export const jsonToYaml = (json: Uint8Array): Uint8Array =>
-  encoder.encode(stringifyYaml(parseTrustedJson(decoder.decode(json))));
+  encodeUtf8(stringifyYaml(parseTrustedJson(decodeUtf8(json))));
 
 /** Converts a large object one field at a time, so that the caller can yield in between. */
 export function* yamlFieldChunks(json: Uint8Array): Generator<Uint8Array> {
-  const value = parseTrustedJson(decoder.decode(json)) as JsonObject; // Safe because only objects are large.
+  const value = parseTrustedJson(decodeUtf8(json)) as JsonObject; // Safe because only objects are large.
   for (const key of Object.keys(value).sort())
-    yield encoder.encode(stringifyFields(value, (name) => name === key));
+    yield encodeUtf8(stringifyFields(value, (name) => name === key));
 }
 
 /**
@@ -25,7 +23,7 @@ export function* yamlList(chunks: Iterable<Uint8Array>, key: string): Generator<
   let rest: JsonObject | undefined;
   let hasItems = false;
   for (const chunk of chunks) {
-    const text = decoder.decode(chunk);
+    const text = decodeUtf8(chunk);
     // Only the list itself ends in a line break.
     const isLast = text.endsWith(listEnd);
     const items = isLast ? text.slice(0, -listEnd.length) : text;
@@ -33,16 +31,16 @@ export function* yamlList(chunks: Iterable<Uint8Array>, key: string): Generator<
     if (rest === undefined) {
       const { [key]: first, ...others } = parseTrustedJson(`${items}]}`) as JsonObject; // Safe because a list is an object.
       [some, rest] = [first, others];
-      yield encoder.encode(stringifyFields(others, (name) => name < key));
+      yield encodeUtf8(stringifyFields(others, (name) => name < key));
     } else some = parseTrustedJson(`[${items.startsWith(',') ? items.slice(1) : items}]`);
     if (!Array.isArray(some) || some.length === 0) continue;
     // The empty chunk lets the caller yield between parsing a large object and writing it.
     if (text.length > largeObjectBytes) yield emptyChunk;
-    yield encoder.encode(`${hasItems ? '' : `${key}:\n`}${stringifyYaml(some)}`);
+    yield encodeUtf8(`${hasItems ? '' : `${key}:\n`}${stringifyYaml(some)}`);
     hasItems = true;
   }
   const none = hasItems ? '' : `${key}: []\n`;
-  yield encoder.encode(none + stringifyFields(rest ?? {}, (name) => name > key));
+  yield encodeUtf8(none + stringifyFields(rest ?? {}, (name) => name > key));
 }
 
 const emptyChunk = new Uint8Array();

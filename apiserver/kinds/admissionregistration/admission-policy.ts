@@ -1,6 +1,6 @@
 // Strategies for ValidatingAdmissionPolicy, MutatingAdmissionPolicy and their bindings. Their CEL
 // expressions are compiled in cel-validation.ts.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { isQualifiedName } from '../../apimachinery/validation/names.js';
 import {
   column,
@@ -30,14 +30,7 @@ import {
   struct,
   unique,
 } from '../validation/validators.js';
-import {
-  asString,
-  getObject,
-  getObjects,
-  isEmpty,
-  isSet,
-  getString,
-} from '../validation/field-accessors.js';
+import { getObject, getObjects, isEmpty, isSet, getString } from '../validation/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
 import {
@@ -88,10 +81,11 @@ const validation = objectValidator({
 const auditAnnotation = objectValidator<string>({
   key: [
     (key, ctx) => {
-      if (ctx.scope === '') ctx.invalid('', asString(key), 'requires metadata.name be non-empty');
+      if (ctx.scope === '')
+        ctx.invalid('', stringOrEmpty(key), 'requires metadata.name be non-empty');
       else
-        for (const detail of isQualifiedName(`${ctx.scope}/${asString(key)}`))
-          ctx.invalid('', `${ctx.scope}/${asString(key)}`, detail);
+        for (const detail of isQualifiedName(`${ctx.scope}/${stringOrEmpty(key)}`))
+          ctx.invalid('', `${ctx.scope}/${stringOrEmpty(key)}`, detail);
     },
     unique,
   ],

@@ -1,4 +1,5 @@
 // Validates the `paramKind`, `paramRef` and `variables` of admission policies and bindings.
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { isIdentifier } from '../../cel/parser/primary-parser.js';
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
 import {
@@ -7,7 +8,7 @@ import {
   list,
   mustBeNonEmpty,
 } from '../validation/validators.js';
-import { asString, isSet, getString } from '../validation/field-accessors.js';
+import { isSet, getString } from '../validation/field-accessors.js';
 import {
   dns1035Label,
   format,
@@ -19,9 +20,13 @@ import { nonBlankExpression } from './webhook-configuration/match-conditions.js'
 
 /** Accepts `v1` or `example.com/v1`. */
 const apiVersion: FieldValidator = (value, ctx) => {
-  const [group = '', version, ...more] = asString(value).split('/');
+  const [group = '', version, ...more] = stringOrEmpty(value).split('/');
   if (more.length > 0) {
-    ctx.invalid('', asString(value), `unexpected GroupVersion string: ${asString(value)}`);
+    ctx.invalid(
+      '',
+      stringOrEmpty(value),
+      `unexpected GroupVersion string: ${stringOrEmpty(value)}`,
+    );
     return;
   }
   if (version === undefined) {

@@ -2,7 +2,7 @@
 // immutable. Approval and denial are written only through /approval, and the certificate only
 // through /status. Neither can be removed.
 import { ownValue } from '../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { pemBlocks } from '../../apimachinery/pem.js';
 import {
   ageColumn,
@@ -29,7 +29,6 @@ import {
   unique,
 } from '../validation/validators.js';
 import {
-  asString,
   getObject,
   getObjects,
   copyField,
@@ -58,7 +57,7 @@ function prepareForCreate(request: KubeObject, context: StrategyContext): void {
 
 const spec = objectValidator({
   request: (value, ctx) => {
-    const [block] = pemBlocks(Buffer.from(asString(value), 'base64').toString('latin1'));
+    const [block] = pemBlocks(Buffer.from(stringOrEmpty(value), 'base64').toString('latin1'));
     if (block?.label !== 'CERTIFICATE REQUEST')
       ctx.invalid('', value ?? null, 'PEM block type must be CERTIFICATE REQUEST');
     else if (!isCertificateRequest(Buffer.from(block.content, 'base64')))

@@ -1,5 +1,6 @@
 // Helpers for Table output (`kubectl get`): column constructors, field readers that tolerate unset
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
+import { compareAscending } from '../../../runtime/compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Column } from '../resource.js';
 import { getObjects, getInt, getStrings, valueAt } from '../validation/field-accessors.js';
@@ -48,7 +49,7 @@ export function formatLabelSelector(selector: JsonObject): string {
     else if (operator === 'Exists') requirements.push([key, key]);
     else requirements.push([key, `!${key}`]);
   }
-  requirements.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  requirements.sort(([a], [b]) => compareAscending(a, b));
   return requirements.map(([, text]) => text).join(',');
 }
 

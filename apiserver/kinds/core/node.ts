@@ -1,6 +1,6 @@
 // Strategy for Node. Unlike most kinds, it keeps its status on create, because kubelets register
 // with one.
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { isLabelValue } from '../../apimachinery/validation/names.js';
 import {
@@ -28,7 +28,6 @@ import {
   unique,
 } from '../validation/validators.js';
 import {
-  asString,
   getObject,
   getObjects,
   getBool,
@@ -46,7 +45,7 @@ const nodeDefaults = defaults({
   spec: defaultObject({
     // `podCIDR` mirrors the first entry of `podCIDRs` for old clients.
     podCIDRs: (cidrs, { podCIDR }) =>
-      asString(podCIDR) === '' || (Array.isArray(cidrs) && cidrs[0] === podCIDR)
+      stringOrEmpty(podCIDR) === '' || (Array.isArray(cidrs) && cidrs[0] === podCIDR)
         ? cidrs
         : [podCIDR ?? ''],
     podCIDR: whenEmpty((spec) => getStrings(spec, 'podCIDRs')[0]),
@@ -187,8 +186,8 @@ const nodeInfo = (field: string) => stringCell(`status.nodeInfo.${field}`, '<unk
 
 function formatKernel(node: JsonObject): string {
   const { kernelVersion, architecture } = objectAt(node, 'status', 'nodeInfo');
-  const kernel = asString(kernelVersion) || '<unknown>';
-  return asString(architecture) === '' ? kernel : `${kernel} (${asString(architecture)})`;
+  const kernel = stringOrEmpty(kernelVersion) || '<unknown>';
+  return stringOrEmpty(architecture) === '' ? kernel : `${kernel} (${stringOrEmpty(architecture)})`;
 }
 
 export const node: Kind = {

@@ -1,5 +1,6 @@
 // Validators shared by the Dynamic Resource Allocation (DRA) kinds: attribute and capacity names,
 // pool names and binding conditions.
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { isCIdentifier } from '../../apimachinery/validation/names.js';
 import {
   all,
@@ -10,7 +11,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { asString, isEmpty, getStrings } from '../validation/field-accessors.js';
+import { isEmpty, getStrings } from '../validation/field-accessors.js';
 import {
   maxBytes,
   csiDriverName,
@@ -27,7 +28,7 @@ const shortName = all(maxBytes(32), format(isCIdentifier));
  * `example.com/memory` if several drivers share it.
  */
 export const deviceAttributeName: FieldValidator = (value, ctx) => {
-  const fullName = asString(value);
+  const fullName = stringOrEmpty(value);
   if (fullName === '') {
     ctx.required('', 'name required');
     return;
@@ -47,7 +48,7 @@ export const deviceAttributeName: FieldValidator = (value, ctx) => {
  * the node name.
  */
 export const poolName: FieldValidator = mustBeNonEmpty(maxBytes(253), (name, ctx) => {
-  for (const segment of asString(name).split('/')) subdomain(segment, ctx);
+  for (const segment of stringOrEmpty(name).split('/')) subdomain(segment, ctx);
 });
 
 const conditions = [maxItems(4), list([qualifiedName, unique])] as const;

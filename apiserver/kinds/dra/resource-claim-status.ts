@@ -1,7 +1,12 @@
 // Validates the status of a ResourceClaim: its allocation, its consumers (`reservedFor`) and the
 // device status that drivers report.
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type JsonObject,
+  type KubeObject,
+} from '../../apimachinery/kube-object.js';
 import { bindingConditions, poolName } from './device-attributes.js';
 import { nodeSelector } from '../core/pod/node-selector.js';
 import {
@@ -19,7 +24,6 @@ import {
   unique,
 } from '../validation/validators.js';
 import {
-  asString,
   getObject,
   getObjects,
   isSet,
@@ -57,14 +61,14 @@ const unknownRequestMessage =
 export const requestNameRef =
   (requestNames: ReadonlySet<string>): FieldValidator =>
   (name, ctx) => {
-    if (!requestNames.has(asString(name))) ctx.invalid('', name, unknownRequestMessage);
+    if (!requestNames.has(stringOrEmpty(name))) ctx.invalid('', name, unknownRequestMessage);
   };
 
 /** Validates a list of unique references to requests. */
 export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidator => {
   const validateRef = requestNameRef(requestNames);
   return list((name, ctx) => {
-    if (requestNames.has(asString(name))) unique(name, ctx);
+    if (requestNames.has(stringOrEmpty(name))) unique(name, ctx);
     else validateRef(name, ctx);
   });
 };

@@ -1,6 +1,6 @@
 // Strategies for the DRA kinds that request devices: DeviceClass, ResourceClaim and
 // ResourceClaimTemplate.
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import {
   validateResourceClaimStatus,
@@ -26,7 +26,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { asString, getObjects, getInt, isSet, getString } from '../validation/field-accessors.js';
+import { getObjects, getInt, isSet, getString } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { isExtendedResource } from '../validation/resource-names.js';
 import {
@@ -112,7 +112,7 @@ const checkAttribute: ObjectValidator = (constraint, ctx) => {
 };
 /** A constraint can span several drivers, so its attribute name must include a domain. */
 const attribute: FieldValidator = (value, ctx) => {
-  const name = asString(value);
+  const name = stringOrEmpty(value);
   if (name !== '' && !name.includes('/')) ctx.invalid('', name, 'must include a domain');
   else deviceAttributeName(name, ctx);
 };

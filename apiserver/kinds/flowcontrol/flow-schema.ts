@@ -1,5 +1,6 @@
 // Strategy for FlowSchema, which assigns requests to an API Priority and Fairness (APF) priority
 // level.
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { notSupported } from '../../apimachinery/validation/field-error.js';
 import {
   ageColumn,
@@ -24,7 +25,6 @@ import {
   struct,
 } from '../validation/validators.js';
 import {
-  asString,
   getBool,
   getInt,
   isEmpty,
@@ -106,7 +106,7 @@ const invalidPathPatterns: readonly (readonly [found: RegExp, why: string])[] = 
 ];
 
 const urlPath: FieldValidator = (value, ctx) => {
-  const path = asString(value);
+  const path = stringOrEmpty(value);
   const match =
     path === '*' ? undefined : invalidPathPatterns.find(([pattern]) => pattern.test(path));
   if (match !== undefined) ctx.invalid('', path, match[1]);

@@ -1,7 +1,7 @@
 // Typed accessors for the fields of API objects. An unset field reads as its Go zero value. So does
 // a field of the wrong type: decoding has already rejected it, and strategies never have to throw.
 import { ownValue, setKey } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
 import { differsOnlyByRounding } from '../../apimachinery/quantity.js';
 
@@ -26,10 +26,8 @@ export function valueAt(parent: Json | undefined, path: readonly string[]): Json
 const read = (parent: Parent, key: string, path: readonly string[]): Json | undefined =>
   path.length === 0 ? parent?.[key] : valueAt(parent?.[key], path);
 
-export const asString = (value: Json | undefined): string =>
-  typeof value === 'string' ? value : '';
 export const getString = (parent: Parent, key: string, ...path: Path): string =>
-  asString(read(parent, key, path));
+  stringOrEmpty(read(parent, key, path));
 
 export function getOptionalString(parent: Parent, key: string, ...path: Path): string | undefined {
   const value = read(parent, key, path);
@@ -76,7 +74,7 @@ export function getObjects(parent: Parent, key: string, ...path: Path): readonly
 export function getStrings(parent: Parent, key: string, ...path: Path): readonly string[] {
   const value = read(parent, key, path);
   if (!Array.isArray(value) || value.length === 0) return noStrings;
-  return value.every((item) => typeof item === 'string') ? value : value.map(asString);
+  return value.every((item) => typeof item === 'string') ? value : value.map(stringOrEmpty);
 }
 
 /** Reads a map of strings, such as labels, annotations, a selector or ConfigMap data. */

@@ -1,7 +1,7 @@
 // Validates signer names such as `example.com/signer`: a domain of at least two labels, and a path.
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import { type FieldValidator, mustBeNonEmpty } from './validators.js';
-import { asString } from './field-accessors.js';
 
 /** The signer of kubelet client certificates, which a controller may approve automatically. */
 export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet';
@@ -10,7 +10,7 @@ export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet'
 const maxSignerNameBytes = 571;
 
 export const signerName: FieldValidator = mustBeNonEmpty((value, ctx) => {
-  const signer = asString(value);
+  const signer = stringOrEmpty(value);
   const segments = signer.split('/');
   const [domain = '', path = ''] = segments;
   if (segments.length !== 2) {

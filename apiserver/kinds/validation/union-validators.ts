@@ -1,12 +1,11 @@
 // Validators for unions and for fields that require or exclude each other.
-import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
+import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
   toValidator,
   objectValidator,
   type ValidatorTable,
   type ObjectValidator,
 } from './validators.js';
-import { asString } from './field-accessors.js';
 
 const hasField = (object: JsonObject, field: string): boolean =>
   object[field] !== undefined && object[field] !== null;
@@ -45,7 +44,7 @@ export function dependingOn<Scope>(
     Object.entries(cases).map(([value, spec]) => [value, objectValidator(spec)]),
   );
   return (object, ctx) => {
-    (validators.get(asString(object[field])) ?? validators.get('otherwise'))?.(object, ctx);
+    (validators.get(stringOrEmpty(object[field])) ?? validators.get('otherwise'))?.(object, ctx);
   };
 }
 

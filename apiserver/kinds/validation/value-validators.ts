@@ -7,20 +7,20 @@ import {
   isInterfaceAddress,
   isIp,
 } from '../../apimachinery/ip.js';
-import type { Json } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type Json } from '../../apimachinery/kube-object.js';
 import { validateAnnotations, validateLabels } from '../../apimachinery/validation/object-meta.js';
 import * as names from '../../apimachinery/validation/names.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
 import { all, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
-import { asString, asStringMap } from './field-accessors.js';
+import { asStringMap } from './field-accessors.js';
 import { isNegative, asQuantity } from './quantities.js';
 
 /** Builds a string validator from a function that returns error messages. */
 export function format(check: names.NameCheck): FieldValidator {
   const validator: FieldValidator = (value, ctx) => {
     if (ctx.isFull) return;
-    for (const detail of check(asString(value))) ctx.invalid('', asString(value), detail);
+    for (const detail of check(stringOrEmpty(value))) ctx.invalid('', stringOrEmpty(value), detail);
   };
   return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
@@ -58,7 +58,7 @@ const predicateValidator =
 const numberWhere = predicateValidator((value) =>
   typeof value === 'number' || typeof value === 'bigint' ? Number(value) : 0,
 );
-export const stringWhere = predicateValidator(asString);
+export const stringWhere = predicateValidator(stringOrEmpty);
 export const listWhere = predicateValidator((value) => (Array.isArray(value) ? value : []));
 
 export const atLeast = (
@@ -110,12 +110,13 @@ export const alwaysInvalid =
 export const oneOf =
   (...supported: readonly string[]): FieldValidator =>
   (value, ctx) => {
-    if (!supported.includes(asString(value))) ctx.unsupported('', asString(value), supported);
+    if (!supported.includes(stringOrEmpty(value)))
+      ctx.unsupported('', stringOrEmpty(value), supported);
   };
 
 export const maxBytes = (max: number): FieldValidator =>
   skipsAbsent((value, ctx) => {
-    if (Buffer.byteLength(asString(value)) > max) ctx.tooLong('', max);
+    if (Buffer.byteLength(stringOrEmpty(value)) > max) ctx.tooLong('', max);
   });
 
 export const maxItems = (max: number): FieldValidator =>

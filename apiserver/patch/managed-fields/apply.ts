@@ -1,10 +1,12 @@
 // Server-side apply (KEP-555). Merges the applied configuration into the live object, prunes fields
 // that the manager no longer applies and no other manager owns, and reports a conflict for changes
 // to fields that others own, unless forced.
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
 import {
   parseApiVersion,
+  stringOrEmpty,
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
@@ -34,7 +36,6 @@ import {
   createFieldFilter,
   findRemovedApiVersion,
   stripUnownedFields,
-  withoutManagedFields,
   type WriteInput,
 } from './ownership.js';
 import { reconcileFields } from './reconcile-fields.js';
@@ -69,9 +70,6 @@ export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> 
   if (input.manager === kubectlManager) refreshLastApplied(result, applied);
   return result;
 }
-
-/** Converts a name that has not been validated yet, and may not be a string. */
-const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 function typedPatchError(applied: KubeObject, errors: readonly string[]): Error {
   const { group, version } = parseApiVersion(applied.apiVersion);

@@ -6,6 +6,7 @@ import { compareUtf8 } from '../../apimachinery/utf8-compare.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
+  stringOrEmpty,
   type Json,
   type JsonObject,
   type ManagedFieldsEntry,
@@ -104,8 +105,6 @@ function add(
   const time = stringOrEmpty(entry.time) || undefined;
   managers.set(managerId(writer), createManager(writer, time, fields, reusableEntry));
 }
-
-const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 /** Returns the manager with a different field set. */
 export function withFields(manager: Manager, fields: FieldSet): Manager {

@@ -17,7 +17,6 @@ import {
   type FieldSet,
 } from './field-set.js';
 import { withFields, type Manager, type Managers } from './managers.js';
-import { setKey } from '../../apimachinery/json/json.js';
 
 /** The inputs common to apply and update. */
 export interface WriteInput {
@@ -146,18 +145,4 @@ export function* removeFromOtherManagers(
     else managers.set(id, withFields(manager, fields));
     yield;
   }
-}
-
-/** Returns a shallow copy without managedFields, or the object itself if it has none. */
-export function withoutManagedFields(object: KubeObject): KubeObject {
-  if (object.metadata.managedFields === undefined) return object;
-  // Deleting a field from a copy would make V8 store the copy as a hash table.
-  const metadata: KubeObject['metadata'] = {};
-  for (const name in object.metadata) {
-    const value = object.metadata[name];
-    if (name !== 'managedFields' && value !== undefined) setKey(metadata, name, value);
-  }
-  const copy = { ...object };
-  copy.metadata = metadata;
-  return copy;
 }

@@ -1,6 +1,7 @@
 // FieldsV1 path elements: `f:name` is a field, `k:{"name":"nginx"}` an item of a keyed list,
 // `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
 // equal elements are equal strings.
+import { compareAscending } from '../../../runtime/compare.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import { sortIncrementally, type Incremental } from '../../apimachinery/incremental.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -147,7 +148,7 @@ function compareScalars(a: Json, b: Json): number {
   const order = scalarRank(a) - scalarRank(b);
   if (order !== 0) return order;
   if (typeof a === 'string' && typeof b === 'string') return compareUtf8(a, b);
-  if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
+  if (isNumeric(a) && isNumeric(b)) return compareAscending(a, b);
   return compareUtf8(goJson(a), goJson(b));
 }
 

@@ -1,8 +1,9 @@
 // Updates managedFields for every write other than a server-side apply: create, PUT and the other
 // patch types. The writer takes ownership of the fields that it changes. A no-op write leaves all
 // entries unchanged.
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { equalJson } from '../../apimachinery/json/json.js';
-import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
+import { type KubeObject, type ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, union } from './field-set.js';
 import { getCreatedFields } from './field-set-cache.js';
@@ -23,7 +24,6 @@ import {
   createFieldFilter,
   findRemovedApiVersion,
   stripUnownedFields,
-  withoutManagedFields,
   type WriteInput,
 } from './ownership.js';
 

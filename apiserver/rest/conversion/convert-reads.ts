@@ -1,5 +1,6 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import type { WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
@@ -20,8 +21,6 @@ import {
 } from '../../storage/serialization-cache.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
-
-const decoder = new TextDecoder();
 
 /** A pending or completed conversion. */
 type CachedConversion = Promise<Uint8Array> | CachedBytes;
@@ -174,7 +173,7 @@ function convertAll(
   const missing = all.filter((bytes) => found.get(bytes) === undefined);
   if (missing.length > 0) {
     // Safe because the bytes are serialized objects.
-    const objects = missing.map((bytes) => parseTrustedJson(decoder.decode(bytes)) as KubeObject);
+    const objects = missing.map((bytes) => parseTrustedJson(decodeUtf8(bytes)) as KubeObject);
     const pending = converter.convert(objects, apiVersionOf(resource.group, resource.version));
     for (const [index, bytes] of missing.entries()) {
       const result = pending.then((converted) => {

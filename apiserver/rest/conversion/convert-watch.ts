@@ -1,5 +1,6 @@
 // Converts watch events on their way to the client, preserving their order. The watch is paused
 // while a conversion is pending.
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
@@ -127,7 +128,7 @@ const isObjectEvent = ({ type }: WatchFrameEvent): boolean =>
  * would wait forever.
  */
 function convertBookmark(bookmark: WatchFrameEvent, codec: Codec): WatchFrameEvent {
-  const text = new TextDecoder().decode(bookmark.object.bytes);
+  const text = decodeUtf8(bookmark.object.bytes);
   // Safe because a bookmark has an apiVersion, a kind and metadata.
   const object = parseTrustedJson(text) as KubeObject;
   const bytes = codec.print(object, Number(object.metadata.resourceVersion));

@@ -1,6 +1,7 @@
 // Updates the ownership of managers that wrote another version of a custom resource. The webhook
 // may rename fields, so changes are computed in each manager's version. This runs after ownership
 // is updated for the request's own version.
+import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
 import { isMarkedLarge } from '../../apimachinery/json/large-value-marker.js';
@@ -19,7 +20,6 @@ import {
   findConflicts,
   removeFromOtherManagers,
   createFieldFilter,
-  withoutManagedFields,
 } from '../../patch/managed-fields/ownership.js';
 import { setManagedFields } from '../../patch/managed-fields/update.js';
 import { typeOf } from '../../schema/compile-type.js';

@@ -9,7 +9,12 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type JsonObject,
+  type KubeObject,
+} from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
   getObject,
@@ -162,7 +167,7 @@ function checkTarget(name: string, target: JsonObject): string {
   }
   if (nodeName === '') errors.push(required('target.name'));
   if (errors.length > 0) throw invalidObject({ group: '', kind: 'Binding' }, name, errors);
-  return typeof nodeName === 'string' ? nodeName : '';
+  return stringOrEmpty(nodeName);
 }
 
 /** The resource named in conflict errors. */

@@ -1,8 +1,10 @@
 // Converts between a workload and its Scale. Built-in kinds use fixed paths for the replicas and
 // the selector, and custom resources use the paths in their CRD.
+import { compareAscending } from '../../../runtime/compare.js';
 import { internalError } from '../../apimachinery/api-error.js';
 import {
   isJsonObject,
+  stringOrEmpty,
   type Json,
   type JsonObject,
   type KubeObject,
@@ -117,7 +119,7 @@ function selectorText(selector: JsonObject[string]): string {
       parts.push([stringOrEmpty(expression['key']), expressionText(expression)]);
   }
   return parts
-    .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+    .sort(([a], [b]) => compareAscending(a, b))
     .map(([, text]) => text)
     .join(',');
 }
@@ -136,5 +138,3 @@ function expressionText({ key, operator, values }: JsonObject): string {
       return name;
   }
 }
-
-const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');

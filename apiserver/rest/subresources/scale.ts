@@ -1,5 +1,6 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
 // parent's replicas and goes through the parent's validation.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { badRequest, methodNotSupported, notFound } from '../../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
@@ -53,7 +54,7 @@ export async function scale(deps: RestDeps, request: RestRequest): Promise<RestR
 const reply = (scaled: KubeObject): RestReply => ({
   type: 'object',
   code: 200,
-  entry: { bytes: new TextEncoder().encode(stringifyJson(scaled)) },
+  entry: { bytes: encodeUtf8(stringifyJson(scaled)) },
 });
 
 async function patch(deps: RestDeps, request: RestRequest): Promise<RestReply> {

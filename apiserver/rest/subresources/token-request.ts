@@ -1,5 +1,6 @@
 // serviceaccounts/token issues a ServiceAccount token, optionally bound to a Pod, Secret or Node.
 // The response echoes the request with the token, and nothing is stored.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
 import { getObject, getInt, getStrings } from '../../kinds/validation/field-accessors.js';
 import { conflict, notFound } from '../../apimachinery/api-error.js';
@@ -58,7 +59,7 @@ export async function createToken(deps: RestDeps, request: RestRequest): Promise
   const status = { token, expirationTimestamp: formatTime(expiresMs) };
   const { kind, apiVersion, metadata } = body;
   const response = { kind, apiVersion, metadata, spec, status };
-  const bytes = new TextEncoder().encode(stringifyJson(response));
+  const bytes = encodeUtf8(stringifyJson(response));
   return { type: 'object', code: 201, entry: { bytes } };
 }
 

@@ -5,6 +5,7 @@ import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   apiVersionOf,
   isJsonObject,
+  stringOrEmpty,
   type Json,
   type JsonObject,
   type KubeObject,
@@ -39,11 +40,9 @@ export function checkConfiguration(request: RestRequest, value: Json, { gvk }: B
   const { apiVersion, kind } = value;
   const expected = apiVersionOf(gvk.group, gvk.version);
   if (apiVersion !== expected || kind !== gvk.kind) {
-    const version = typeof apiVersion === 'string' ? apiVersion : '';
+    const version = stringOrEmpty(apiVersion);
     const groupVersion = version.includes('/') ? version : `/${version}`;
-    throw badRequest(
-      `invalid object type: ${groupVersion}, Kind=${typeof kind === 'string' ? kind : ''}`,
-    );
+    throw badRequest(`invalid object type: ${groupVersion}, Kind=${stringOrEmpty(kind)}`);
   }
   const name = metadata?.['name'];
   if (typeof name === 'string' && name !== '' && name !== request.name) {

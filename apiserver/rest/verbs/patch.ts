@@ -1,5 +1,6 @@
 // Handles the four PATCH types by patching the current object and running the update pipeline. A
 // lost race is retried on the newer object, so only a patch with a resourceVersion can conflict.
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import {
   ApiError,
   badRequest,
@@ -67,15 +68,13 @@ export const readPatch = (request: RestRequest, type: PatchType): MaybePromise<R
     return read;
   });
 
-const decoder = new TextDecoder();
-
 function decodePatch(request: RestRequest, type: PatchType): MaybePromise<ReadPatch> {
   if (request.value !== undefined) return { type, value: request.value, duplicates: [] };
   if (type === 'apply') return readConfiguration(request);
   rejectOversizedBody(request.body, request.contentType);
   const seen = new Set<string>();
   try {
-    const value = parseJson(decoder.decode(request.body), {
+    const value = parseJson(decodeUtf8(request.body), {
       onDuplicate: (path) => seen.add(path),
     });
     const duplicates = Array.from(seen, (path) => `duplicate field ${JSON.stringify(path)}`);

@@ -2,7 +2,12 @@
 // as are the zeros that Go writes for unset fields, which readers treat as absent.
 import { getInternedJson } from '../../apimachinery/json/interned.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+} from '../../apimachinery/kube-object.js';
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import { messageNameOf, protobufMagic } from './descriptors.js';
 import { getMessage, nestedMessage, type Message, type MessageField } from './message.js';
@@ -24,8 +29,6 @@ export function encodeObject(object: JsonObject): Encoded | undefined {
   const name = messageNameOf(apiVersion, kind);
   return name === undefined ? undefined : { apiVersion, kind, message: encodeAs(name, object) };
 }
-
-const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 /** Wraps an encoded object in its envelope. */
 export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {

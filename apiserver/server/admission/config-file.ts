@@ -2,6 +2,7 @@
 // which each plugin has an inline configuration or the path of another file.
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError } from '../../flags/config.js';
 import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
 import { checkFields, struct, stringFields } from '../../apimachinery/config-file.js';
@@ -48,15 +49,13 @@ export async function readPluginConfigurations(
   try {
     return await read(path);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`--admission-control-config-file ${path}: ${reason}`);
+    throw new UsageError(`--admission-control-config-file ${path}: ${errorMessage(error)}`);
   }
 }
 
 /** Creates the error for an invalid plugin configuration. */
 export function invalidPluginConfiguration(plugin: string, error: unknown): UsageError {
-  const reason = error instanceof Error ? error.message : String(error);
-  return new UsageError(`--admission-control-config-file: ${plugin}: ${reason}`);
+  return new UsageError(`--admission-control-config-file: ${plugin}: ${errorMessage(error)}`);
 }
 
 async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {

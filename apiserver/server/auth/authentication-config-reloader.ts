@@ -1,5 +1,6 @@
 // Builds the JWT authenticators from --authentication-config or the --oidc-* flags. The file is
 // polled for changes. A new version takes effect once it is valid and all its issuers respond.
+import { errorMessage } from '../../../runtime/error-message.js';
 import {
   JwtAuthenticator,
   signingAlgorithms,
@@ -82,12 +83,9 @@ function withUsageError<T>(where: string, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    throw new UsageError(`${where}: ${messageOf(error)}`);
+    throw new UsageError(`${where}: ${errorMessage(error)}`);
   }
 }
-
-const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 const optionsOf = (
   { accountTokens }: Config,
@@ -96,7 +94,7 @@ const optionsOf = (
   clock,
   signal: lifetime.signal,
   onError: (issuer, error) => {
-    log('issuer cannot be reached', { issuer, why: messageOf(error) });
+    log('issuer cannot be reached', { issuer, why: errorMessage(error) });
   },
   audiences: accountTokens.audiences,
 });

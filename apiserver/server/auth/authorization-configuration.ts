@@ -1,4 +1,5 @@
 // Parses and validates the AuthorizationConfiguration in --authorization-config.
+import { errorMessage } from '../../../runtime/error-message.js';
 import type { WebhookSettings } from '../../auth/authorization/webhook/settings.js';
 import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import { getObject, getObjects, getString } from '../../kinds/validation/field-accessors.js';
@@ -49,8 +50,7 @@ export async function parseAuthorizationConfiguration(
     try {
       specs.push(await parseAuthorizer(authorizer, specs));
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`authorizers[${index}]: ${reason}`, { cause: error });
+      throw new Error(`authorizers[${index}]: ${errorMessage(error)}`, { cause: error });
     }
   }
   if (specs.length === 0)

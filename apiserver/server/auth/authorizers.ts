@@ -1,6 +1,7 @@
 // Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
 // authorizers are loaded on demand.
 import { readFile } from 'node:fs/promises';
+import { errorMessage } from '../../../runtime/error-message.js';
 import {
   UnionAuthorizer,
   type NamedAuthorizer,
@@ -73,8 +74,7 @@ async function withUsageError<T>(what: string, open: () => Promise<T>): Promise<
   try {
     return await open();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${what}: ${reason}`);
+    throw new UsageError(`${what}: ${errorMessage(error)}`);
   }
 }
 

@@ -1,4 +1,5 @@
 // Builds the settings of an authorization webhook from flags or from an AuthorizationConfiguration.
+import { errorMessage } from '../../../runtime/error-message.js';
 import type { AuthExpression } from '../../auth/cel-expression.js';
 import { compileCondition } from '../../auth/authorization/webhook/match-conditions.js';
 import type { WebhookSettings } from '../../auth/authorization/webhook/settings.js';
@@ -79,8 +80,9 @@ function conditionsOf(webhook: JsonObject): readonly AuthExpression[] {
     try {
       return compileCondition(getString(condition, 'expression'));
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`matchConditions[${index}].expression: ${reason}`, { cause: error });
+      throw new Error(`matchConditions[${index}].expression: ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   });
 }

@@ -1,5 +1,6 @@
 // Publishes a server's CA certificate or public key to the shared store. The entry is permanent if
 // the server has a data directory. Otherwise it is attached to a lease that the server keeps alive.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { encodeKey } from '../../storage/keys.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { StoreError, type KeyValueStore } from '../../../store/index.js';
@@ -29,7 +30,7 @@ async function put(options: PublishOptions, lease: bigint): Promise<void> {
   const key = encodeKey(options.key);
   await store.txn({
     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
-    success: [{ type: 'put', key, value: new TextEncoder().encode(own), lease }],
+    success: [{ type: 'put', key, value: encodeUtf8(own), lease }],
     failure: [],
   });
 }

@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.js';
 import { writeKubeconfig } from '../../pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
 
@@ -53,8 +54,7 @@ export async function saveKubeconfig(path: string | undefined, text: string): Pr
   try {
     await writeKubeconfig(path, text);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`cannot write the kubeconfig ${path}: ${reason}`, { cause });
+    throw new Error(`cannot write the kubeconfig ${path}: ${errorMessage(cause)}`, { cause });
   }
 }
 

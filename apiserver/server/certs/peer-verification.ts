@@ -3,6 +3,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { errorMessage } from '../../../runtime/error-message.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
 import { normalizeSerial, revokedSerials } from '../../pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
@@ -75,7 +76,7 @@ function createCrlCheck(path: string, flag: string): CertificateCheck {
   try {
     read();
   } catch (error) {
-    throw new UsageError(`--${flag}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`--${flag}: ${errorMessage(error)}`);
   }
   return (certificate) => {
     try {

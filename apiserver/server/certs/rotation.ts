@@ -1,6 +1,7 @@
 // Rotates certificates at runtime: reloads the files that flags name, and renews generated
 // certificates before they expire. The server's CA lasts ten years and is replaced only at startup.
 import { X509Certificate } from 'node:crypto';
+import { dayMs } from '../../../runtime/time-units.js';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { isFresh, openPki, type Pki, type PkiOptions } from '../../pki/pki.js';
@@ -15,8 +16,6 @@ import {
   type MutableCredentials,
 } from './credential-files.js';
 import type { CaBundle, CaBundleDeps } from './ca-bundle.js';
-
-const dayMs = 24 * 3600 * 1000;
 
 /** A Pki that always returns the latest certificates. */
 export class RenewablePki implements Pki {

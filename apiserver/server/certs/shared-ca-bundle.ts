@@ -5,6 +5,7 @@
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
 import { X509Certificate } from 'node:crypto';
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { encodeKey } from '../../storage/keys.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
@@ -87,7 +88,7 @@ async function read(
   const newestFirst = { target: 'create', order: 'descend' } as const;
   const query = { key, end: prefixEnd(key), sort: newestFirst, limit: maxSharedEntries };
   const { kvs, revision } = await store.range(query);
-  const texts = kvs.map(({ value }) => new TextDecoder().decode(value));
+  const texts = kvs.map(({ value }) => decodeUtf8(value));
   const own = options.own();
   // Publish again if another server that had the same key withdrew it while this one still uses it.
   if (!texts.includes(own) && texts.length < maxSharedEntries) await publish(options, own);

@@ -1,4 +1,5 @@
 // Creates the `crds` and `objects` of startCluster, or updates them in an existing data directory.
+import { errorMessage } from '../../../runtime/error-message.js';
 import { ApiError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -39,11 +40,8 @@ export async function createInitialObjects(
 /** Attributes a failure to the option that caused it. */
 const forOption = <T>(option: keyof InitialObjects, work: Promise<T>): Promise<T> =>
   work.catch((cause: unknown) => {
-    throw new ClusterError(`${option}: ${messageOf(cause)}`, { option, cause });
+    throw new ClusterError(`${option}: ${errorMessage(cause)}`, { option, cause });
   });
-
-const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 /** Skips other kinds, and the partial CRDs that kubebuilder keeps as kustomize patches. */
 async function loadCrds(sources: readonly ManifestSource[]): Promise<SourceManifest[]> {
@@ -93,7 +91,7 @@ async function applyOne(client: LocalClient, { object, source }: SourceManifest)
     await writeStatus(client, object, stored);
   } catch (cause) {
     const name = object.metadata.name ?? '';
-    throw new Error(`${source}: ${object.kind} ${name}: ${messageOf(cause)}`, { cause });
+    throw new Error(`${source}: ${object.kind} ${name}: ${errorMessage(cause)}`, { cause });
   }
 }
 

@@ -1,4 +1,5 @@
 // Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Aggregator } from '../../aggregator/aggregator.js';
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
@@ -204,11 +205,10 @@ function prettyPrintIfRequested(
 /** Counts the stored objects of each resource, for /metrics. */
 async function countObjects({ resources, layout, store }: RestDeps): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
-  const encoder = new TextEncoder();
   for (const resource of resources.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
     if (resource.virtual || counts.has(name)) continue;
-    const key = encoder.encode(layout.prefix(resource));
+    const key = encodeUtf8(layout.prefix(resource));
     const { count } = await store.range({ key, end: prefixEnd(key), countOnly: true });
     counts.set(name, count);
   }

@@ -1,6 +1,8 @@
 // Defines the checks of /livez, /readyz and /healthz. The embedded store counts for liveness. An
 // external etcd counts only for readiness, because restarting the server would not bring it back.
 import assert from 'node:assert/strict';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { errorMessage } from '../../../runtime/error-message.js';
 import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../http/endpoints/healthz.js';
 import type { Clock } from '../../../runtime/clock.js';
@@ -54,7 +56,7 @@ export function healthChecks(
     return { livez, healthz: [started], readyz: [{ name: 'etcd-readiness', check }, ...own] };
   }
   // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
-  const key = new TextEncoder().encode(`${keyRoot}/health`);
+  const key = encodeUtf8(`${keyRoot}/health`);
   const within = (timeoutMs: number) => () => withTimeout(store.range({ key }), timeoutMs, clock);
   return {
     livez: [ping],
@@ -80,7 +82,7 @@ export function withFailureLog({ livez, healthz, readyz }: HealthChecks, log: Lo
         await check();
         lastReasons.delete(name);
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorMessage(error);
         if (lastReasons.get(name) !== reason) log('health check failed', { check: name, reason });
         lastReasons.set(name, reason);
         throw error;

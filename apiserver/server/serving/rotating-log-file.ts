@@ -6,12 +6,11 @@ import { basename, dirname, extname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { dayMs } from '../../../runtime/time-units.js';
 import type { AuditRotation } from '../../flags/audit-flags.js';
 import type { Clock } from '../../../runtime/clock.js';
 
 type Chunks = readonly { readonly chunk: Buffer }[];
-
-const dayMs = 24 * 3600 * 1000;
 
 export class RotatingLogFile extends Writable {
   /**

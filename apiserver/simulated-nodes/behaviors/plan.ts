@@ -1,5 +1,6 @@
 // Chooses the behavior of each container from its sources, and turns it into a plan: the times and
 // outcomes that the kubelet follows.
+import { errorMessage } from '../../../runtime/error-message.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import type { Pod } from '../../controllers/framework/reconcile/objects.js';
@@ -54,7 +55,7 @@ export function planPod(pod: Pod, sources: BehaviorSources, options: PlanOptions
   try {
     chosen = chooseForPod(pod, sources);
   } catch (error) {
-    configError = `invalid Pod behavior: ${error instanceof Error ? error.message : String(error)}`;
+    configError = `invalid Pod behavior: ${errorMessage(error)}`;
   }
   const hasBehavior = (container: Container): boolean =>
     chosen !== undefined || sources.rules.some((rule) => matchesRule(rule, pod, container));

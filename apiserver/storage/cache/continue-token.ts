@@ -1,5 +1,6 @@
 // Continue tokens: where the next page of a list starts and at which revision. The encoding is the public one
 // of kube-apiserver (base64url of {v, rv, start}); rv -1 means "from this key on, at the newest revision".
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { badRequest, type ApiError } from '../../apimachinery/api-error.js';
 
 const version = 'meta.k8s.io/v1';
@@ -21,7 +22,7 @@ export function decodeContinue(prefix: string, token: string): ContinuePoint {
   const { v, rv, start } = parseToken(token);
   if (v !== version) {
     throw invalidToken(
-      `continue key is not valid: server does not recognize this encoded version ${typeof v === 'string' ? v : ''}`,
+      `continue key is not valid: server does not recognize this encoded version ${stringOrEmpty(v)}`,
     );
   }
   if (typeof rv !== 'number' || !Number.isSafeInteger(rv) || rv === 0) {

@@ -2,16 +2,16 @@
 // for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
 import sortedBtree from 'sorted-btree';
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
+import { compareAscending } from '../../../runtime/compare.js';
 import type { StoredEntry } from './entry.js';
 
 const { default: BTree } = sortedBtree;
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 /** The default node size of sorted-btree. */
 const maxNodeSize = 32;
 
 export class EntryTable {
   readonly #byPath = new Map<string, StoredEntry>();
-  #inOrder = new BTree<string, StoredEntry>(undefined, compare, maxNodeSize);
+  #inOrder = new BTree<string, StoredEntry>(undefined, compareAscending, maxNodeSize);
 
   /** Adds one page of entries. An empty table is bulk-loaded, which is five times faster. */
   load(entries: readonly StoredEntry[]): void {
@@ -23,7 +23,7 @@ export class EntryTable {
       return;
     }
     for (const entry of entries) this.#byPath.set(entry.path, entry);
-    this.#inOrder = bulkLoad(paths, [...entries], maxNodeSize, compare);
+    this.#inOrder = bulkLoad(paths, [...entries], maxNodeSize, compareAscending);
   }
 
   get(path: string): StoredEntry | undefined {

@@ -11,6 +11,7 @@ import {
   connect as connectTls,
   type PeerCertificate,
 } from 'node:tls';
+import { hostAndPort } from '../../../runtime/net/host-and-port.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.js';
@@ -153,7 +154,7 @@ export class Connection {
 
 function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
   const [scheme = '', address = ''] = url.split('://', 2);
-  const endpoint = scheme.startsWith('unix') ? { path: address } : hostAndPort(new URL(url));
+  const endpoint = scheme.startsWith('unix') ? { path: address } : hostAndPort(url);
   if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(endpoint);
   const { refusal, trustsAnyone } = tls;
   return connectTls({
@@ -169,11 +170,6 @@ function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
       return reason === undefined ? error : new Error(reason);
     },
   });
-}
-
-function hostAndPort({ protocol, hostname, port }: URL): { host: string; port: number } {
-  const host = hostname.replace(/^\[(.*)\]$/, '$1');
-  return { host, port: port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port) };
 }
 
 export interface OpenCall {

@@ -1,6 +1,7 @@
 // etcd's periodic and revision auto-compaction modes. Auto-compaction is off under a Kubernetes API
 // server, which compacts the store itself.
 import assert from 'node:assert/strict';
+import { hourMs } from '../../../runtime/time-units.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 
@@ -10,7 +11,6 @@ export type AutoCompactionPolicy =
   /** Retains the last `retentionRevisions` revisions. */
   | { readonly mode: 'revision'; readonly retentionRevisions: number };
 
-const hourMs = 3_600_000;
 const revisionCheckEveryMs = 5 * 60_000;
 /** The periodic mode samples the revision this many times per interval. */
 const checksPerInterval = 10;

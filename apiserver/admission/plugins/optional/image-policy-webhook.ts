@@ -1,5 +1,6 @@
 // The ImagePolicyWebhook plugin. Sends an ImageReview to a backend that decides whether a Pod's
 // images are allowed, and caches the decision.
+import { errorMessage } from '../../../../runtime/error-message.js';
 import {
   getObject,
   getObjects,
@@ -100,7 +101,7 @@ function handleWebhookError(
   if (isQueueFull(error)) throw error;
   if (isAllowed && !isResponseTooLarge(error))
     return { isAllowed, reason: '', annotations: { 'failed-open': 'true' } };
-  throw admissionForbidden(request, error instanceof Error ? error.message : String(error));
+  throw admissionForbidden(request, errorMessage(error));
 }
 
 /** Builds the ImageReview spec, or returns undefined if the request does not set Pod images. */

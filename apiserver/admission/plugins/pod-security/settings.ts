@@ -6,7 +6,7 @@ import {
   struct,
   stringFields as fieldsOfText,
 } from '../../../apimachinery/config-file.js';
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionRequest } from '../../chain.js';
 import { labelErrors, podSecurityLabelPrefix } from './labels.js';
 
@@ -50,10 +50,7 @@ export function parsePodSecurityConfiguration(configuration: JsonObject): PodSec
   const defaults = Object.fromEntries(
     Object.entries(getObject(configuration, 'defaults') ?? {})
       .filter(([, value]) => value !== '')
-      .map(([name, value]) => [
-        podSecurityLabelPrefix + name,
-        typeof value === 'string' ? value : '',
-      ]),
+      .map(([name, value]) => [podSecurityLabelPrefix + name, stringOrEmpty(value)]),
   );
   const [error] = labelErrors(defaults);
   if (error !== undefined) throw new Error(`defaults: ${error.field}: ${error.message}`);

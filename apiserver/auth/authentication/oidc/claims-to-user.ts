@@ -1,5 +1,6 @@
 // Maps the claims of a verified OIDC token to a user. Only the first error is reported, with
 // kube-apiserver's wording.
+import { errorMessage } from '../../../../runtime/error-message.js';
 import { CelList, type CelValue } from '../../../cel/interpreter/values.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
@@ -102,10 +103,7 @@ const evaluateOrThrow = (
   errorPrefix: string,
 ): Promise<CelValue> =>
   evaluateAuthExpression(compiled, variables).catch((error: unknown) => {
-    throw oidcError(
-      `${errorPrefix}: ${error instanceof Error ? error.message : String(error)}`,
-      error,
-    );
+    throw oidcError(`${errorPrefix}: ${errorMessage(error)}`, error);
   });
 
 async function mapGroups(

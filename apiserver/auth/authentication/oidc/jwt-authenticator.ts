@@ -2,6 +2,8 @@
 // whose keys must then verify the signature.
 import { setMaxListeners } from 'node:events';
 import { decodeProtectedHeader } from 'jose';
+import { decodeUtf8 } from '../../../../runtime/utf8.js';
+import { errorMessage } from '../../../../runtime/error-message.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
@@ -81,7 +83,7 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
       const user = await this.#authenticateWithIssuer(token, issuer);
       return { type: 'user', user, audiences };
     } catch (error) {
-      return { type: 'refused', why: error instanceof Error ? error.message : String(error) };
+      return { type: 'refused', why: errorMessage(error) };
     }
   }
 
@@ -93,7 +95,7 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
         expiresAtMs: checkClaims(found, rules.issuer, clock.now()),
       }))
       .catch((error: unknown) => {
-        const why = error instanceof Error ? error.message : String(error);
+        const why = errorMessage(error);
         throw new Error(keys.hasKeys ? `oidc: verify token: ${why}` : why, { cause: error });
       });
     const user = await claimsToUser(claims, rules);
@@ -111,9 +113,7 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
       throw new Error(
         `oidc: id token signed with unsupported algorithm, expected ${goList(algorithms)} got ${JSON.stringify(alg)}`,
       );
-    const claims = parseJson(
-      new TextDecoder().decode(await keys.verifySignature(token, algorithms)),
-    );
+    const claims = parseJson(decodeUtf8(await keys.verifySignature(token, algorithms)));
     if (!isJsonObject(claims)) throw new Error('oidc: failed to unmarshal claims');
     return claims;
   }

@@ -1,7 +1,12 @@
 // Validates the standard claims of an ID token: issuer, audience and validity period (OpenID
 // Connect Core 1.0 §3.1.3.7).
 import { ownValue, stringifyJson } from '../../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+} from '../../../apimachinery/kube-object.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';
 import type { IssuerConfig } from './issuer-config.js';
 
@@ -15,7 +20,7 @@ const leewayMs = 60_000;
 export function getIssuerClaim(claims: Json): string {
   const issuer = isJsonObject(claims) ? ownValue(claims, 'iss') : undefined;
   if (issuer === 'accounts.google.com') return `https://${issuer}`;
-  return typeof issuer === 'string' ? issuer : '';
+  return stringOrEmpty(issuer);
 }
 
 /** The zero value of Go's time.Time. */

@@ -1,6 +1,11 @@
 // The claims of a ServiceAccount token, in kube-apiserver's format: the ServiceAccount, the bound
 // object, the audiences and the validity period. Times are in Unix seconds.
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+} from '../../../apimachinery/kube-object.js';
 
 /** An object reference. The UID distinguishes the object from a later one with the same name. */
 export interface BoundObjectRef {
@@ -91,6 +96,5 @@ function parseRef(value: Json | undefined): BoundObjectRef | undefined {
   return { name: stringOrEmpty(value['name']), uid: stringOrEmpty(value['uid']) };
 }
 
-const stringOrEmpty = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 const seconds = (value: Json | undefined): number | undefined =>
   typeof value === 'number' ? value : undefined;

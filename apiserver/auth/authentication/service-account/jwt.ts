@@ -1,6 +1,7 @@
 // Signs and verifies ServiceAccount tokens (RFC 7515) with jose. This module is loaded on first
 // use.
 import { compactVerify, decodeProtectedHeader, SignJWT } from 'jose';
+import { decodeUtf8 } from '../../../../runtime/utf8.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import type { ServiceAccountKey, SigningKey } from './keys.js';
@@ -26,7 +27,7 @@ export async function verify(
   for (const { publicKey, algorithm } of candidates) {
     try {
       const { payload } = await compactVerify(token, publicKey, { algorithms: [algorithm] });
-      return { type: 'signed', payload: parseJson(new TextDecoder().decode(payload)) };
+      return { type: 'signed', payload: parseJson(decodeUtf8(payload)) };
     } catch {
       // Try the next key.
     }

@@ -1,8 +1,10 @@
 // Validates legacy Secret-based ServiceAccount tokens and tracks their use. A label on the Secret
 // records the date of last use, so that unused tokens can be found. A second label invalidates the
 // token.
+import { dayMs } from '../../../../runtime/time-units.js';
 import {
   isJsonObject,
+  stringOrEmpty,
   type KubeObject,
   type Json,
   type JsonObject,
@@ -15,7 +17,6 @@ import { usernameFromClaims, type ServiceAccountClaims, type BoundObjectRef } fr
 
 const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
 const invalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since';
-const dayMs = 24 * 3600 * 1000;
 
 /** Sets labels on the Secret, unless it has been replaced in the meantime. */
 export type LabelSecret = (
@@ -130,7 +131,7 @@ export function readLegacyClaims(payload: Json): ServiceAccountClaims | undefine
   if (!isJsonObject(payload) || payload['iss'] !== legacyIssuer) return undefined;
   const getClaim = (name: string): string => {
     const value = payload[prefix + name];
-    return typeof value === 'string' ? value : '';
+    return stringOrEmpty(value);
   };
   const namespace = getClaim('namespace');
   const secret = { name: getClaim('secret.name'), uid: '' };

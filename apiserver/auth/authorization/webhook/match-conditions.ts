@@ -1,5 +1,6 @@
 // The matchConditions of an authorization webhook: CEL expressions over `request` that select which
 // requests are sent to it.
+import { errorMessage } from '../../../../runtime/error-message.js';
 import { compileAs } from '../../../cel/admission-variables.js';
 import { types } from '../../../cel/checker/types.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
@@ -68,7 +69,7 @@ export async function evaluateMatchConditions(
     try {
       if ((await evaluateAuthExpression(condition, { request })) !== true) return false;
     } catch (error) {
-      errors.push(`cel evaluation error: ${error instanceof Error ? error.message : ''}`);
+      errors.push(`cel evaluation error: ${errorMessage(error)}`);
     }
   }
   if (errors.length === 0) return true;

@@ -1,5 +1,6 @@
 // The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
 // request, denies it or has no opinion.
+import { errorMessage } from '../../../../runtime/error-message.js';
 import type { Clock } from '../../../../runtime/clock.js';
 import { getBool, getString } from '../../../kinds/validation/field-accessors.js';
 import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
@@ -66,7 +67,7 @@ export class WebhookAuthorizer implements Mode {
     } catch (error) {
       attributes.waiter?.signal.throwIfAborted();
       if (isQueueFull(error)) throw error;
-      return this.#failureDecision(error instanceof Error ? error.message : String(error));
+      return this.#failureDecision(errorMessage(error));
     }
   }
 

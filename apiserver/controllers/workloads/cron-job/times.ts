@@ -1,8 +1,8 @@
 // Finds the times at which a cron schedule fires. A local time that a daylight saving change skips
 // does not fire, and one that it repeats fires twice.
+import { minuteMs } from '../../../../runtime/time-units.js';
 import type { FieldValues, Schedule } from '../../../kinds/batch/cron-job/schedule.js';
 
-const minuteMs = 60_000;
 /** February 29 can be eight years away, and a date such as February 30 never comes. */
 const searchLimitMs = 9 * 365 * 24 * 60 * minuteMs;
 

@@ -1,4 +1,5 @@
 // Validates a webhook's `clientConfig`, which has either an HTTPS URL or a Service reference.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { isParsableUrl } from '../../../apimachinery/webhook-url.js';
 import {
   type FieldValidator,
@@ -12,7 +13,7 @@ import { isSet } from '../../validation/field-accessors.js';
 import { between, stringWhere } from '../../validation/value-validators.js';
 
 const url: FieldValidator = (value, ctx) => {
-  const rawUrl = typeof value === 'string' ? value : '';
+  const rawUrl = stringOrEmpty(value);
   const formatHint = '; desired format: https://host[/path]';
   if (!isParsableUrl(rawUrl)) {
     ctx.required('', `url must be a valid URL: ${rawUrl}${formatHint}`);

@@ -1,5 +1,5 @@
 // Validates a Job's `podFailurePolicy` (KEP-3329) and `successPolicy` (KEP-3998).
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   type FieldValidator,
   objectValidator,
@@ -10,7 +10,6 @@ import {
   unique,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObject,
   getObjects,
   getInt,
@@ -29,7 +28,7 @@ interface JobScope {
 }
 
 const containerName: FieldValidator<JobScope> = (value, ctx) => {
-  if (!ctx.scope.containers.has(asString(value)))
+  if (!ctx.scope.containers.has(stringOrEmpty(value)))
     ctx.invalid(
       '',
       value,

@@ -1,5 +1,6 @@
 // Strategies for Event in core/v1 and events.k8s.io/v1. Legacy events are barely validated. New
 // ones must specify the reporting controller, action, reason and time.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import type { Kind } from '../../kind.js';
 import {
   createValidator,
@@ -71,7 +72,7 @@ const newEvent = objectValidator({
   eventTime: mustBeSet(),
   type: (type, ctx) => {
     if (type !== 'Normal' && type !== 'Warning')
-      ctx.invalid('', '', `has invalid value: ${typeof type === 'string' ? type : ''}`);
+      ctx.invalid('', '', `has invalid value: ${stringOrEmpty(type)}`);
   },
   deprecatedFirstTimestamp: reportAs('firstTimestamp', ifSet(mustBeUnset)),
   deprecatedLastTimestamp: reportAs('lastTimestamp', ifSet(mustBeUnset)),

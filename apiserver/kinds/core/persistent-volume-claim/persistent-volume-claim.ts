@@ -1,6 +1,11 @@
 // Strategy for PersistentVolumeClaim (PVC). The spec is immutable, except for resizing, changing
 // the VolumeAttributesClass, and setting `volumeName` and `storageClassName` once.
-import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import {
   compareQuantities,
   formatQuantity,
@@ -27,7 +32,6 @@ import {
   immutableFields,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObject,
   getOrCreateObject,
   isSet,
@@ -153,7 +157,7 @@ const checkExpansion: ObjectValidator = (status, ctx) => {
     if (ctx.isFull) return;
     if (resource !== 'storage' && !resource.includes('/'))
       ctx.unsupported(field, resource, ['storage']);
-    if (!expansionStates.includes(asString(state)))
+    if (!expansionStates.includes(stringOrEmpty(state)))
       ctx.unsupported(field, resource, expansionStates);
   }
   for (const [resource, quantity] of quantityEntries(getObject(status, 'allocatedResources')))

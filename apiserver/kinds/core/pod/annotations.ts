@@ -1,13 +1,17 @@
 // Validates well-known Pod annotations: mirror Pod, deletion cost, and the legacy seccomp and
 // AppArmor annotations, which must agree with the fields that replaced them.
 import { ownValue } from '../../../apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import {
   type FieldValidator,
   objectValidator,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { asString, getObject, getString, getStringMap } from '../../validation/field-accessors.js';
+import { getObject, getString, getStringMap } from '../../validation/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { format, stringWhere } from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';
@@ -39,7 +43,7 @@ const int32 = stringWhere(
 );
 
 const seccomp: FieldValidator = (value, ctx) => {
-  const profile = asString(value);
+  const profile = stringOrEmpty(value);
   if (['runtime/default', 'docker/default', 'unconfined'].includes(profile)) return;
   if (profile.startsWith(localhostProfilePrefix))
     descendingPath(profile.slice(localhostProfilePrefix.length), ctx);

@@ -1,6 +1,6 @@
 // Validates containers, init containers and ephemeral containers, including the uniqueness of their
 // names and host ports.
-import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
   reportAtList,
@@ -18,7 +18,6 @@ import {
   uniqueBy,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObjects,
   getBool,
   getInt,
@@ -75,7 +74,7 @@ const resizePolicy = objectValidator<PodScope>(
 
 /** Container names must be unique across all three lists. */
 const uniqueContainerName: FieldValidator<PodScope> = (value, ctx) => {
-  const name = asString(value);
+  const name = stringOrEmpty(value);
   const { containerNames } = ctx.scope;
   if (name !== '' && containerNames.has(name)) ctx.duplicate('', name);
   containerNames.add(name);

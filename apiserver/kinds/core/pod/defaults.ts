@@ -1,6 +1,11 @@
 // Defaults for Pods and Pod templates. Pod-only defaults (requests from limits, service links, host
 // ports) are separate, because they must not appear in a workload's template.
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+} from '../../../apimachinery/kube-object.js';
 import {
   defaultObject,
   defaults,
@@ -12,7 +17,6 @@ import {
   whenEmpty,
 } from '../../validation/defaults.js';
 import {
-  asString,
   getObject,
   getObjects,
   getBool,
@@ -42,7 +46,7 @@ const probe = defaults({
 const resourceDefaults = { limits: canonicalResourceList, requests: canonicalResourceList };
 
 const containers = eachLarge({
-  imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(asString(image))),
+  imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(stringOrEmpty(image))),
   terminationMessagePath: whenEmpty('/dev/termination-log'),
   terminationMessagePolicy: whenEmpty('File'),
   resources: defaultObject(resourceDefaults),

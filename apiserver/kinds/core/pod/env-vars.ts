@@ -1,5 +1,5 @@
 // Validates a container's `env` and `envFrom` entries.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   reportAtList,
   type FieldValidator,
@@ -8,7 +8,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
-import { asString, getObject, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, isSet, getString } from '../../validation/field-accessors.js';
 import { configMapKey, envVarName, subdomain } from '../../validation/value-validators.js';
 import { envVarDownwardRefs } from './downward-api.js';
 import { localPath } from './paths.js';
@@ -20,7 +20,7 @@ const keySelector = objectValidator({ name: subdomain, key: mustBeNonEmpty(confi
  * A `fileKeyRef` reads a file that an earlier container wrote, so the volume must be an emptyDir.
  */
 const emptyDirVolumeName: FieldValidator<PodScope> = (value, ctx) => {
-  const volume = ctx.scope.volumes.get(asString(value));
+  const volume = ctx.scope.volumes.get(stringOrEmpty(value));
   if (volume === undefined) ctx.notFound('', value);
   else if (!isSet(volume, 'emptyDir'))
     ctx.invalid('', value, 'referenced volume must be of type emptyDir');

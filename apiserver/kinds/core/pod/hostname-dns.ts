@@ -1,4 +1,5 @@
 // Validates a Pod's hostname, subdomain, host aliases and DNS configuration.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { isDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
 import {
   type FieldValidator,
@@ -10,7 +11,6 @@ import {
   type ObjectValidator,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObject,
   getBool,
   isSet,
@@ -57,11 +57,11 @@ const dnsConfig = objectValidator({
   searches: [
     atMostItems(maxSearchPaths, 'search paths'),
     listWhere(
-      (searches) => searches.map(asString).join(' ').length <= maxSearchListLength,
+      (searches) => searches.map(stringOrEmpty).join(' ').length <= maxSearchListLength,
       `must not have more than ${maxSearchListLength} characters (including spaces) in the search list`,
     ),
     list((value, ctx) => {
-      const search = asString(value);
+      const search = stringOrEmpty(value);
       if (search !== '.') searchDomain(search.endsWith('.') ? search.slice(0, -1) : search, ctx);
     }),
   ],

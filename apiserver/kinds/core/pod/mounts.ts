@@ -1,6 +1,6 @@
 // Validates a container's `volumeMounts` and `volumeDevices`. Both must refer to volumes of the
 // Pod, and they must not share a name or path.
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   reportAtList,
   type FieldValidator,
@@ -10,7 +10,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getObjects, getBool, getString, asString } from '../../validation/field-accessors.js';
+import { getObjects, getBool, getString } from '../../validation/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';
 import type { PodScope } from './validation-context.js';
@@ -35,7 +35,7 @@ const pathsByName = (list: readonly JsonObject[]): ReadonlyMap<string, string> =
   );
 
 const knownVolume: FieldValidator<PodScope> = (name, ctx) => {
-  if (!ctx.scope.volumes.has(asString(name))) ctx.notFound('', name ?? '');
+  if (!ctx.scope.volumes.has(stringOrEmpty(name))) ctx.notFound('', name ?? '');
 };
 
 const volumeMount = objectValidator<PodScope>(

@@ -1,6 +1,6 @@
 // Aggregates container resources, computes the QoS class, and defaults and validates Pod-level
 // `spec.resources` (KEP-2837).
-import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   addQuantities,
   compareQuantities,
@@ -16,7 +16,6 @@ import {
   type ObjectValidator,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObject,
   getObjects,
   isEmpty,
@@ -138,7 +137,7 @@ export function computeQosClass(spec: JsonObject): 'Guaranteed' | 'Burstable' | 
 }
 
 const podLevelName: FieldValidator = (value, ctx) => {
-  const name = asString(value);
+  const name = stringOrEmpty(value);
   if (!isPodLevelResource(name)) ctx.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
 };
 

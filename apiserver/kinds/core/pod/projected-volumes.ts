@@ -1,4 +1,5 @@
 // Validates projected volumes. Their sources share one directory, so paths must be unique.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { invalid } from '../../../apimachinery/validation/field-error.js';
 import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import {
@@ -11,13 +12,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import {
-  asString,
-  getObject,
-  getObjects,
-  isSet,
-  getString,
-} from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { signerName } from '../../validation/signer-name.js';
 import {
@@ -48,7 +43,7 @@ function reservePath(
 }
 
 const uniquePath: FieldValidator<ProjectionScope> = (value, ctx) => {
-  const path = asString(value);
+  const path = stringOrEmpty(value);
   reservePath(path, path, ctx);
 };
 

@@ -1,5 +1,6 @@
 // Validates the security contexts of a Pod and its containers: user and group IDs, profiles,
 // sysctls, and conflicting or OS-specific fields.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { noneOf } from '../../validation/union-validators.js';
 import {
   type FieldValidator,
@@ -15,7 +16,6 @@ import {
   unique,
 } from '../../validation/validators.js';
 import {
-  asString,
   getBool,
   isSet,
   getOptionalBool,
@@ -92,7 +92,7 @@ const hostSysctls = [
 ] as const;
 
 const notHostSysctl: FieldValidator<PodScope> = (value, ctx) => {
-  const name = asString(value).replaceAll('/', '.');
+  const name = stringOrEmpty(value).replaceAll('/', '.');
   for (const [field, prefixes] of hostSysctls) {
     const affectsHost =
       prefixes.some((prefix) => name.startsWith(prefix)) ||

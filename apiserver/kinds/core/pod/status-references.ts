@@ -1,6 +1,10 @@
 // Validates that the claims and resources in a Pod's status exist in its spec, and that the
 // reported user IDs are in range.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  stringOrEmpty,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import {
   type FieldValidator,
   ifAnySet,
@@ -13,13 +17,7 @@ import {
   unique,
 } from '../../validation/validators.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
-import {
-  asString,
-  getObject,
-  getObjects,
-  isSet,
-  getString,
-} from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
 import {
   between,
   maxBytes,
@@ -53,7 +51,7 @@ const itemsOf =
   };
 
 const knownClaim: FieldValidator<Named> = (value, ctx) => {
-  const name = asString(value);
+  const name = stringOrEmpty(value);
   if (!ctx.scope.has(name))
     ctx.invalid('', name, 'must match the name of an entry in `spec.resourceClaims`');
 };

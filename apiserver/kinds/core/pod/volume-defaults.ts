@@ -1,6 +1,6 @@
 // Defaults for a Pod's volumes. A volume without a source becomes an emptyDir.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { defaultObject, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
-import { asString } from '../../validation/field-accessors.js';
 import { canonicalQuantity, canonicalResourceList } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
@@ -48,7 +48,7 @@ export const volumeDefaults = defaults(
       }),
     }),
     image: defaults({
-      pullPolicy: whenEmpty(({ reference }) => defaultPullPolicy(asString(reference))),
+      pullPolicy: whenEmpty(({ reference }) => defaultPullPolicy(stringOrEmpty(reference))),
     }),
     ephemeral: defaults({
       volumeClaimTemplate: defaults({ metadata: {}, spec: pvcSpecDefaults }),

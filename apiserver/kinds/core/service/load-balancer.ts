@@ -1,5 +1,6 @@
 // Validates the load balancer fields of a Service, and the load balancer status of a Service or
 // Ingress.
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { parseIp } from '../../../apimachinery/ip.js';
 import { noneOf } from '../../validation/union-validators.js';
 import {
@@ -11,7 +12,6 @@ import {
   type ObjectValidator,
 } from '../../validation/validators.js';
 import {
-  asString,
   getObject,
   isEmpty,
   isSet,
@@ -32,7 +32,7 @@ import * as shape from './type-predicates.js';
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
 const sourceRange: FieldValidator = (value, ctx) => {
-  cidr(asString(value).trim(), ctx);
+  cidr(stringOrEmpty(value).trim(), ctx);
 };
 
 /** Validates the source ranges, from the field or from the legacy annotation. */

@@ -1,8 +1,8 @@
 // Rejects unspecified, loopback and link-local addresses, which must not receive Service traffic.
 import assert from 'node:assert/strict';
+import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { cidrRange, parseCidr, parseIp } from '../../../apimachinery/ip.js';
 import type { FieldValidator } from '../../validation/validators.js';
-import { asString } from '../../validation/field-accessors.js';
 
 const specialRanges = [
   ['127.0.0.0/8', '::1/128', 'may not be in the loopback range (127.0.0.0/8, ::1/128)'],
@@ -23,7 +23,7 @@ function parseRange(text: string): { readonly first: bigint; readonly last: bigi
 
 /** Validates an address of an Endpoints object or EndpointSlice, or an external IP. */
 export const nonSpecialIp: FieldValidator = (value, ctx) => {
-  const address = asString(value);
+  const address = stringOrEmpty(value);
   const parsed = parseIp(address);
   if (parsed === undefined) return;
   if (parsed.value === 0n) ctx.invalid('', address, `may not be unspecified (${address})`);

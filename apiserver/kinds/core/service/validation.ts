@@ -1,5 +1,5 @@
 // Validates Services and updates to them.
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
   objectValidator,
@@ -12,7 +12,6 @@ import {
   struct,
 } from '../../validation/validators.js';
 import {
-  asString,
   getInt,
   isEmpty,
   getOptionalString,
@@ -52,7 +51,7 @@ const externalName = objectValidator(
   },
   {
     externalName: (value, ctx) => {
-      dnsName(asString(value).replace(/\.$/, ''), ctx);
+      dnsName(stringOrEmpty(value).replace(/\.$/, ''), ctx);
     },
   },
 );

@@ -1,0 +1,17 @@
+// Drops `metadata.managedFields`, before an object is compared, logged or displayed.
+import { setKey } from './json/json.js';
+import { isJsonObject, type JsonObject } from './kube-object.js';
+
+/** Returns a shallow copy, or the value itself if it has no managedFields. */
+export function withoutManagedFields<T>(value: T): T {
+  // Safe because the shape is checked before use.
+  const metadata = (value as JsonObject | null | undefined)?.['metadata'];
+  if (!isJsonObject(metadata) || metadata['managedFields'] === undefined) return value;
+  // Deleting a field from a copy would make V8 store the copy as a hash table.
+  const others: JsonObject = {};
+  for (const name in metadata) {
+    const field = metadata[name];
+    if (name !== 'managedFields' && field !== undefined) setKey(others, name, field);
+  }
+  return { ...value, metadata: others };
+}
