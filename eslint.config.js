@@ -238,7 +238,7 @@ export const mayImport = {
   // The test helpers reach the cluster only through the public API.
   'apiserver/testing': ['apiserver/index', 'apiserver/server/keep-on-failure'],
   // The checks apply the server's own rules to the objects of a run.
-  'cli/try': ['apiserver', 'cli'],
+  'cli/try': ['apiserver', 'cli', 'runtime'],
   cli: [
     'cli/try',
     'apiserver/server',

@@ -6,7 +6,6 @@ import { stringifyJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   stringOrEmpty,
-  type Json,
   type JsonObject,
   type KubeObject,
 } from '../apimachinery/kube-object.js';

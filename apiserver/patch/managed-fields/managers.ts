@@ -7,7 +7,6 @@ import { equalJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   stringOrEmpty,
-  type Json,
   type JsonObject,
   type ManagedFieldsEntry,
 } from '../../apimachinery/kube-object.js';

@@ -5,7 +5,6 @@ import { internalError } from '../../apimachinery/api-error.js';
 import {
   isJsonObject,
   stringOrEmpty,
-  type Json,
   type JsonObject,
   type KubeObject,
   type ManagedFieldsEntry,
