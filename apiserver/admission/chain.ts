@@ -52,7 +52,7 @@ export interface AdmissionRequest {
    * admits a write based on another object adds `requireUnchanged(entry)`. If that object changes
    * before the commit, admission runs again.
    */
-  readonly guards: WritePrecondition[];
+  readonly preconditions: WritePrecondition[];
 }
 
 /** An admission plugin. `mutate` and `validate` throw an ApiError to reject the request. */
@@ -99,9 +99,9 @@ export class AdmissionChain {
   }
 
   mutate(request: AdmissionRequest): MaybePromise<void> {
-    const { guards, object } = request;
+    const { preconditions, object } = request;
     const managedFields = object?.metadata.managedFields;
-    const guardsBefore = guards.length;
+    const preconditionCount = preconditions.length;
     const reinvocation = new ReinvocationContext();
     const { mutating } = this.select(request);
     const runPass = (): MaybePromise<void> =>
@@ -109,7 +109,7 @@ export class AdmissionChain {
     const passes = andThen(runPass(), () => {
       if (!reinvocation.isChanged) return undefined;
       // Drop the preconditions of the first pass. The second pass adds those that still apply.
-      guards.length = guardsBefore;
+      preconditions.length = preconditionCount;
       return reinvocation.startSecondPass(object).then(runPass);
     });
     return andThen(passes, () => {

@@ -1,6 +1,6 @@
 // Listers that let admission plugins read objects from the watch caches, usually synchronously. A
 // cache miss is confirmed against the store. A plugin that admits a write based on such an object
-// must add a precondition for it to `AdmissionRequest.guards`.
+// must add a precondition for it to `AdmissionRequest.preconditions`.
 import assert from 'node:assert/strict';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
@@ -55,8 +55,8 @@ export function snapshotCache(
   namespace?: string,
 ): ListerSnapshot | Promise<ListerSnapshot> {
   const takeSnapshot = (): ListerSnapshot => {
-    const below = cacheKeyPrefix(cache, namespace);
-    return { entries: cache.all(namespace), unchanged: { below, revision: cache.revision } };
+    const prefix = cacheKeyPrefix(cache, namespace);
+    return { entries: cache.all(namespace), unchanged: { prefix, revision: cache.revision } };
   };
   return cache.ready({ type: 'any' })?.then(takeSnapshot) ?? takeSnapshot();
 }

@@ -18,7 +18,7 @@ import type {
   CrdState,
   Resource,
   SchemaName,
-  ResourceStorage,
+  StorageDescriptor,
   Subresource,
   Verb,
 } from '../kinds/resource.js';
@@ -202,7 +202,7 @@ function buildStorage(
   version: CrdVersion,
   storage: CrdVersion,
   { schema, types }: { readonly schema: SchemaName; readonly types: TypeRegistry },
-): ResourceStorage {
+): StorageDescriptor {
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
   const keepsVersion = definition.conversion !== undefined;

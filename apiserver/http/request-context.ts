@@ -125,7 +125,7 @@ export class RequestContext {
   ticket: Ticket | undefined;
   warnings: string[] = [];
   /** Details about the bearer token that authenticated the request. */
-  tokenNotes: TokenNotes | undefined;
+  authenticationAudit: TokenNotes | undefined;
   /** Undefined if the request is not audited. */
   record: AuditRecorder | undefined;
   /** Runs a resource request in place of `rest.handle`. It is set while the request log is on. */

@@ -2,7 +2,7 @@
 // (schemas/resources.json). Each kind defines one `Kind` and is registered in built-in-kinds.ts.
 // Omitted properties default to false or empty.
 import type { JsonObject } from '../apimachinery/kube-object.js';
-import type { Resource, ResourceStorage, Strategy } from './resource.js';
+import type { Resource, StorageDescriptor, Strategy } from './resource.js';
 
 /** Properties that are copied to the resource descriptor. They are documented in resource.ts. */
 type DescriptorFields = Pick<
@@ -20,7 +20,7 @@ type DescriptorFields = Pick<
 >;
 
 export interface Kind
-  extends Strategy, Partial<DescriptorFields>, Pick<ResourceStorage, 'conversion' | 'upgrade'> {
+  extends Strategy, Partial<DescriptorFields>, Pick<StorageDescriptor, 'conversion' | 'upgrade'> {
   /**
    * Field selector paths other than `metadata.name` and `metadata.namespace`. Each maps to its
    * value when unset, or to a function that reads it.

@@ -50,7 +50,7 @@ export interface Column {
  * Describes how a resource is stored: its key prefix, storage version and conversions. Keys end in
  * `<namespace>/<name>` or `<name>`.
  */
-export interface ResourceStorage {
+export interface StorageDescriptor {
   /**
    * The key prefix under /registry in the default layout. It is the plural name, such as
    * `services`.
@@ -156,7 +156,7 @@ export interface Resource {
   readonly scope: 'Namespaced' | 'Cluster';
   readonly verbs: readonly Verb[];
   readonly schema: SchemaName;
-  readonly storage: ResourceStorage;
+  readonly storage: StorageDescriptor;
   readonly subresources: Readonly<Record<string, Subresource>>;
   readonly columns: readonly Column[];
   /** Returns the conditions of an object's Table row, such as Completed for a finished Pod. */
@@ -207,7 +207,7 @@ export interface Allocation {
   readonly key: string;
   readonly value: JsonObject;
   /** The error to return if the client requested this value and another object owns it. */
-  readonly taken: FieldError;
+  readonly conflictError: FieldError;
 }
 
 export interface StrategyContext {
@@ -234,7 +234,7 @@ export interface AllocationContext extends StrategyContext {
   /** Lists the current objects of a cluster-scoped resource. */
   readonly stored: (group: string, plural: string) => Promise<readonly StoredEntry[]>;
   /** Preconditions that must still hold at commit for the allocation to be valid. */
-  readonly guards: WritePrecondition[];
+  readonly preconditions: WritePrecondition[];
 }
 
 /**
@@ -265,7 +265,7 @@ export interface Strategy {
     old: KubeObject | undefined,
     context: AllocationContext,
   ) => Promise<FieldError[]>;
-  readonly claims?: (object: KubeObject) => readonly Allocation[];
+  readonly allocations?: (object: KubeObject) => readonly Allocation[];
   /** Validates the object on create and on every update. */
   readonly validate?: (object: KubeObject) => FieldError[];
   /**
@@ -318,7 +318,7 @@ export interface Strategy {
   /** If false, a PUT must include a `resourceVersion`. The default is true. */
   readonly allowUnconditionalUpdate?: boolean;
   /** If true, `metadata.generation` always stays 1. */
-  readonly countsNothing?: boolean;
+  readonly hasFixedGeneration?: boolean;
   /** If true, updates never change the spec, so managed fields record no owner for it. */
   readonly hasImmutableSpec?: boolean;
   /** Metadata whose changes also increment the generation. */

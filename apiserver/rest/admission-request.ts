@@ -27,7 +27,7 @@ export class WriteAdmissionRequest implements AdmissionRequest {
   readonly warn: RestRequest['warn'];
   readonly annotate: RestRequest['annotate'];
   readonly id: string | undefined;
-  readonly guards: WritePrecondition[] = [];
+  readonly preconditions: WritePrecondition[] = [];
   readonly #write: WriteContext;
 
   /** `oldObject` is undefined for a create. */

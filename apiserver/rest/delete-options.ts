@@ -109,7 +109,11 @@ async function fromBody(request: RestRequest): Promise<RawOptions> {
     );
   }
   // Use kube-apiserver's kind and apiVersion, by which audit log consumers recognize the options.
-  request.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
+  request.auditRequestObject?.({
+    ...value,
+    kind: 'DeleteOptions',
+    apiVersion: 'meta.k8s.io/__internal',
+  });
   const grace = readField(value, 'gracePeriodSeconds', isInteger, 'int64');
   const preconditions = readField(value, 'preconditions', isJsonObject, 'object');
   return {

@@ -55,7 +55,7 @@ export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */
   readonly manager?: string;
   /** Preconditions and extra operations that are added to every write. */
-  readonly guards?: RestRequest['guards'];
+  readonly preconditions?: RestRequest['preconditions'];
   /** Receives every warning, in addition to the call's own `onWarning`. */
   readonly onAnyWarning?: (text: string) => void;
   readonly onRejectedWrite?: (request: RestRequest, error: unknown) => void;
@@ -76,7 +76,7 @@ interface RequestInput {
   readonly value?: Json;
   readonly valueBytes?: number;
   readonly contentType?: string;
-  readonly isInTurn?: boolean;
+  readonly skipLock?: boolean;
 }
 
 /** A list passes its selectors in `options`, and deleteCollection in `parameters`. */
@@ -89,7 +89,7 @@ class Client implements LocalClient {
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
   readonly #manager: string;
-  readonly #guards: RestRequest['guards'];
+  readonly #preconditions: RestRequest['preconditions'];
   readonly #returnsOnlyMetadata: boolean;
   readonly #onRejectedWrite: ClientOptions['onRejectedWrite'];
   readonly #onAnyWarning: ((text: string) => void) | undefined;
@@ -99,7 +99,7 @@ class Client implements LocalClient {
     user: UserInfo,
     {
       manager = user.name,
-      guards,
+      preconditions,
       onAnyWarning,
       onRejectedWrite,
       returnsOnlyMetadata = false,
@@ -109,7 +109,7 @@ class Client implements LocalClient {
     this.#handler = new RestHandler(deps);
     this.#user = user;
     this.#manager = manager;
-    this.#guards = guards;
+    this.#preconditions = preconditions;
     this.#onAnyWarning = onAnyWarning;
     this.#onRejectedWrite = onRejectedWrite;
     this.#returnsOnlyMetadata = returnsOnlyMetadata;
@@ -186,7 +186,7 @@ class Client implements LocalClient {
             options,
             value,
             valueBytes,
-            isInTurn: true,
+            skipLock: true,
           });
         } catch (error) {
           const isConflict = error instanceof ApiError && error.reason === 'Conflict';
@@ -312,7 +312,7 @@ class Client implements LocalClient {
   }
 
   #buildRequest(verb: Verb, target: Target, input: RequestInput): RestRequest {
-    const { options, parameters, value, valueBytes, contentType, isInTurn } = input;
+    const { options, parameters, value, valueBytes, contentType, skipLock } = input;
     const { signal = neverAborted, onWarning, ...queryOptions } = options;
     const onAnyWarning = this.#onAnyWarning;
     return {
@@ -326,8 +326,8 @@ class Client implements LocalClient {
       body: noBody,
       value,
       valueBytes,
-      guards: this.#guards,
-      isInTurn,
+      preconditions: this.#preconditions,
+      skipLock,
       signal,
       warn: (text) => {
         onWarning?.(text);

@@ -65,7 +65,7 @@ function* convertBody(
     fieldValidation,
   });
   yield;
-  request.noteBody?.(object);
+  request.auditRequestObject?.(object);
   return object;
 }
 

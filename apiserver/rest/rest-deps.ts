@@ -154,14 +154,14 @@ export function createWriteContext(
 }
 
 /**
- * The context for allocating cluster IPs and node ports. `guards` are the write's preconditions.
+ * The context for allocating cluster IPs and node ports. `preconditions` are the write's preconditions.
  */
 export const allocationContext = (
   { deps, context }: WriteContext,
-  guards: WritePrecondition[],
+  preconditions: WritePrecondition[],
 ): AllocationContext => ({
   ...context,
-  guards,
+  preconditions,
   stored: async (group, plural) => {
     const resource = deps.resources.find(group, 'v1', plural);
     if (resource === undefined) return [];
@@ -185,7 +185,7 @@ export function storageTarget(
   name: string,
   user?: UserInfo,
 ): StorageTarget {
-  const { claims } = resource.strategy;
+  const { allocations: claims } = resource.strategy;
   const { converter } = resource;
   const { root } = deps.layout;
   const key = deps.layout.key(resource, namespace, name);
@@ -228,7 +228,7 @@ async function allocated(
 
 function bitmapMirror(
   { store, layout }: RestDeps,
-  claims: NonNullable<Resource['strategy']['claims']>,
+  claims: NonNullable<Resource['strategy']['allocations']>,
 ): NonNullable<StorageTarget['mirrorClaims']> {
   const portsOf = (object: KubeObject | undefined): number[] =>
     (object === undefined ? [] : claims(object))

@@ -31,13 +31,13 @@ export interface RestRequest {
   /** The size of `value` in bytes, if known. */
   readonly valueBytes?: number | undefined;
   /** Preconditions and extra operations from an in-process caller, added to each write attempt. */
-  readonly guards?:
+  readonly preconditions?:
     | ((
         current?: KubeObject,
       ) => Promise<readonly WritePrecondition[]> | readonly WritePrecondition[])
     | undefined;
   /** Set when an in-process caller manages the object's lock itself (see storage/key-locks.ts). */
-  readonly isInTurn?: boolean | undefined;
+  readonly skipLock?: boolean | undefined;
   /** Returns objects in their storage version, for the caller to convert. */
   readonly isAsStored?: boolean | undefined;
   /** Aborts when the client disconnects or the deadline passes. */
@@ -49,7 +49,7 @@ export interface RestRequest {
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /** Records the decoded body for the audit log. The caller may mutate the value afterwards. */
-  readonly noteBody?: ((value: Json) => void) | undefined;
+  readonly auditRequestObject?: ((value: Json) => void) | undefined;
 }
 
 /**
@@ -75,13 +75,13 @@ export const withRequestChanges = (
   body: request.body,
   value: request.value,
   valueBytes: request.valueBytes,
-  guards: request.guards,
-  isInTurn: request.isInTurn,
+  preconditions: request.preconditions,
+  skipLock: request.skipLock,
   isAsStored: request.isAsStored,
   signal: request.signal,
   warn: request.warn,
   annotate: request.annotate,
-  noteBody: request.noteBody,
+  auditRequestObject: request.auditRequestObject,
   ...changes,
 });
 

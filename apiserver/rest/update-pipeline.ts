@@ -50,7 +50,7 @@ export interface UpdateRules {
   /** `applied`: managedFields are already up to date. `none`: the write changes no ownership. */
   readonly ownership: 'record' | 'applied' | 'none';
   /** If true, the generation is never incremented. */
-  readonly countsNothing?: boolean;
+  readonly hasFixedGeneration?: boolean;
 }
 
 export const mainRules: UpdateRules = {
@@ -125,7 +125,7 @@ export function updateObject(
     ratcheting: undefined,
   };
   return andThen(write.yielder.runStages(stages, attempt), () =>
-    guardedBy(admission.guards, outcomeOf(object, old)),
+    guardedBy(admission.preconditions, outcomeOf(object, old)),
   );
 }
 
@@ -155,7 +155,7 @@ function prepare({ write, object, old, rules, view }: UpdateAttempt): void {
   carry(object, old, 'creationTimestamp');
   rules.prepare?.(write, object, old);
   restoreStatusZeros(write, object);
-  if (rules.countsNothing !== true) updateGeneration(write, object, old, rules.isMain);
+  if (rules.hasFixedGeneration !== true) updateGeneration(write, object, old, rules.isMain);
 }
 
 const findStructuralErrors = ({ write, old }: UpdateAttempt, object: KubeObject): FieldError[] =>
@@ -309,7 +309,7 @@ function updateGeneration(
   old: KubeObject,
   isMain: boolean,
 ): void {
-  if (!resource.hasGeneration || resource.strategy.countsNothing === true) return;
+  if (!resource.hasGeneration || resource.strategy.hasFixedGeneration === true) return;
   const fields = new Set([...Object.keys(next), ...Object.keys(old)]);
   fields.delete('metadata');
   if (resource.isCustom !== true || resource.subresources['status'] !== undefined)

@@ -22,9 +22,9 @@ export interface WriteAttempt {
 /** Adds the caller's and the CRD's preconditions. Admission and allocation append to them. */
 export function addPreconditions({ write, old, admission }: WriteAttempt): MaybePromise<void> {
   const { deps, request, resource } = write;
-  if (request.guards === undefined && resource.definition === undefined) return undefined;
-  return andThen(request.guards?.(old) ?? [], (guards) => {
-    admission.guards.push(...guards, ...crdPreconditions(deps, resource));
+  if (request.preconditions === undefined && resource.definition === undefined) return undefined;
+  return andThen(request.preconditions?.(old) ?? [], (preconditions) => {
+    admission.preconditions.push(...preconditions, ...crdPreconditions(deps, resource));
   });
 }
 
@@ -45,7 +45,7 @@ export function allocate({ write, object, old, admission }: WriteAttempt): Maybe
   const errors = resource.strategy.allocate(
     object,
     old,
-    allocationContext(write, admission.guards),
+    allocationContext(write, admission.preconditions),
   );
   return andThen(errors, (found) => {
     throwIfInvalid(resource, object, found);

@@ -84,7 +84,7 @@ export async function updateBitmap(
   });
   return {
     ...requireUnchanged({ key, revision }),
-    also: [{ type: 'put', key: encodeKey(key), value: encodeKey(value) }],
+    extraOps: [{ type: 'put', key: encodeKey(key), value: encodeKey(value) }],
   };
 }
 
@@ -92,6 +92,6 @@ const maxAttempts = 16;
 
 const takenGuard = (key: string, port: number): WritePrecondition => ({
   ...requireUnchanged({ key, revision: 0 }),
-  lost: (_lost, times) =>
+  onFailure: (_lost, times) =>
     times < maxAttempts ? 'retry' : internalError(`node port ${port} is already allocated`),
 });

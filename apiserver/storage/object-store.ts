@@ -75,19 +75,19 @@ export interface StorageTarget {
 
 /**
  * Returns the quota usage update to commit with a change. `after` is undefined for a deletion, and
- * `guards` are the write's existing preconditions.
+ * `preconditions` are the write's existing preconditions.
  */
 export type UsageTracker = (
   before: KubeObject | undefined,
   after: KubeObject | undefined,
-  guards: readonly WritePrecondition[],
+  preconditions: readonly WritePrecondition[],
 ) => WritePrecondition | undefined | Promise<WritePrecondition | undefined>;
 
 /** Attaches preconditions to an outcome. */
 export const guardedBy = (
-  guards: readonly WritePrecondition[],
+  preconditions: readonly WritePrecondition[],
   { type, object }: Outcome,
-): Outcome => ({ type, object, guards }) as Outcome; // Safe because type and object come from one outcome.
+): Outcome => ({ type, object, preconditions }) as Outcome; // Safe because type and object come from one outcome.
 
 /** `attempt` counts from 0, and increases after a conflict on the object or a precondition. */
 export type ChangeFunction = (
@@ -98,7 +98,7 @@ export type ChangeFunction = (
 export interface WriteOptions {
   readonly dryRun: boolean;
   /** Skips the object's lock, because the caller holds it or would fail after waiting anyway. */
-  readonly isInTurn?: boolean | undefined;
+  readonly skipLock?: boolean | undefined;
   /** The request ID, for tracing. */
   readonly request?: string | undefined;
   /** The user who makes the write. */
@@ -159,13 +159,13 @@ export class ObjectStore {
   ): Promise<WriteResult> {
     const change: ChangeFunction = (current, attempt) => {
       if (current !== undefined) throw alreadyExists(target, target.name);
-      return andThen(make(attempt), ({ object, guards }): Outcome => ({
+      return andThen(make(attempt), ({ object, preconditions }): Outcome => ({
         type: 'put',
         object,
-        guards,
+        preconditions,
       }));
     };
-    const options = { dryRun, isInTurn: true, request, user };
+    const options = { dryRun, skipLock: true, request, user };
     return this.withLock((lock) => this.write({ target, change, options }, lock, undefined));
   }
 
@@ -176,7 +176,7 @@ export class ObjectStore {
   ): Promise<WriteResult> {
     return this.withLock(async (lock) => {
       const key = lockKeyOf(target);
-      if (options.isInTurn !== true && !options.dryRun && lock.isHeldByOthers(key))
+      if (options.skipLock !== true && !options.dryRun && lock.isHeldByOthers(key))
         await lock.acquire(key);
       const { found } = await this.fetchCurrent(target);
       return await this.write({ target, change, options }, lock, found);
@@ -211,12 +211,12 @@ export class ObjectStore {
       const value = valueOf(target, outcome);
       const stored = value instanceof Promise ? await value : value;
       const after = outcome.type === 'put' ? outcome.object : undefined;
-      const usage = target.trackUsage?.(current?.object, after, outcome.guards ?? []);
+      const usage = target.trackUsage?.(current?.object, after, outcome.preconditions ?? []);
       const also = usage instanceof Promise ? await usage : usage;
       // Queue behind waiting writers, or a fast writer that wins every race would starve them.
-      if (also?.line !== undefined && lock.isHeldByOthers(also.line)) {
-        const now = await this.afterOthers(target, lock, also.line);
-        const stale = (outcome.guards ?? []).filter((guard) => guard.renew !== undefined);
+      if (also?.lockKey !== undefined && lock.isHeldByOthers(also.lockKey)) {
+        const now = await this.afterOthers(target, lock, also.lockKey);
+        const stale = (outcome.preconditions ?? []).filter((guard) => guard.renew !== undefined);
         renewed =
           now?.revision === current?.revision ? await renew(outcome, stale, also) : undefined;
         current = now;
@@ -235,7 +235,7 @@ export class ObjectStore {
       // If the object itself has changed, the next attempt computes new preconditions.
       const isObjectSame = (rangeOf(result, 0)?.modRevision ?? 0) === (current?.revision ?? 0);
       const failure = isObjectSame
-        ? await mapStoreErrors(findFailedPreconditions(this.store, write.guards))
+        ? await mapStoreErrors(findFailedPreconditions(this.store, write.preconditions))
         : { losses: [], revision: result.revision };
       const { losses } = failure;
       if (losses.length > 0) {
@@ -283,8 +283,8 @@ export class ObjectStore {
     const lost = losses[0]?.lost[0];
     const hasWaited =
       lost === undefined
-        ? options.isInTurn !== true && (await lock.acquire(lockKeyOf(target)))
-        : await lock.acquire('key' in lost ? lost.key : lost.below);
+        ? options.skipLock !== true && (await lock.acquire(lockKeyOf(target)))
+        : await lock.acquire('key' in lost ? lost.key : lost.prefix);
     const { found, revision } = hasWaited
       ? await this.fetchCurrent(target)
       : { found: await toStored(target, rangeOf(result, 0)), revision: result.revision };
@@ -338,10 +338,10 @@ async function renew(
 ): Promise<Outcome | undefined> {
   const lost = new Set(stale);
   for (const guard of lost) if (guard !== usage && guard.renew === undefined) return undefined;
-  const guards: WritePrecondition[] = [];
-  for (const guard of outcome.guards ?? [])
-    guards.push(lost.has(guard) ? ((await guard.renew?.()) ?? guard) : guard);
-  return { ...outcome, guards };
+  const preconditions: WritePrecondition[] = [];
+  for (const guard of outcome.preconditions ?? [])
+    preconditions.push(lost.has(guard) ? ((await guard.renew?.()) ?? guard) : guard);
+  return { ...outcome, preconditions };
 }
 
 /** Turns a no-op update into a write if the stored version or encryption key is outdated. */
@@ -354,13 +354,13 @@ function rewriteIfOutdated(
     outcome.type !== 'unchanged' || outcome.object !== undefined || current === undefined;
   return isExplicit || (codec.isStoredForm(current.value) && !isStaleEncryption(current.value))
     ? outcome
-    : { type: 'put', object: current.object, guards: outcome.guards ?? [] };
+    : { type: 'put', object: current.object, preconditions: outcome.preconditions ?? [] };
 }
 
 interface Write {
   readonly outcome: Exclude<Outcome, { type: 'unchanged' }>;
   readonly value: Uint8Array;
-  readonly guards: readonly WritePrecondition[];
+  readonly preconditions: readonly WritePrecondition[];
   readonly txn: Txn;
 }
 
@@ -391,11 +391,11 @@ function planWrite(
   const { claims } = target;
   const held = current === undefined ? [] : (claims?.(current.object) ?? []);
   const desired = isPut ? (claims?.(outcome.object) ?? []) : [];
-  const guards = outcome.guards?.slice() ?? [];
-  if (claims !== undefined) guards.push(allocationPrecondition(target, held, desired));
-  for (const guard of others) if (guard !== undefined) guards.push(guard);
-  const txn = guardedTxn(write, current?.revision ?? 0, guards);
-  return { outcome, value, guards, txn };
+  const preconditions = outcome.preconditions?.slice() ?? [];
+  if (claims !== undefined) preconditions.push(allocationPrecondition(target, held, desired));
+  for (const guard of others) if (guard !== undefined) preconditions.push(guard);
+  const txn = guardedTxn(write, current?.revision ?? 0, preconditions);
+  return { outcome, value, preconditions, txn };
 }
 
 /** Converts the stored value back, so that the response matches a read, including its defaults. */
@@ -412,7 +412,7 @@ const withRequestId = (request: string | undefined, txn: Txn): Txn =>
 
 function throwUnlessRetryable(losses: readonly FailedPrecondition[], times: number): void {
   for (const { guard, lost } of losses) {
-    const verdict = guard.lost(lost, times);
+    const verdict = guard.onFailure(lost, times);
     if (verdict !== 'retry') throw verdict;
   }
 }

@@ -20,9 +20,9 @@ export interface KeyCondition {
   readonly revision: number;
 }
 
-/** No key that begins with `below` was written after `revision`. Deletions do not count. */
+/** No key that begins with `prefix` was written after `revision`. Deletions do not count. */
 export interface RangeCondition {
-  readonly below: string;
+  readonly prefix: string;
   readonly revision: number;
 }
 
@@ -31,13 +31,13 @@ export type Condition = KeyCondition | RangeCondition;
 export interface WritePrecondition {
   readonly conditions: readonly Condition[];
   /** Writes to other keys that commit together with the object. */
-  readonly also: readonly Op[];
+  readonly extraOps: readonly Op[];
   /** Decides whether to retry, given the failed conditions and the number of failures so far. */
-  readonly lost: (lost: readonly Condition[], times: number) => 'retry' | ApiError;
+  readonly onFailure: (lost: readonly Condition[], times: number) => 'retry' | ApiError;
   /**
-   * The lock key for the keys in `also`. While writers are queued on it, new ones must queue too.
+   * The lock key for the keys in `extraOps`. While writers are queued on it, new ones must queue too.
    */
-  readonly line?: string | undefined;
+  readonly lockKey?: string | undefined;
   /**
    * Recomputes this precondition alone when the rest of the write is still valid. Throws to reject.
    */
@@ -46,23 +46,23 @@ export interface WritePrecondition {
 
 export interface GuardedWrite {
   readonly object: KubeObject;
-  readonly guards: readonly WritePrecondition[];
+  readonly preconditions: readonly WritePrecondition[];
 }
 
-export const retry: WritePrecondition['lost'] = () => 'retry';
+export const retry: WritePrecondition['onFailure'] = () => 'retry';
 
 /** Requires that the inputs of a decision are unchanged, and retries the write otherwise. */
 export const requireUnchanged = (...conditions: readonly Condition[]): WritePrecondition => ({
   conditions,
-  also: [],
-  lost: retry,
+  extraOps: [],
+  onFailure: retry,
 });
 
 /** An allocation, such as a cluster IP or a node port, as the store needs it. */
 export interface HeldClaim {
   readonly key: string;
   readonly value: JsonObject;
-  readonly taken: FieldError;
+  readonly conflictError: FieldError;
 }
 
 /** The number of allocation conflicts after which the error is returned to the client. */
@@ -82,14 +82,14 @@ export function allocationPrecondition(
   const released = held.filter(({ key }) => !desiredKeys.has(key));
   return {
     conditions: [...fresh.keys()].map((key) => ({ key, revision: 0 })),
-    also: [
+    extraOps: [
       ...[...fresh.values()].map(({ key, value }) => putOf(key, value)),
       ...released.map(({ key }): Op => ({ type: 'delete', key: encodeKey(key) })),
     ],
-    lost: (lost, times) => {
+    onFailure: (lost, times) => {
       if (times < maxClaimAttempts) return 'retry';
       const taken = lost.flatMap((condition) =>
-        'key' in condition ? (fresh.get(condition.key)?.taken ?? []) : [],
+        'key' in condition ? (fresh.get(condition.key)?.conflictError ?? []) : [],
       );
       return invalidObject(owner, owner.name, taken);
     },
@@ -109,14 +109,14 @@ const putOf = (key: string, value: JsonObject): Op => ({
 export function guardedTxn(
   write: Op & { readonly key: Uint8Array },
   revision: number,
-  guards: readonly WritePrecondition[],
+  preconditions: readonly WritePrecondition[],
 ): Txn {
   const { key } = write;
   const compare: Compare[] = [{ key, target: 'mod', result: 'equal', number: revision }];
   const success: Op[] = [write];
-  for (const { conditions, also } of guards) {
+  for (const { conditions, extraOps } of preconditions) {
     for (const condition of conditions) compare.push(toCompare(condition));
-    for (const op of also) success.push(op);
+    for (const op of extraOps) success.push(op);
   }
   return { compare, success, failure: [{ type: 'range', key }] };
 }
@@ -125,7 +125,7 @@ function toCompare(condition: Condition): Compare {
   const { revision } = condition;
   if ('key' in condition)
     return { key: encodeKey(condition.key), target: 'mod', result: 'equal', number: revision };
-  const key = encodeKey(condition.below);
+  const key = encodeKey(condition.prefix);
   return { key, end: prefixEnd(key), target: 'mod', result: 'less', number: revision + 1 };
 }
 
@@ -155,12 +155,12 @@ export interface PreconditionFailure {
  */
 export async function findFailedPreconditions(
   store: Pick<KeyValueStore, 'txn'>,
-  guards: readonly WritePrecondition[],
+  preconditions: readonly WritePrecondition[],
 ): Promise<PreconditionFailure> {
-  const success = guards.flatMap(({ conditions }) => conditions.map(toProbe));
+  const success = preconditions.flatMap(({ conditions }) => conditions.map(toProbe));
   const { responses, revision } = await store.txn({ compare: [], success, failure: [] });
   let at = 0;
-  const losses = guards
+  const losses = preconditions
     .map((guard) => ({
       guard,
       lost: guard.conditions.filter((condition) => {

@@ -18,13 +18,13 @@ export type Outcome =
   | {
       readonly type: 'put' | 'delete';
       readonly object: KubeObject;
-      readonly guards?: readonly WritePrecondition[];
+      readonly preconditions?: readonly WritePrecondition[];
     }
-  /** `guards` apply if the object is rewritten anyway, to update its storage version. */
+  /** `preconditions` apply if the object is rewritten anyway, to update its storage version. */
   | {
       readonly type: 'unchanged';
       readonly object?: KubeObject;
-      readonly guards?: readonly WritePrecondition[];
+      readonly preconditions?: readonly WritePrecondition[];
     };
 
 export interface WriteResult {

@@ -10,7 +10,7 @@ import { patchType, readPatch } from '../rest/verbs/patch.js';
 import { Fault, type Release } from './fault.js';
 import { FaultyWatch } from './faulty-watch.js';
 import { isAfterCommit } from './parse.js';
-import { isDryRun, isStored, noteBody, type LoggedRequest } from './request-log.js';
+import { isDryRun, isStored, recordBody, type LoggedRequest } from './request-log.js';
 import type { FaultAction, FaultRule, RequestRecord } from './types.js';
 
 export class FaultSet {
@@ -165,12 +165,12 @@ function appliesBefore(action: FaultAction, request: RestRequest): boolean {
 /** Decodes the body ahead of the handler, because rules match on its name and preconditions. */
 async function readBodyEarly({ request, record }: LoggedRequest): Promise<void> {
   if (request.body.length === 0) return;
-  const silent = withRequestChanges(request, { noteBody: undefined });
+  const silent = withRequestChanges(request, { auditRequestObject: undefined });
   try {
     const { value }: { value: Json } = await (request.verb === 'patch'
       ? readPatch(silent, patchType(request, request.resource.isCustom !== true))
       : decodeCall(silent, request.resource.kind));
-    noteBody(record, value);
+    recordBody(record, value);
   } catch (error) {
     // The handler reports an invalid body.
     if (!(error instanceof ApiError)) throw error;

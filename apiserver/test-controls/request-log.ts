@@ -133,7 +133,7 @@ export class RequestLog {
       reason: error.reason,
       message: error.message.slice(0, maxMessageLength),
     };
-    noteBody(record, value);
+    recordBody(record, value);
     this.#add(record);
   };
 
@@ -226,15 +226,15 @@ function observed(request: RestRequest, record: MutableRecord): RestRequest {
   record.hasPrecondition = false;
   if (query.has('dryRun')) dryRuns.add(record);
   return withRequestChanges(request, {
-    noteBody: (body) => {
-      noteBody(record, body);
-      request.noteBody?.(body);
+    auditRequestObject: (body) => {
+      recordBody(record, body);
+      request.auditRequestObject?.(body);
     },
   });
 }
 
 /** Records what rules and reports need from the decoded body of a write. */
-export function noteBody(record: MutableRecord, body: Json): void {
+export function recordBody(record: MutableRecord, body: Json): void {
   if (Array.isArray(body)) {
     record.hasPrecondition = body.some(
       (step) => isJsonObject(step) && step['path'] === '/metadata/resourceVersion',

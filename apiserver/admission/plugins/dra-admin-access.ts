@@ -32,7 +32,7 @@ export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
           `admin access to devices requires the \`${label}: true\` label on the containing namespace`,
         ),
       ]);
-    request.guards.push(requireUnchanged(entry));
+    request.preconditions.push(requireUnchanged(entry));
   },
 });
 

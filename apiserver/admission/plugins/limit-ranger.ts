@@ -47,7 +47,7 @@ export function limitRanger(listObjects: EntryLister): AdmissionPlugin {
       ),
     validate: (request) =>
       withRanges(request, ({ entries, unchanged }, object) => {
-        request.guards.push(requireUnchanged(unchanged));
+        request.preconditions.push(requireUnchanged(unchanged));
         if (entries.length === 0) return undefined;
         return forEachRange(entries, object, (limits) => {
           check(request, limits);

@@ -39,11 +39,11 @@ function admitInto(
   namespace: string,
   entry: CacheEntry | undefined,
 ): void {
-  const { operation, resource, guards } = request;
+  const { operation, resource, preconditions } = request;
   if (entry === undefined) throw notFound(namespaces, namespace);
   if (operation !== 'CREATE') return;
   if (entry.fields['status.phase'] !== 'Terminating') {
-    guards.push(requireUnchanged(entry));
+    preconditions.push(requireUnchanged(entry));
     return;
   }
   throw forbidden(

@@ -22,7 +22,7 @@ export const persistentVolumeClaimResize = (getEntry: EntryGetter): AdmissionPlu
       getString(pvc, 'spec', 'storageClassName');
     const storageClass = name === '' ? undefined : await getEntry(storageClasses, name);
     if (storageClass !== undefined && getBool(storageClass.read(), 'allowVolumeExpansion')) {
-      request.guards.push(requireUnchanged(storageClass));
+      request.preconditions.push(requireUnchanged(storageClass));
       return;
     }
     throw forbidden(

@@ -95,7 +95,7 @@ async function applyNamedClass(
 ): Promise<void> {
   const entry = await getEntry(priorityClasses, name);
   if (entry === undefined) deny(request, `no PriorityClass with name ${name} was found`);
-  request.guards.push(requireUnchanged(entry));
+  request.preconditions.push(requireUnchanged(entry));
   applyPriority(request, spec, readClass(entry));
 }
 
@@ -148,7 +148,7 @@ async function requireSingleDefault(
       `PriorityClass ${other.name} is already marked as default. Only one default can exist`,
     );
   // Prevents two concurrent writes from both creating a global default.
-  request.guards.push(requireUnchanged(condition));
+  request.preconditions.push(requireUnchanged(condition));
 }
 
 function deny(request: AdmissionRequest, message: string): never {

@@ -48,7 +48,7 @@ async function applyRuntimeClass(
 ): Promise<void> {
   const entry = await getEntry(runtimeClasses, name);
   if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
-  request.guards.push(requireUnchanged(entry));
+  request.preconditions.push(requireUnchanged(entry));
   const found = entry.parse();
   applyOverhead(request, spec, getObject(found, 'overhead'));
   const scheduling = getObject(found, 'scheduling');

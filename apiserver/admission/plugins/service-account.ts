@@ -43,7 +43,7 @@ function getServiceAccount(
   spec: JsonObject,
   waits = 0,
 ): MaybePromise<KubeObject> {
-  const { namespace = '', guards } = request;
+  const { namespace = '', preconditions } = request;
   const name = getString(spec, 'serviceAccountName');
   if (name === '')
     throw admissionForbidden(
@@ -54,8 +54,8 @@ function getServiceAccount(
   return andThen(getEntry(serviceAccounts, path), (entry) => {
     if (entry !== undefined) {
       // Both admission phases read the ServiceAccount, and one precondition is enough.
-      if (!guards.some(({ conditions }) => conditions[0] === entry))
-        guards.push(requireUnchanged(entry));
+      if (!preconditions.some(({ conditions }) => conditions[0] === entry))
+        preconditions.push(requireUnchanged(entry));
       if (entry.sizeBytes <= largeObjectBytes) return readAccount(entry);
       return yieldForLargeObject(request, entry.sizeBytes).then(() => entry.read());
     }

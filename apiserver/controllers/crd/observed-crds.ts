@@ -18,4 +18,4 @@ export interface ObservedCrds {
 export const noNewerCrds = (
   { layout }: RestDeps,
   { resource, revision }: ObservedCrds,
-): RangeCondition => ({ below: layout.prefix(resource), revision: revision() });
+): RangeCondition => ({ prefix: layout.prefix(resource), revision: revision() });

@@ -21,8 +21,8 @@ import {
 export const controllerClient = (
   deps: RestDeps,
   name: string,
-  preconditions?: RestRequest['guards'],
-): LocalClient => localClient(deps, controllerUser(name), { manager: name, guards: preconditions });
+  preconditions?: RestRequest['preconditions'],
+): LocalClient => localClient(deps, controllerUser(name), { manager: name, preconditions });
 
 export const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -35,8 +35,8 @@ export const controllerUser = (name: string): UserInfo => ({
 export const loopbackClient = (
   deps: RestDeps,
   name: string,
-  preconditions?: RestRequest['guards'],
-): LocalClient => localClient(deps, apiServer, { manager: name, guards: preconditions });
+  preconditions?: RestRequest['preconditions'],
+): LocalClient => localClient(deps, apiServer, { manager: name, preconditions });
 
 /** Identifies one object for a controller and its client. */
 export interface ObjectRef {
@@ -70,7 +70,7 @@ export const whileUnchanged = (
   seen: Condition,
 ): WritePrecondition => ({
   ...requireUnchanged(seen),
-  lost: () => conflict(resource, name, staleObject),
+  onFailure: () => conflict(resource, name, staleObject),
 });
 
 /**

@@ -45,7 +45,7 @@ async function runAudited(
   try {
     const notes = {
       annotate: record.annotate.bind(record),
-      noteBody: record.recordRequest.bind(record),
+      auditRequestObject: record.recordRequest.bind(record),
     };
     const reply = await work(withRequestChanges(request, notes));
     recordReply(record, reply, request);

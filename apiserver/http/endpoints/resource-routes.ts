@@ -250,7 +250,7 @@ class HttpRestRequest implements RestRequest {
     );
   }
 
-  get noteBody(): RestRequest['noteBody'] {
+  get auditRequestObject(): RestRequest['auditRequestObject'] {
     const { record } = this.#context;
     return (
       record &&

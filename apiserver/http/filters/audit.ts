@@ -54,7 +54,7 @@ function begin(log: AuditLog, context: RequestContext): void {
   if (auditing.level === 'None') return;
   const record = new AuditRecord(auditing, info);
   context.record = record;
-  for (const [key, value] of Object.entries(context.tokenNotes?.annotations ?? {}))
+  for (const [key, value] of Object.entries(context.authenticationAudit?.annotations ?? {}))
     record.annotate(key, value);
   const write = (stage: AuditStage): void => {
     if (!auditing.omitted.includes(stage)) log.write(record.toLine(context, stage, log));

@@ -26,7 +26,7 @@ export const authenticate =
 function applyIdentity(context: RequestContext, identity: Identity, mode: AnonymousMode): void {
   if (identity.type === 'user') {
     context.user = identity.user;
-    context.tokenNotes = identity.notes;
+    context.authenticationAudit = identity.notes;
     for (const message of identity.notes?.warnings ?? []) warn(context, message);
     return;
   }

@@ -77,7 +77,7 @@ export const priorityClass: Kind = {
   }),
   validateCreate: createValidator(checkPriority),
   validateUpdate: createUpdateValidator(checkValueUnchanged, immutableFields('preemptionPolicy')),
-  countsNothing: true,
+  hasFixedGeneration: true,
   undeletableReason: (name) =>
     Object.hasOwn(systemClasses, name)
       ? 'this is a system priority class and cannot be deleted'

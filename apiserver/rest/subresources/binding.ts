@@ -44,7 +44,7 @@ const rules: UpdateRules = {
   validate: () => [],
   isMain: false,
   ownership: 'none',
-  countsNothing: true,
+  hasFixedGeneration: true,
 };
 
 export async function bindPod(deps: RestDeps, request: RestRequest): Promise<RestReply> {

@@ -148,7 +148,7 @@ async function admit(deps: RestDeps, request: RestRequest): Promise<KubeObject> 
     annotate,
     signal,
     id,
-    guards: [],
+    preconditions: [],
   };
   await deps.admission.mutate(attributes);
   await deps.admission.validate(attributes);

@@ -44,7 +44,7 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
   const requested = await deletionOf(request, eviction);
   const options = { ...requested, isDryRun: requested.isDryRun || parameters.isDryRun };
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
-  const guards = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
+  const preconditions = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
     pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(deps, request, pod);
   const asked = {
     operation: 'CREATE' as const,
@@ -54,7 +54,7 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
     options: () => toAdmissionOptions('CreateOptions', request.query),
   };
   const removal = { namespace, name, options, onMarked: note, admissionOverrides: asked };
-  await removeObject(deps, withRequestChanges(request, { guards }), removal);
+  await removeObject(deps, withRequestChanges(request, { preconditions }), removal);
   return {
     type: 'status',
     code: 201,
@@ -109,8 +109,8 @@ async function spendBudget(
   const cache = cacheOf(deps, budgets);
   await cache.ready({ type: 'fresh' });
   // A PDB that is created or changed concurrently may match the Pod.
-  const below = deps.layout.prefix(budgets, request.namespace);
-  const asSeen: Condition = { below, revision: cache.revision };
+  const prefix = deps.layout.prefix(budgets, request.namespace);
+  const asSeen: Condition = { prefix, revision: cache.revision };
   const [entry, another] = await findMatchingBudgets(cache.all(request.namespace), pod);
   if (entry === undefined) return [requireUnchanged(asSeen)];
   if (another !== undefined) {
@@ -126,7 +126,7 @@ async function spendBudget(
   if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
   decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(deps)));
   const value = cache.kind.codec.encode(budget);
-  return [{ ...precondition, also: [{ type: 'put', key: encodeKey(key), value }] }];
+  return [{ ...precondition, extraOps: [{ type: 'put', key: encodeKey(key), value }] }];
 }
 
 /** Caches each PDB's selector, because parsing thousands of PDBs takes tens of milliseconds. */

@@ -113,7 +113,7 @@ async function change(
     },
     {
       dryRun: write.parameters.isDryRun,
-      isInTurn: request.isInTurn,
+      skipLock: request.skipLock,
       request: request.id,
       user: request.user.name,
     },

@@ -80,7 +80,7 @@ const admissionOf = (
   warn,
   signal,
   id,
-  guards: [],
+  preconditions: [],
   options: () => toAdmissionOptions('CreateOptions', query),
 });
 

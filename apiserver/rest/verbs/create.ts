@@ -175,7 +175,7 @@ function prepare(
   };
   return andThen(write.yielder.runStages(stages, attempt), () => ({
     object,
-    guards: admission.guards,
+    preconditions: admission.preconditions,
   }));
 }
 

@@ -64,7 +64,7 @@ export async function removeObject(
     target,
     async (current) => {
       if (current === undefined) throw notFound(resource, name);
-      const guards = [...((await request.guards?.(current.object)) ?? [])];
+      const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
       const admitted = {
         operation: 'DELETE' as const,
         resource,
@@ -80,7 +80,7 @@ export async function removeObject(
         annotate: request.annotate,
         signal: request.signal,
         id: request.id,
-        guards,
+        preconditions,
         ...admissionOverrides,
       };
       await deps.admission.mutate(admitted);
@@ -94,7 +94,10 @@ export async function removeObject(
       if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
       await yielder.next();
       const isKept = outcome.type === 'put';
-      return guardedBy(isKept ? [...guards, ...crdPreconditions(deps, resource)] : guards, outcome);
+      return guardedBy(
+        isKept ? [...preconditions, ...crdPreconditions(deps, resource)] : preconditions,
+        outcome,
+      );
     },
     { dryRun: options.isDryRun, request: request.id, user: request.user.name },
   );

@@ -64,7 +64,7 @@ export interface ReadPatch {
 
 export const readPatch = (request: RestRequest, type: PatchType): MaybePromise<ReadPatch> =>
   andThen(decodePatch(request, type), (read) => {
-    request.noteBody?.(read.value);
+    request.auditRequestObject?.(read.value);
     return read;
   });
 

@@ -24,7 +24,7 @@ export async function update(
   const hasResourceVersion = !['', '0'].includes(object.metadata.resourceVersion ?? '');
   const options = {
     dryRun: parameters.isDryRun,
-    isInTurn: hasResourceVersion || request.isInTurn,
+    skipLock: hasResourceVersion || request.skipLock,
     request: request.id,
     user: request.user.name,
   };
@@ -35,7 +35,7 @@ export async function update(
   }
   // With a resourceVersion, a lost race is final, unless it was over an allocation or the CRD.
   const hasOtherPreconditions =
-    resource.strategy.claims !== undefined || resource.definition !== undefined;
+    resource.strategy.allocations !== undefined || resource.definition !== undefined;
   const isSingleAttempt = hasResourceVersion && !hasOtherPreconditions;
   const written = await deps.objects.update(
     target,

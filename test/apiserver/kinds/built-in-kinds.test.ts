@@ -236,7 +236,7 @@ describe('malformed input', () => {
           } catch (error) {
             expect(error).toBeInstanceOf(ApiError);
           }
-          strategy.claims?.(object);
+          strategy.allocations?.(object);
           strategy.warnings?.(object, undefined);
           strategy.prepareForUpdate?.(object, old, contextOf());
           errors.push(...(strategy.validateUpdate?.(object, old) ?? []));

@@ -179,7 +179,7 @@ describe('a Service with 2,000 node ports', () => {
     }));
     const claims = serviceAllocations(object('Service', { spec: { type: 'NodePort', ports } }));
     expect(claims).toHaveLength(2_000);
-    expect(claims[1_999]?.taken.field).toBe('spec.ports[1999].nodePort');
+    expect(claims[1_999]?.conflictError.field).toBe('spec.ports[1999].nodePort');
     expect(reads).toBeLessThan(10 * ports.length);
   });
 });

@@ -29,7 +29,7 @@ export function contextOf(
     user: 'admin',
     listAllocated: (prefix) => Promise.resolve(new Set(taken[prefix] ?? [])),
     stored: () => Promise.resolve([]),
-    guards: [],
+    preconditions: [],
   };
 }
 

@@ -78,13 +78,13 @@ export function podNodeSelector(
 }
 
 async function getNamespaceSelector(
-  { namespace = '', guards }: AdmissionRequest,
+  { namespace = '', preconditions }: AdmissionRequest,
   getEntry: EntryGetter,
   clusterDefault: Labels = {},
 ): Promise<Labels> {
   const entry = await getEntry(namespaces, namespace);
   if (entry === undefined) throw notFound(namespaces, namespace);
-  guards.push(requireUnchanged(entry));
+  preconditions.push(requireUnchanged(entry));
   const raw = entry.metadata.annotations?.[annotation];
   if (raw === undefined) return clusterDefault;
   try {

@@ -51,11 +51,11 @@ export function podTolerationRestriction(
   };
   const getNamespaceSettings = async ({
     namespace = '',
-    guards,
+    preconditions,
   }: AdmissionRequest): Promise<TolerationSettings> => {
     const entry = await getEntry(namespaces, namespace);
     if (entry === undefined) throw notFound(namespaces, namespace);
-    guards.push(requireUnchanged(entry));
+    preconditions.push(requireUnchanged(entry));
     try {
       return readNamespaceSettings(entry);
     } catch (error) {

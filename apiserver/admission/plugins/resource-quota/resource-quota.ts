@@ -29,8 +29,8 @@ export function resourceQuota(
     validate: (request) => {
       const evaluator = getQuotaEvaluator(request.resource);
       if (evaluator === undefined || !isChecked(request, evaluator)) return undefined;
-      return andThen(checkQuotas(request, evaluator, { listObjects, limited }), (guard) => {
-        request.guards.push(guard);
+      return andThen(checkQuotas(request, evaluator, { listObjects, limited }), (precondition) => {
+        request.preconditions.push(precondition);
       });
     },
   };

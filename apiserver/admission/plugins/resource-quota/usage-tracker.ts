@@ -38,9 +38,9 @@ export function createUsageTracker(
 ): UsageTracker | undefined {
   const evaluator = getQuotaEvaluator(resource);
   if (evaluator === undefined || namespace === undefined) return undefined;
-  return (before, after, guards) => {
+  return (before, after, preconditions) => {
     if (before !== undefined && after !== undefined && !evaluator.changes) return undefined;
-    if (guards.some(isWithoutQuotas)) return undefined;
+    if (preconditions.some(isWithoutQuotas)) return undefined;
     const { group, version, plural } = resourceQuotas;
     const quotas = resources.find(group, version, plural);
     if (quotas === undefined) return undefined;
@@ -84,14 +84,14 @@ export const quotaPrecondition = (
   renew: NonNullable<WritePrecondition['renew']>,
 ): QuotaPrecondition => ({
   conditions: [condition],
-  also: [],
-  lost: retry,
+  extraOps: [],
+  onFailure: retry,
   renew,
   isWithoutQuotas,
 });
 
-const isWithoutQuotas = (guard: WritePrecondition): boolean =>
-  'isWithoutQuotas' in guard && guard.isWithoutQuotas === true;
+const isWithoutQuotas = (precondition: WritePrecondition): boolean =>
+  'isWithoutQuotas' in precondition && precondition.isWithoutQuotas === true;
 
 interface Write {
   readonly evaluator: QuotaEvaluator;
@@ -111,8 +111,8 @@ function buildUsageUpdates(
   { entries, unchanged: condition }: ListerSnapshot,
   write: Write,
 ): WritePrecondition {
-  const guard = requireUnchanged(condition);
-  if (entries.length === 0) return guard;
+  const precondition = requireUnchanged(condition);
+  if (entries.length === 0) return precondition;
   const also = entries
     // A quota may count quotas, and a transaction cannot write the same key twice.
     .filter((entry) => entry.key !== write.key)
@@ -120,8 +120,13 @@ function buildUsageUpdates(
     .slice(0, maxQuotaUpdates);
   // Require each quota's revision, so that the update cannot recreate a deleted quota.
   const revisions = also.map(({ key, revision }) => ({ key, revision }));
-  const line = also.length === 0 ? undefined : condition.below;
-  return { ...guard, conditions: [condition, ...revisions], also: also.map(({ op }) => op), line };
+  const lockKey = also.length === 0 ? undefined : condition.prefix;
+  return {
+    ...precondition,
+    conditions: [condition, ...revisions],
+    extraOps: also.map(({ op }) => op),
+    lockKey,
+  };
 }
 
 interface QuotaUpdate {

@@ -254,7 +254,11 @@ function addressAllocation(service: KubeObject, address: string, all: string[]):
       },
       spec: { parentRef: { group: '', resource: 'services', namespace, name: serviceName } },
     },
-    taken: invalid('spec.clusterIPs', all, `failed to allocate IP ${address}: ${ipTakenMessage}`),
+    conflictError: invalid(
+      'spec.clusterIPs',
+      all,
+      `failed to allocate IP ${address}: ${ipTakenMessage}`,
+    ),
   };
 }
 
@@ -271,7 +275,7 @@ function portAllocations(service: KubeObject, spec: JsonObject): Allocation[] {
   return Array.from(fields, ([port, field]) => ({
     key: nodePortKeyPrefix + String(port),
     value: { service: { namespace, name, uid } },
-    taken: invalid(field, port, portTakenMessage),
+    conflictError: invalid(field, port, portTakenMessage),
   }));
 }
 

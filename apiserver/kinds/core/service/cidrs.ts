@@ -21,7 +21,7 @@ export interface AllocatableRange {
  * exists yet.
  */
 export async function listAllocatableRanges(
-  { stored, guards }: AllocationContext,
+  { stored, preconditions }: AllocationContext,
   configured: readonly AddressRange[],
 ): Promise<readonly AllocatableRange[]> {
   const entries = await stored('networking.k8s.io', 'servicecidrs');
@@ -33,7 +33,7 @@ export async function listAllocatableRanges(
       getStrings(entry.parse(), 'spec', 'cidrs').map((cidr) => ({
         range: new AddressRange(cidr),
         use: () => {
-          guards.push(requireUnchanged({ key: entry.key, revision: entry.revision }));
+          preconditions.push(requireUnchanged({ key: entry.key, revision: entry.revision }));
         },
       })),
     );

@@ -35,7 +35,7 @@ export function createServiceKind(config: ServiceKindOptions): Kind {
     prepareForCreate: prepareServiceCreate,
     prepareForUpdate: prepareServiceUpdate,
     allocate: (service, old, context) => allocateService(service, old, context, ranges),
-    claims: serviceAllocations,
+    allocations: serviceAllocations,
     validate: createValidator(service),
     validateUpdate: createUpdateValidator(checkServiceUpdate),
     validateStatusUpdate: createValidator(checkServiceStatus),

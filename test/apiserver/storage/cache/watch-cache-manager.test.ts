@@ -82,7 +82,7 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       };
       await new ObjectStore(connection.store, caches).create(
         target,
-        () => ({ object, guards: [] }),
+        () => ({ object, preconditions: [] }),
         {
           dryRun: false,
         },

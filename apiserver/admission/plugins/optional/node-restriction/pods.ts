@@ -71,7 +71,7 @@ const checkEviction: NodeRule = async (context) => {
   );
   if (!isBoundTo(entry.read(), node))
     throw deny(`node ${node} can only evict pods with spec.nodeName set to itself`);
-  request.guards.push(requireUnchanged(entry));
+  request.preconditions.push(requireUnchanged(entry));
 };
 
 const checkMirrorPod: NodeRule = async (context) => {
@@ -84,7 +84,7 @@ const checkMirrorPod: NodeRule = async (context) => {
   const { uid = '' } = entry.read().metadata;
   const ownerUid = pod.metadata.ownerReferences?.[0]?.uid ?? '';
   if (ownerUid !== uid) throw deny(`node ${node} UID mismatch: expected ${ownerUid} got ${uid}`);
-  request.guards.push(requireUnchanged(entry));
+  request.preconditions.push(requireUnchanged(entry));
   const reference = findApiReference(pod);
   if (reference !== undefined)
     throw deny(`node ${quote(node)} can not create pods that reference ${reference}`);

@@ -84,7 +84,7 @@ describe('a new Service', () => {
 
   it('owns its address through an IPAddress object', async () => {
     const { service } = await allocated(web);
-    expect(services.claims?.(service)).toEqual([
+    expect(services.allocations?.(service)).toEqual([
       {
         key: `${ips}10.96.1.1`,
         value: {
@@ -105,7 +105,7 @@ describe('a new Service', () => {
             parentRef: { group: '', resource: 'services', namespace: 'default', name: 'web' },
           },
         },
-        taken: expect.objectContaining({ field: 'spec.clusterIPs' }),
+        conflictError: expect.objectContaining({ field: 'spec.clusterIPs' }),
       },
     ]);
   });
@@ -138,7 +138,7 @@ describe('a new Service', () => {
     expect(service).toHaveProperty('spec.ports.1.nodePort', 30087);
     expect(service).toHaveProperty('spec.ports.2.nodePort', 30080);
     expect(service).toHaveProperty('spec.externalTrafficPolicy', 'Cluster');
-    const keys = services.claims?.(service).map((claim) => claim.key);
+    const keys = services.allocations?.(service).map((claim) => claim.key);
     expect(keys).toEqual([`${ips}10.96.1.1`, `${ports}30087`, `${ports}30080`]);
   });
 
@@ -186,7 +186,7 @@ describe('a new Service', () => {
   it('that is headless or external has no address', async () => {
     const headless = (await allocated(withSpec([['spec.clusterIP', 'None']]))).service;
     expect(headless).toHaveProperty('spec.clusterIPs', ['None']);
-    expect(services.claims?.(headless)).toEqual([]);
+    expect(services.allocations?.(headless)).toEqual([]);
     const selectorless = (
       await allocated(
         withSpec([
@@ -297,7 +297,7 @@ describe('an update of a Service', () => {
     expect(errors).toEqual([]);
     expect(back).not.toHaveProperty('spec.ports.0.nodePort');
     expect(back).not.toHaveProperty('spec.externalTrafficPolicy');
-    expect(services.claims?.(back).map((claim) => claim.key)).toEqual([`${ips}10.96.1.1`]);
+    expect(services.allocations?.(back).map((claim) => claim.key)).toEqual([`${ips}10.96.1.1`]);
   });
 
   it('to ExternalName releases the cluster IP', async () => {
@@ -308,7 +308,7 @@ describe('an update of a Service', () => {
     ]);
     expect(errors).toEqual([]);
     expect(external).not.toHaveProperty('spec.clusterIP');
-    expect(services.claims?.(external)).toEqual([]);
+    expect(services.allocations?.(external)).toEqual([]);
   });
 
   it('status needs type LoadBalancer and valid ingress IPs', () => {
