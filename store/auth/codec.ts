@@ -53,7 +53,7 @@ export function decodeUser(bytes: Uint8Array): StoredUser {
     else if (tag === userTag.password) password = Uint8Array.from(reader.bytes());
     else if (tag === userTag.role) roles.push(decodeWireString(reader.bytes()));
     else if (tag === userTag.options) options = reader.nested(readOptions);
-    else assert.fail('unknown field in a User row');
+    else assert.fail('unknown field in a User record');
   }
   return { name, password, roles, ...(options && { options }) };
 }
@@ -61,7 +61,10 @@ export function decodeUser(bytes: Uint8Array): StoredUser {
 function readOptions(reader: WireReader): { noPassword: boolean } {
   let noPassword = false;
   while (!reader.isAtEnd) {
-    assert(reader.number() === optionsTag.noPassword, 'unknown field in the options of a User row');
+    assert(
+      reader.number() === optionsTag.noPassword,
+      'unknown field in the options of a User record',
+    );
     noPassword = reader.number() === 1;
   }
   return { noPassword };
@@ -88,7 +91,7 @@ export function decodeRole(bytes: Uint8Array): StoredRole {
     const tag = reader.number();
     if (tag === roleTag.name) name = decodeWireString(reader.bytes());
     else if (tag === roleTag.permission) permissions.push(reader.nested(readPermission));
-    else assert.fail('unknown field in a Role row');
+    else assert.fail('unknown field in a Role record');
   }
   return { name, permissions };
 }

@@ -20,7 +20,7 @@ export const bucketNames = [
 export type BucketName = (typeof bucketNames)[number];
 
 export interface BackendWrite {
-  readonly table: BucketName;
+  readonly bucket: BucketName;
   readonly key: Uint8Array;
   /** If absent, the key is deleted. */
   readonly value?: Uint8Array;
@@ -36,20 +36,20 @@ export interface BucketEntry {
  * its pages and keeps growing until then.
  */
 export interface BackendView {
-  get(table: BucketName, key: Uint8Array): Uint8Array | undefined;
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined;
   /** Iterates over the entries with key >= start, in ascending order. */
-  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
   close(): void;
 }
 
 export interface Backend {
   /** True if nothing is persisted, so commits are cheap and may run immediately. */
   readonly volatile: boolean;
-  get(table: BucketName, key: Uint8Array): Uint8Array | undefined;
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined;
   /**
    * Iterates over the entries with key >= start. The bucket must not change during the iteration.
    */
-  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
+  scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry>;
   commit(writes: readonly BackendWrite[]): Promise<void>;
   /** Returns a view as of the latest finished commit. */
   view(): BackendView;
@@ -77,12 +77,12 @@ class MemoryBackend implements Backend {
   readonly #maps = byName(() => sortedMap<Uint8Array>());
   #bytes = 0;
 
-  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
-    return this.#maps[table].get(keyToString(key));
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
+    return this.#maps[bucket].get(keyToString(key));
   }
 
-  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
-    return iterateEntries(this.#maps[table], start);
+  scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    return iterateEntries(this.#maps[bucket], start);
   }
 
   view(): BackendView {
@@ -90,8 +90,8 @@ class MemoryBackend implements Backend {
   }
 
   commit(writes: readonly BackendWrite[]): Promise<void> {
-    for (const { table, key, value } of writes) {
-      const map = this.#maps[table];
+    for (const { bucket, key, value } of writes) {
+      const map = this.#maps[bucket];
       const mapKey = keyToString(key);
       const old = map.get(mapKey);
       if (old !== undefined) this.#bytes -= mapKey.length + old.length;
@@ -126,8 +126,8 @@ export function createMapView(getMap: (name: BucketName) => SortedMap<Uint8Array
   // Clones are copy-on-write.
   const maps = byName((name) => getMap(name).clone());
   return {
-    get: (table, key) => maps[table].get(keyToString(key)),
-    scan: (table, start) => iterateEntries(maps[table], start),
+    get: (bucket, key) => maps[bucket].get(keyToString(key)),
+    scan: (bucket, start) => iterateEntries(maps[bucket], start),
     close: () => undefined,
   };
 }

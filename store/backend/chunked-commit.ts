@@ -25,7 +25,7 @@ export async function commitInChunks(
   maxChunkWrites: number,
 ): Promise<void> {
   if (writes.length <= maxChunkWrites) return backend.commit(writes);
-  const marker = { table: 'meta', key: aheadKey } as const;
+  const marker = { bucket: 'meta', key: aheadKey } as const;
   const value = encodeCounter(revision + 1);
   const last: BackendWrite[] = [];
   let chunk: BackendWrite[] = [{ ...marker, value }];
@@ -48,20 +48,20 @@ export async function dropUncommittedEntries(
   const first = backend.get('meta', aheadKey);
   if (!first) return;
   for (;;) {
-    const rows: BackendWrite[] = [];
+    const deletions: BackendWrite[] = [];
     for (const { key } of backend.scan('key', first)) {
-      rows.push({ table: 'key', key: Uint8Array.from(key) });
-      if (rows.length === maxChunkWrites) break;
+      deletions.push({ bucket: 'key', key: Uint8Array.from(key) });
+      if (deletions.length === maxChunkWrites) break;
     }
-    if (rows.length === 0) break;
-    await backend.commit(rows);
+    if (deletions.length === 0) break;
+    await backend.commit(deletions);
   }
-  await backend.commit([{ table: 'meta', key: aheadKey }]);
+  await backend.commit([{ bucket: 'meta', key: aheadKey }]);
 }
 
 /** A new entry of the `key` bucket can be written early, because nothing refers to it yet. */
-const canWriteEarly = ({ table, value }: BackendWrite): boolean =>
-  table === 'key' && value !== undefined;
+const canWriteEarly = ({ bucket, value }: BackendWrite): boolean =>
+  bucket === 'key' && value !== undefined;
 
 type BackendReader = Pick<BackendView, 'get' | 'scan'>;
 
@@ -70,21 +70,22 @@ export function committedEntries(backend: BackendReader): BackendReader {
   const ahead = backend.get('meta', aheadKey);
   if (!ahead) return backend;
   return {
-    get: (table, key) => (isUncommitted(ahead, table, key) ? undefined : backend.get(table, key)),
-    *scan(table, start): Iterable<BucketEntry> {
-      for (const row of backend.scan(table, start)) {
-        if (!isUncommitted(ahead, table, row.key)) yield row;
-        else if (table === 'key') return;
+    get: (bucket, key) =>
+      isUncommitted(ahead, bucket, key) ? undefined : backend.get(bucket, key),
+    *scan(bucket, start): Iterable<BucketEntry> {
+      for (const entry of backend.scan(bucket, start)) {
+        if (!isUncommitted(ahead, bucket, entry.key)) yield entry;
+        else if (bucket === 'key') return;
       }
     },
   };
 }
 
 export function committedView(view: BackendView): BackendView {
-  const rows = committedEntries(view);
+  const committed = committedEntries(view);
   return {
-    get: (table, key) => rows.get(table, key),
-    scan: (table, start) => rows.scan(table, start),
+    get: (bucket, key) => committed.get(bucket, key),
+    scan: (bucket, start) => committed.scan(bucket, start),
     close: () => {
       view.close();
     },
@@ -92,7 +93,7 @@ export function committedView(view: BackendView): BackendView {
 }
 
 /** Keys in the `key` bucket start with their revision, in the same encoding as the marker. */
-function isUncommitted(first: Uint8Array, table: BucketName, key: Uint8Array): boolean {
-  if (table === 'meta') return Buffer.compare(key, aheadKey) === 0;
-  return table === 'key' && Buffer.compare(key.subarray(0, first.length), first) >= 0;
+function isUncommitted(first: Uint8Array, bucket: BucketName, key: Uint8Array): boolean {
+  if (bucket === 'meta') return Buffer.compare(key, aheadKey) === 0;
+  return bucket === 'key' && Buffer.compare(key.subarray(0, first.length), first) >= 0;
 }

@@ -66,12 +66,12 @@ export class LmdbBackend implements Backend {
     this.#databaseFiles = new DatabaseFiles(dir, files);
   }
 
-  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
-    return this.#file.get(table, key);
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
+    return this.#file.get(bucket, key);
   }
 
-  scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
-    return this.#file.scan(table, start);
+  scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    return this.#file.scan(bucket, start);
   }
 
   commit(writes: readonly BackendWrite[]): Promise<void> {

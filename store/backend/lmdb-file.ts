@@ -1,4 +1,4 @@
-// One open LMDB file with named tables. Views (read transactions) keep it open until they are
+// One open LMDB file with named buckets. Views (read transactions) keep it open until they are
 // closed, even after another file has replaced it.
 import { Buffer } from 'node:buffer';
 import { appendFileSync, chmodSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
@@ -8,22 +8,22 @@ import { requireAddressSpace } from './address-space.js';
 import { storedKey } from './stored-key.js';
 import { DataDirError, describeError } from '../data-dir.js';
 
-type Table = Database<Uint8Array, Uint8Array>;
+type Bucket = Database<Uint8Array, Uint8Array>;
 
-export interface FileRow {
+export interface FileEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
 export interface FileWrite {
-  readonly table: string;
+  readonly bucket: string;
   readonly key: Uint8Array;
   readonly value?: Uint8Array;
 }
 
 export interface FileView {
-  get(table: string, key: Uint8Array): Uint8Array | undefined;
-  scan(table: string, start?: Uint8Array): Iterable<FileRow>;
+  get(bucket: string, key: Uint8Array): Uint8Array | undefined;
+  scan(bucket: string, start?: Uint8Array): Iterable<FileEntry>;
   close(): void;
 }
 
@@ -42,7 +42,7 @@ const mapHeadroomBytes = 128 * 2 ** 20;
 
 /** Loads LMDB and returns a function that opens or creates a file synchronously. */
 export async function lmdbOpener(
-  tableNames: readonly string[],
+  bucketNames: readonly string[],
   { waitsForDisk, isTemporary }: LmdbFileOptions,
 ): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb');
@@ -57,7 +57,7 @@ export async function lmdbOpener(
       noSubdir: true,
       encoding: 'binary',
       keyEncoding: 'binary',
-      maxDbs: tableNames.length,
+      maxDbs: bucketNames.length,
       mapSize: mapBytes,
       // A commit is one fsync'd transaction: the default would resolve before the flush.
       overlappingSync: false,
@@ -68,17 +68,17 @@ export async function lmdbOpener(
       eventTurnBatching: false,
     });
     const binary = { encoding: 'binary', keyEncoding: 'binary' } as const;
-    const openTable = (name: string): Table =>
+    const openBucket = (name: string): Bucket =>
       root.openDB<Uint8Array, Uint8Array>({ name, ...binary });
-    const tables = new Map(tableNames.map((name) => [name, openTable(name)]));
-    return new LmdbFile(path, root, tables, isTemporary);
+    const buckets = new Map(bucketNames.map((name) => [name, openBucket(name)]));
+    return new LmdbFile(path, root, buckets, isTemporary);
   };
 }
 
 /** The size of LMDB's lock file, rounded up to whole pages. */
 const lockFileBytes = 12_288;
 
-/** Covers the empty tables and the first commits. */
+/** Covers the empty buckets and the first commits. */
 const newDatabaseBytes = 512 * 1024;
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
@@ -105,9 +105,9 @@ export class LmdbFile {
   readonly #path: string;
   readonly #isTemporary: boolean;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
-  readonly #tables: ReadonlyMap<string, Table>;
+  readonly #buckets: ReadonlyMap<string, Bucket>;
   readonly #views = new Set<Transaction>();
-  /** An upper bound of the keys of each table that was written to. */
+  /** An upper bound of the keys of each bucket that was written to. */
   readonly #lastKeys = new Map<string, Uint8Array>();
   #sizeBytes: number;
   #mapBytes = 0;
@@ -116,12 +116,12 @@ export class LmdbFile {
   constructor(
     path: string,
     root: RootDatabase<Uint8Array, Uint8Array>,
-    tables: ReadonlyMap<string, Table>,
+    buckets: ReadonlyMap<string, Bucket>,
     isTemporary: boolean,
   ) {
     this.#isTemporary = isTemporary;
     this.#root = root;
-    this.#tables = tables;
+    this.#buckets = buckets;
     this.#path = path;
     this.#sizeBytes = statSync(path).size;
   }
@@ -130,23 +130,23 @@ export class LmdbFile {
     return this.#sizeBytes;
   }
 
-  /** Resolves when the transaction that creates the tables is on disk. */
+  /** Resolves when the transaction that creates the buckets is on disk. */
   async created(): Promise<void> {
     await this.#root.committed;
     this.#sizeBytes = statSync(this.#path).size;
   }
 
-  get(table: string, key: Uint8Array): Uint8Array | undefined {
-    return this.#table(table).getBinary(storedKey(key));
+  get(bucket: string, key: Uint8Array): Uint8Array | undefined {
+    return this.#bucket(bucket).getBinary(storedKey(key));
   }
 
-  scan(table: string, start?: Uint8Array): Iterable<FileRow> {
-    return this.#table(table).getRange(start ? { start } : {});
+  scan(bucket: string, start?: Uint8Array): Iterable<FileEntry> {
+    return this.#bucket(bucket).getRange(start ? { start } : {});
   }
 
   async commit(writes: readonly FileWrite[]): Promise<void> {
     this.#checkMapCanGrow(writes);
-    // An append fails only if another process wrote to the file. The rows must not be lost.
+    // An append fails only if another process wrote to the file. The writes must not be lost.
     if (!(await this.#commit(writes, true))) await this.#commit(writes, false);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
@@ -163,7 +163,7 @@ export class LmdbFile {
   }
 
   /**
-   * Appends keys that sort after all others of their table, which fills pages completely where an
+   * Appends keys that sort after all others of their bucket, which fills pages completely where an
    * insert leaves them half empty. Returns false if LMDB rejected an append.
    */
   async #commit(writes: readonly FileWrite[], mayAppend: boolean): Promise<boolean> {
@@ -172,11 +172,11 @@ export class LmdbFile {
     // work and the fsync run on LMDB's own thread.
     const committed = this.#root.batch(() => {
       for (const write of writes) {
-        const { table, value } = write;
+        const { bucket, value } = write;
         const key = storedKey(write.key);
-        const database = this.#table(table);
+        const database = this.#bucket(bucket);
         if (value === undefined) void database.remove(key);
-        else if (mayAppend && this.#isLast(table, key))
+        else if (mayAppend && this.#isLast(bucket, key))
           appends.push(database.put(key, value, append));
         else void database.put(key, value);
       }
@@ -187,15 +187,15 @@ export class LmdbFile {
   }
 
   /** Also records the key. A deleted key still counts, which at worst prevents an append. */
-  #isLast(table: string, key: Uint8Array): boolean {
-    const last = this.#lastKeys.get(table) ?? this.#readLastKey(table);
+  #isLast(bucket: string, key: Uint8Array): boolean {
+    const last = this.#lastKeys.get(bucket) ?? this.#readLastKey(bucket);
     const isLast = last === undefined || Buffer.compare(key, last) > 0;
-    this.#lastKeys.set(table, isLast ? key : last);
+    this.#lastKeys.set(bucket, isLast ? key : last);
     return isLast;
   }
 
-  #readLastKey(table: string): Uint8Array | undefined {
-    const [last] = this.#table(table).getKeys({ reverse: true, limit: 1 });
+  #readLastKey(bucket: string): Uint8Array | undefined {
+    const [last] = this.#bucket(bucket).getKeys({ reverse: true, limit: 1 });
     return last;
   }
 
@@ -204,9 +204,9 @@ export class LmdbFile {
     const transaction = this.#root.useReadTransaction();
     this.#views.add(transaction);
     return {
-      get: (table, key) => this.#table(table).get(storedKey(key), { transaction }),
-      scan: (table, start) =>
-        this.#table(table).getRange(start ? { start, transaction } : { transaction }),
+      get: (bucket, key) => this.#bucket(bucket).get(storedKey(key), { transaction }),
+      scan: (bucket, start) =>
+        this.#bucket(bucket).getRange(start ? { start, transaction } : { transaction }),
       close: () => {
         if (!this.#views.delete(transaction)) return;
         transaction.done();
@@ -225,7 +225,7 @@ export class LmdbFile {
   bytesInUse(): number {
     const { free, pageSize } = readStats(this.#root);
     let pages = metaPages + countPages(free) + countPages(readStats(this.#root));
-    for (const table of this.#tables.values()) pages += countPages(readStats(table));
+    for (const bucket of this.#buckets.values()) pages += countPages(readStats(bucket));
     return pages * pageSize;
   }
 
@@ -238,10 +238,10 @@ export class LmdbFile {
     await this.#root.close();
   }
 
-  #table(name: string): Table {
-    const table = this.#tables.get(name);
-    if (!table) throw new Error(`no table ${name}`);
-    return table;
+  #bucket(name: string): Bucket {
+    const bucket = this.#buckets.get(name);
+    if (!bucket) throw new Error(`no bucket ${name}`);
+    return bucket;
   }
 }
 
@@ -265,7 +265,7 @@ interface TreeStats {
   readonly overflowPages: number;
 }
 
-function readStats(database: Table): TreeStats & { readonly free: TreeStats } {
+function readStats(database: Bucket): TreeStats & { readonly free: TreeStats } {
   // Safe because lmdb has returned these fields since 2.0, although it declares `{}`.
   return database.getStats() as TreeStats & { readonly free: TreeStats };
 }

@@ -9,7 +9,7 @@ const prefixBytes = maxKeyBytes - digestBytes - 1;
 /** UTF-8 never contains this byte, so a shortened key cannot equal another name. */
 const marker = 0xff;
 
-/** Returns the key under which LMDB stores a row. Applying it twice changes nothing more. */
+/** Returns the key under which LMDB stores an entry. Applying it twice changes nothing more. */
 export function storedKey(key: Uint8Array): Uint8Array {
   if (key.length <= maxKeyBytes) return key;
   const digest = createHash('sha256').update(key).digest();

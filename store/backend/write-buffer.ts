@@ -13,7 +13,7 @@ import {
 } from './backend.js';
 import { commitInChunks } from './chunked-commit.js';
 
-export interface AppliedMark {
+export interface AppliedPosition {
   readonly index: number;
   readonly term: number;
   readonly revision: number;
@@ -39,7 +39,7 @@ export class WriteBuffer {
   readonly #backend: Backend;
   readonly #clock: Clock;
   readonly #limits: FlushLimits;
-  readonly #onCommit: (mark: AppliedMark, seconds: number) => void;
+  readonly #onCommit: (position: AppliedPosition, seconds: number) => void;
   #writes: BackendWrite[] = [];
   /** The number of buffered writes that belong to fully applied entries and can be committed. */
   #committableCount = 0;
@@ -47,8 +47,8 @@ export class WriteBuffer {
   #entryEndWaiters: (() => void)[] = [];
   #waitingBytes = 0;
   #inFlightBytes = 0;
-  #applied: AppliedMark;
-  #committed: AppliedMark;
+  #applied: AppliedPosition;
+  #committed: AppliedPosition;
   #inFlight: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
   #isAbandoned = false;
@@ -58,21 +58,24 @@ export class WriteBuffer {
     backend: Backend,
     clock: Clock,
     limits: FlushLimits,
-    start: { mark: AppliedMark; onCommit: (mark: AppliedMark, seconds: number) => void },
+    start: {
+      position: AppliedPosition;
+      onCommit: (position: AppliedPosition, seconds: number) => void;
+    },
   ) {
     this.#backend = backend;
     this.#clock = clock;
     this.#limits = limits;
-    this.#applied = start.mark;
-    this.#committed = start.mark;
+    this.#applied = start.position;
+    this.#committed = start.position;
     this.#onCommit = start.onCommit;
   }
 
-  get applied(): AppliedMark {
+  get applied(): AppliedPosition {
     return this.#applied;
   }
 
-  get committed(): AppliedMark {
+  get committed(): AppliedPosition {
     return this.#committed;
   }
 
@@ -86,23 +89,23 @@ export class WriteBuffer {
     return this.#waitingBytes + this.#inFlightBytes;
   }
 
-  /** Starts a log entry. None of its writes are committed until mark() is called. */
+  /** Starts a log entry. None of its writes are committed until endEntry() is called. */
   begin(): void {
     this.#committableCount = this.#writes.length;
     this.#isEntryOpen = true;
   }
 
-  put(table: BucketName, key: Uint8Array, value: Uint8Array): void {
-    this.write({ table, key, value });
+  put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {
+    this.write({ bucket, key, value });
   }
 
-  remove(table: BucketName, key: Uint8Array): void {
-    this.write({ table, key });
+  remove(bucket: BucketName, key: Uint8Array): void {
+    this.write({ bucket, key });
   }
 
-  write(row: BackendWrite): void {
-    this.#writes.push(row);
-    this.#waitingBytes += sizeOf(row);
+  write(write: BackendWrite): void {
+    this.#writes.push(write);
+    this.#waitingBytes += sizeOf(write);
   }
 
   /**
@@ -142,7 +145,7 @@ export class WriteBuffer {
   }
 
   /** Records that an entry is fully applied, so its writes can be committed. */
-  mark(applied: AppliedMark): void {
+  endEntry(applied: AppliedPosition): void {
     this.throwIfFailed();
     this.#applied = applied;
     this.#endEntry();
@@ -199,7 +202,7 @@ export class WriteBuffer {
     const rest = writes.splice(this.#committableCount);
     this.#writes = rest;
     this.#committableCount = 0;
-    for (const row of rest) this.#waitingBytes += sizeOf(row);
+    for (const write of rest) this.#waitingBytes += sizeOf(write);
     this.#inFlightBytes -= this.#waitingBytes;
     return writes;
   }
@@ -208,11 +211,11 @@ export class WriteBuffer {
     assert(!this.#inFlight, 'one commit at a time');
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
-    const mark = this.#applied;
+    const position = this.#applied;
     const writes = this.#takeCommittable();
     writes.push(
-      { table: 'meta', key: indexKey, value: encodeCounter(mark.index) },
-      { table: 'meta', key: termKey, value: encodeCounter(mark.term) },
+      { bucket: 'meta', key: indexKey, value: encodeCounter(position.index) },
+      { bucket: 'meta', key: termKey, value: encodeCounter(position.term) },
     );
     const startedMs = this.#clock.monotonic();
     const { maxChunkOps } = this.#limits;
@@ -221,8 +224,8 @@ export class WriteBuffer {
       () => {
         this.#inFlight = undefined;
         this.#inFlightBytes = 0;
-        this.#committed = mark;
-        this.#onCommit(mark, (this.#clock.monotonic() - startedMs) / 1000);
+        this.#committed = position;
+        this.#onCommit(position, (this.#clock.monotonic() - startedMs) / 1000);
         if (this.#isDirty) this.#schedule();
       },
       (error: unknown) => {

@@ -27,7 +27,7 @@ export interface BboltFile {
    * Iterates over a bucket in key order, or returns undefined if it does not exist. Each bucket can
    * be read only once. Nested buckets are rejected, because etcd has none.
    */
-  rows(bucket: string): Iterable<BucketEntry> | undefined;
+  entries(bucket: string): Iterable<BucketEntry> | undefined;
 }
 
 interface Page extends PageHeader {
@@ -71,7 +71,7 @@ export function openBbolt(source: ByteSource): BboltFile {
   return {
     meta,
     bucketNames: [...buckets.keys()],
-    rows(name) {
+    entries(name) {
       const element = buckets.get(name);
       return element && iterateBucket(pages, element);
     },

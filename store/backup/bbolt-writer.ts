@@ -23,7 +23,7 @@ import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 export interface BucketSource {
   readonly name: string;
   /** Must yield the same entries, in ascending key order, on every call. */
-  readonly rows: () => Iterable<BucketEntry>;
+  readonly entries: () => Iterable<BucketEntry>;
 }
 
 export interface FilePlan {
@@ -124,8 +124,8 @@ function* buildPages(
     }
   };
   const roots: Entry[] = [];
-  for (const { name, rows } of buckets) {
-    const root = yield* assignIds(buildTree(leafEntries(rows()), pageBytes));
+  for (const { name, entries } of buckets) {
+    const root = yield* assignIds(buildTree(leafEntries(entries()), pageBytes));
     const value = Buffer.alloc(bucketHeaderBytes);
     value.writeBigUInt64LE(BigInt(root));
     roots.push({ key: Buffer.from(name), value, isBucket: true });
@@ -154,7 +154,7 @@ function* buildTree(
   for (let depth = 0; ; depth++) {
     const { id, first } = yield* closePage(levels, depth, pageBytes);
     if (levels.length === depth + 1) return id;
-    assert(first, 'only an empty root has no row');
+    assert(first, 'only an empty root has no entry');
     yield* add(levels, depth + 1, { key: first.key, child: id }, pageBytes);
   }
 }
@@ -174,7 +174,7 @@ function* add(
     const carried = isBranch ? level.entries.pop() : undefined;
     if (carried) level.bytes -= entryBytes(carried);
     const { id, first } = yield* closePage(levels, depth, pageBytes);
-    assert(first, 'a full page has rows');
+    assert(first, 'a full page has entries');
     yield* add(levels, depth + 1, { key: first.key, child: id }, pageBytes);
     if (carried) yield* add(levels, depth, carried, pageBytes);
   }
@@ -202,8 +202,8 @@ function entryBytes(entry: Entry): number {
   return elementBytes + entry.key.length + ('child' in entry ? 0 : entry.value.length);
 }
 
-function* leafEntries(rows: Iterable<BucketEntry>): Generator<Entry> {
-  for (const { key, value } of rows) {
+function* leafEntries(entries: Iterable<BucketEntry>): Generator<Entry> {
+  for (const { key, value } of entries) {
     assert(
       key.length > 0 && key.length <= maxBboltKeyBytes,
       'bbolt takes keys of 1 to 32768 bytes',

@@ -28,11 +28,11 @@ export const storageVersion = '3.6.0';
  * Returns a lower bound on the store revision, or 0 if the entry implies none. Compaction markers
  * count, because the key entries of a compacted revision may have been removed.
  */
-export function revisionImpliedBy(table: BucketName, { key, value }: BucketEntry): number {
-  if (table === 'key') return parseRevisionKey(key).main;
+export function revisionImpliedBy(bucket: BucketName, { key, value }: BucketEntry): number {
+  if (bucket === 'key') return parseRevisionKey(key).main;
   const { scheduled, finished } = metaKey;
   const isCompactionMarker =
-    table === 'meta' && [scheduled, finished].some((name) => name.compare(key) === 0);
+    bucket === 'meta' && [scheduled, finished].some((name) => name.compare(key) === 0);
   return isCompactionMarker ? parseRevisionKey(value).main : 0;
 }
 

@@ -54,12 +54,12 @@ export async function importBuckets(
   let revision = 1;
   let batch: BackendWrite[] = [];
   let bytes = 0;
-  for (const table of bucketNames) {
-    for (const { key, value } of file.rows(table) ?? []) {
-      validateEntry(path, table, { key, value });
-      revision = Math.max(revision, revisionImpliedBy(table, { key, value }));
-      if (belongsToOldCluster(table, key, options)) continue;
-      batch.push({ table, key, value });
+  for (const bucket of bucketNames) {
+    for (const { key, value } of file.entries(bucket) ?? []) {
+      validateEntry(path, bucket, { key, value });
+      revision = Math.max(revision, revisionImpliedBy(bucket, { key, value }));
+      if (belongsToOldCluster(bucket, key, options)) continue;
+      batch.push({ bucket, key, value });
       bytes += key.length + value.length;
       if (batch.length < maxBatchEntries && bytes < maxBatchBytes) continue;
       await backend.commit(batch);
@@ -72,18 +72,18 @@ export async function importBuckets(
     batch.push(...revisionBumpWrites(revision));
   }
   await backend.commit([...batch, ...newClusterWrites(options)]);
-  const isKnown = (name: string): boolean => bucketNames.some((table) => table === name);
+  const isKnown = (name: string): boolean => bucketNames.some((bucket) => bucket === name);
   return { revision, unknownBuckets: file.bucketNames.filter((name) => !isKnown(name)) };
 }
 
 function belongsToOldCluster(
-  table: BucketName,
+  bucket: BucketName,
   key: Uint8Array,
   options: ImportBucketsOptions,
 ): boolean {
-  if (table === 'members') return true;
-  if (table === 'members_removed') return !options.keepsRemoved;
-  if (table !== 'meta') return false;
+  if (bucket === 'members') return true;
+  if (bucket === 'members_removed') return !options.keepsRemoved;
+  if (bucket !== 'meta') return false;
   const { index, term, confState } = metaKey;
   return [index, term, confState].some((name) => name.compare(key) === 0);
 }
@@ -95,15 +95,15 @@ function belongsToOldCluster(
 function revisionBumpWrites(revision: number): readonly BackendWrite[] {
   const revisionKey = encodeRevisionKey(revision, 0);
   return [
-    { table: 'key', key: revisionKey, value: new Uint8Array(0) },
-    { table: 'meta', key: metaKey.scheduled, value: revisionKey },
+    { bucket: 'key', key: revisionKey, value: new Uint8Array(0) },
+    { bucket: 'meta', key: metaKey.scheduled, value: revisionKey },
   ];
 }
 
 function newClusterWrites({ index, term, members }: ImportBucketsOptions): readonly BackendWrite[] {
   return [
-    { table: 'meta', key: metaKey.index, value: encodeCounter(index) },
-    { table: 'meta', key: metaKey.term, value: encodeCounter(term) },
+    { bucket: 'meta', key: metaKey.index, value: encodeCounter(index) },
+    { bucket: 'meta', key: metaKey.term, value: encodeCounter(term) },
     confStateWrite(membershipOf(members)),
     ...members.map(memberWrite),
   ];

@@ -68,7 +68,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
         source: withoutDigest(source),
         identity,
         hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
-        tables: { ...bootstrapPosition, members, keepsRemoved: false, bumpRevision },
+        importOptions: { ...bootstrapPosition, members, keepsRemoved: false, bumpRevision },
       }),
     );
     return { ...imported, ...identity, members };
@@ -81,7 +81,7 @@ export interface MemberDirOptions {
   readonly source: ReturnType<typeof openFile>;
   readonly identity: LogIdentity;
   readonly hardState: HardState;
-  readonly tables: ImportBucketsOptions;
+  readonly importOptions: ImportBucketsOptions;
 }
 
 /**
@@ -90,17 +90,17 @@ export interface MemberDirOptions {
  */
 export async function populateMemberDir(
   dir: string,
-  { source, identity, hardState, tables: options }: MemberDirOptions,
+  { source, identity, hardState, importOptions }: MemberDirOptions,
 ): Promise<ImportBucketsResult> {
   const file = openBbolt(source);
-  const tables = await openLmdbBackend(join(dir, 'snap'));
+  const backend = await openLmdbBackend(join(dir, 'snap'));
   let imported: ImportBucketsResult;
   try {
-    imported = await importBuckets(tables, file, source.path, options);
+    imported = await importBuckets(backend, file, source.path, importOptions);
   } finally {
-    await tables.close();
+    await backend.close();
   }
-  const { index, term, members } = options;
+  const { index, term, members } = importOptions;
   const start = { index, term, membership: membershipOf(members) };
   const log = new Wal(nodeDisk(join(dir, 'wal')), { identity, start });
   try {

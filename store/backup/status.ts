@@ -46,16 +46,16 @@ export async function readBackupStatus(path: string): Promise<BackupStatus> {
 async function summarize(file: BboltFile, path: string): Promise<BackupStatus> {
   let hash = 0;
   let revision = 0;
-  let rowCount = 0;
+  let entryCount = 0;
   const keys = new Set<string>();
   const meta = new Map<string, Uint8Array>();
   for (const name of file.bucketNames) {
     hash = crc32c(hash, Buffer.from(name, 'latin1'));
-    for (const row of file.rows(name) ?? []) {
-      hash = crc32c(crc32c(hash, row.key), row.value);
-      if (name === 'key') revision = trackKey(keys, row, path);
-      if (name === 'meta') meta.set(Buffer.from(row.key).toString('latin1'), row.value);
-      if (++rowCount % entriesPerYield === 0) await yieldToEventLoop();
+    for (const entry of file.entries(name) ?? []) {
+      hash = crc32c(crc32c(hash, entry.key), entry.value);
+      if (name === 'key') revision = trackKey(keys, entry, path);
+      if (name === 'meta') meta.set(Buffer.from(entry.key).toString('latin1'), entry.value);
+      if (++entryCount % entriesPerYield === 0) await yieldToEventLoop();
     }
   }
   const totalBytes = file.meta.pageCount * file.meta.pageBytes;

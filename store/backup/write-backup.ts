@@ -80,15 +80,15 @@ function collectBuckets(view: BackendView): readonly BucketSource[] {
   };
   return [...bucketNames]
     .sort()
-    .map((name) => ({ name, rows: () => rewritten[name] ?? view.scan(name) }));
+    .map((name) => ({ name, entries: () => rewritten[name] ?? view.scan(name) }));
 }
 
 /** Restores the keys that LMDB shortened, because etcd looks users and roles up by full name. */
 function withFullNames(
-  rows: Iterable<BucketEntry>,
+  entries: Iterable<BucketEntry>,
   decode: (value: Uint8Array) => { readonly name: string },
 ): readonly BucketEntry[] {
-  return Array.from(rows, ({ key, value }) => {
+  return Array.from(entries, ({ key, value }) => {
     const name = isShortenedKey(key) ? Buffer.from(decode(value).name) : key;
     // A name that is too long even for bbolt stays shortened, and only frontdesk can look it up.
     return { key: name.length > maxBboltKeyBytes ? storedKey(name) : name, value };
@@ -96,32 +96,32 @@ function withFullNames(
 }
 
 function metaEntries(view: BackendView): readonly BucketEntry[] {
-  const rows = new Map<string, BucketEntry>();
+  const entries = new Map<string, BucketEntry>();
   const members = [...view.scan('members')].map(readMemberEntry);
   if (members.length > 0) {
     const { key, value } = confStateWrite(membershipOf(members));
-    set(rows, key, value ?? noBytes);
+    set(entries, key, value ?? noBytes);
   }
-  set(rows, metaKey.storageVersion, Buffer.from(storageVersion));
-  for (const { key, value } of view.scan('meta')) set(rows, key, value);
-  return [...rows.values()].sort((a, b) => Buffer.compare(a.key, b.key));
+  set(entries, metaKey.storageVersion, Buffer.from(storageVersion));
+  for (const { key, value } of view.scan('meta')) set(entries, key, value);
+  return [...entries.values()].sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-function set(rows: Map<string, BucketEntry>, key: Uint8Array, value: Uint8Array): void {
-  rows.set(Buffer.from(key).toString('latin1'), { key, value });
+function set(entries: Map<string, BucketEntry>, key: Uint8Array, value: Uint8Array): void {
+  entries.set(Buffer.from(key).toString('latin1'), { key, value });
 }
 
 const noBytes = new Uint8Array(0);
 
 /** Records the highest revision of any key entry or compaction marker in `seen`. */
-function trackRevision({ name, rows }: BucketSource, seen: { revision: number }): BucketSource {
-  if (name !== 'key' && name !== 'meta') return { name, rows };
+function trackRevision({ name, entries }: BucketSource, seen: { revision: number }): BucketSource {
+  if (name !== 'key' && name !== 'meta') return { name, entries };
   return {
     name,
-    *rows() {
-      for (const row of rows()) {
-        seen.revision = Math.max(seen.revision, revisionImpliedBy(name, row));
-        yield row;
+    *entries() {
+      for (const entry of entries()) {
+        seen.revision = Math.max(seen.revision, revisionImpliedBy(name, entry));
+        yield entry;
       }
     },
   };

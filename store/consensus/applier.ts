@@ -125,7 +125,7 @@ export class Applier {
       proposals.settle(entry.data, results);
       if (results.some(({ type }) => type === 'member')) this.#deps.onMembers();
     } else {
-      machine.apply(entry.index, entry.term, [], changed?.rows);
+      machine.apply(entry.index, entry.term, [], changed?.writes);
     }
     this.#appliedIndex = entry.index;
     this.#deps.trace?.mark?.('entryApplied', { index: entry.index, revision: machine.revision });
@@ -167,18 +167,18 @@ export class Applier {
   #applyConfChange(
     entry: Entry,
     isNew: boolean,
-  ): { readonly membership: Membership; readonly rows: readonly BackendWrite[] } {
+  ): { readonly membership: Membership; readonly writes: readonly BackendWrite[] } {
     const { raft, machine, onMembers } = this.#deps;
     const change = decodeConfChange(entry.data);
     const membership = raft.applyConfChange(change);
     this.#memberships.push({ index: entry.index, membership });
-    const rows = isNew
+    const writes = isNew
       ? [
           ...machine.members.applyConfChange(change.member, membership, change.context),
           confStateWrite(membership),
         ]
       : [];
     onMembers();
-    return { membership, rows };
+    return { membership, writes };
   }
 }

@@ -10,7 +10,7 @@ const formatIds = (ids: readonly MemberId[]): string =>
 export function confStateWrite({ voters, learners }: Membership): BackendWrite {
   const learnersPart = learners.length === 0 ? '' : `,"learners":${formatIds(learners)}`;
   return {
-    table: 'meta',
+    bucket: 'meta',
     key: Buffer.from('confState'),
     value: Buffer.from(`{"voters":${formatIds(voters)}${learnersPart},"auto_leave":false}`),
   };

@@ -22,7 +22,7 @@ export function explainFatalError(error: unknown): unknown {
         'Keep a copy of its data directory, then remove it from the cluster, empty the directory and add it again',
     );
   }
-  // A WireError here comes from a stored row that cannot be decoded.
+  // A WireError here comes from a stored value that cannot be decoded.
   if (!(error instanceof Error) || !['AssertionError', 'WireError'].includes(error.name))
     return error;
   return new Error(

@@ -7,13 +7,13 @@ import { confStateWrite } from './conf-state.js';
 import { raftLimits } from './limits.js';
 import { Wal } from './wal/wal.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from './replica-deps.js';
-import type { SnapshotMark } from './raft/message.js';
+import type { SnapshotMetadata } from './raft/message.js';
 import { Raft } from './raft/raft.js';
 import { Replica } from './replica.js';
 import { openBackend } from './snapshot/receiver.js';
 import { forceNewCluster } from './force-new-cluster.js';
 
-const bootstrapMark = { index: 1, term: 1 } as const;
+const bootstrapPosition = { index: 1, term: 1 } as const;
 
 /** @throws if the WAL or the backend is corrupt or incomplete, or on an I/O error. */
 export async function openReplica(
@@ -21,9 +21,9 @@ export async function openReplica(
   options: ReplicaOptions,
   start: ReplicaStart,
 ): Promise<Replica> {
-  const log = new Wal(deps.disk, { identity: start.identity, start: initialMark(start) });
+  const log = new Wal(deps.disk, { identity: start.identity, start: initialSnapshot(start) });
   try {
-    const backend = await openBackend(deps.tables, log.snapshot());
+    const backend = await openBackend(deps.backendStorage, log.snapshot());
     try {
       if (log.isNew) await initialize(log, backend, start);
       else if (options.forceNewCluster === true) await forceNewCluster(log);
@@ -41,9 +41,9 @@ export async function openReplica(
   }
 }
 
-const initialMark = (start: ReplicaStart): SnapshotMark =>
-  start.type === 'found'
-    ? { ...bootstrapMark, membership: { voters: start.voters, learners: [] } }
+const initialSnapshot = (start: ReplicaStart): SnapshotMetadata =>
+  start.type === 'bootstrap'
+    ? { ...bootstrapPosition, membership: { voters: start.voters, learners: [] } }
     : { index: 0, term: 0, membership: { voters: [], learners: [] } };
 
 /**
@@ -53,12 +53,12 @@ const initialMark = (start: ReplicaStart): SnapshotMark =>
 async function initialize(log: Wal, backend: Backend, start: ReplicaStart): Promise<void> {
   const { index, term, membership } = log.snapshot();
   // If the backend already has data, it was restored from a backup.
-  if (start.type === 'found' && readApplied(backend).index === 0) {
+  if (start.type === 'bootstrap' && readApplied(backend).index === 0) {
     await backend.commit([
-      ...start.rows,
+      ...start.writes,
       confStateWrite(membership),
-      { table: 'meta', key: indexKey, value: encodeCounter(index) },
-      { table: 'meta', key: termKey, value: encodeCounter(term) },
+      { bucket: 'meta', key: indexKey, value: encodeCounter(index) },
+      { bucket: 'meta', key: termKey, value: encodeCounter(term) },
     ]);
   }
   await log.save({ hardState: { term, vote: 0n, commit: index }, entries: [] });
@@ -80,7 +80,7 @@ function startRaft(
       // backend's.
       hardState: { ...log.hardState, commit: Math.max(log.hardState.commit, appliedIndex) },
       membership,
-      // Replay from the snapshot mark to rebuild the membership. The applier skips applied data.
+      // Replay from the snapshot metadata to rebuild the membership. The applier skips applied data.
       applied: index,
       electionTicks: Math.max(2, Math.round(electionMs / heartbeatMs)),
       heartbeatTicks: 1,

@@ -98,7 +98,7 @@ export function createReplicaComponents(
     leadership: new Leadership(raft, () => applier.appliedIndex, clock),
     reads: new LinearizableReads(timeoutMs),
     outbox: new Outbox({ ...deps, machine, applier, walRetention, chunkBytes, driver }),
-    snapshots: new SnapshotReceiver(deps.tables, machine, () => {
+    snapshots: new SnapshotReceiver(deps.backendStorage, machine, () => {
       driver().wake();
     }),
     entryTracer: new EntryTracer(trace, log.identity.memberId, proposals),

@@ -16,7 +16,7 @@ import type { Scheduler } from '../../runtime/scheduler/scheduler.js';
 export interface ReplicaDeps {
   /** The disk that holds the WAL. If undefined, the log is kept only in memory. */
   readonly disk: WalDisk | undefined;
-  readonly tables: BackendStorage;
+  readonly backendStorage: BackendStorage;
   readonly transport: Transport;
   readonly clock: Clock;
   /** Returns a uniformly distributed number in [0, 1). */
@@ -53,10 +53,10 @@ export interface ReplicaOptions {
 export type ReplicaStart =
   /** Bootstraps a new cluster. Every initial member gets the same voters and bucket entries. */
   | {
-      readonly type: 'found';
+      readonly type: 'bootstrap';
       readonly identity: LogIdentity;
       readonly voters: readonly MemberId[];
-      readonly rows: readonly BackendWrite[];
+      readonly writes: readonly BackendWrite[];
     }
   /** Joins a running cluster. The membership is unknown until the leader's snapshot arrives. */
   | { readonly type: 'join'; readonly identity: LogIdentity };

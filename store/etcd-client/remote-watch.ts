@@ -135,7 +135,7 @@ export class RemoteWatch {
   }
 
   /** Called when the server reports that every event up to `revision` has been sent. */
-  mark(revision: Revision): void {
+  onProgress(revision: Revision): void {
     if (this.#next === 0 || revision < this.#next) return;
     const batch = { revision, events: [] };
     if (!this.#continuesHistory(batch)) return;

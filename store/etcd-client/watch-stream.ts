@@ -198,7 +198,7 @@ export class WatchStream {
     if (id === broadcastWatchId) {
       // Responses cannot be matched to requests, so with several outstanding the count stays.
       if (this.#pendingProgressRequests === 1) this.#pendingProgressRequests = 0;
-      for (const watch of this.#byId.values()) watch.mark(revisionOf(response));
+      for (const watch of this.#byId.values()) watch.onProgress(revisionOf(response));
       return;
     }
     const watch = this.#byId.get(id);
@@ -208,7 +208,7 @@ export class WatchStream {
       watch.detached();
       watch.canceled(response.compact_revision, response.cancel_reason);
     } else if (events.length > 0 || fragment) watch.received(events, fragment);
-    else watch.mark(revisionOf(response));
+    else watch.onProgress(revisionOf(response));
   }
 
   #created(response: WatchResponse): void {

@@ -72,14 +72,14 @@ export function messageType<Name extends keyof Messages>(name: Name): MessageTyp
 export function methodType<Path extends keyof Methods>(
   path: Path,
 ): MethodType<Methods[Path][0], Methods[Path][1]> {
-  const row = schema.methods.get(`/${path}`);
-  assert(row, `unknown method ${path}`);
+  const descriptor = schema.methods.get(`/${path}`);
+  assert(descriptor, `unknown method ${path}`);
   return {
-    ...row,
+    ...descriptor,
     // Safe as in messageType.
-    request: untypedMessage(row.request) as MessageType<Methods[Path][0]>,
+    request: untypedMessage(descriptor.request) as MessageType<Methods[Path][0]>,
     // Safe as in messageType.
-    response: untypedMessage(row.response) as MessageType<Methods[Path][1]>,
+    response: untypedMessage(descriptor.response) as MessageType<Methods[Path][1]>,
   };
 }
 
@@ -102,9 +102,9 @@ export function untypedMessage(name: string): MessageType<unknown> {
 }
 
 function getMessageSchema(name: string): ProtoMessageDescriptor {
-  const row = schema.messages.get(name);
-  assert(row, `unknown message ${name}`);
-  return row;
+  const descriptor = schema.messages.get(name);
+  assert(descriptor, `unknown message ${name}`);
+  return descriptor;
 }
 
 /**

@@ -60,8 +60,10 @@ export const schema: Schema = {
   enums,
   messages: new Map(
     Object.entries(rpc.messages).map(([name, fields]) => {
-      const rows = Object.entries<string>(fields).map(([field, text]) => parseField(field, text));
-      return [name, { name, fields: rows }];
+      const descriptors = Object.entries<string>(fields).map(([field, text]) =>
+        parseField(field, text),
+      );
+      return [name, { name, fields: descriptors }];
     }),
   ),
   methods: new Map(

@@ -11,7 +11,7 @@ import { openBbolt } from '../backup/bbolt-reader.js';
 import type { ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
-import { newestSnapMark } from './etcd-snap-file.js';
+import { readNewestSnapshotMetadata } from './etcd-snap-file.js';
 import { readMember, readMemberEntry, metaKey } from '../backup/buckets.js';
 import { withoutDigest } from '../backup/digest.js';
 import { loadEtcdState } from './load-etcd-state.js';
@@ -32,8 +32,8 @@ export interface EtcdMember {
  * @throws BackupRejectedError or BackupDamagedError.
  */
 export async function readEtcdMember(dir: string, database: ByteSource): Promise<EtcdMember> {
-  const { applied, rows } = readDatabase(database);
-  const { log, members } = readLog(dir, applied, rows);
+  const { applied, storedMembers } = readDatabase(database);
+  const { log, members } = readLog(dir, applied, storedMembers);
   const { clusterId, memberId, lastIndex, lastTerm } = log;
   await requireApplied(dir, log, applied, database);
   if (lastIndex > commitIndexOf(log, applied, members))
@@ -61,8 +61,8 @@ export interface UnappliedRequests {
  * @throws BackupRejectedError or BackupDamagedError if the WAL is incomplete or corrupt.
  */
 export function readUnappliedRequests(dir: string, database: ByteSource): UnappliedRequests {
-  const { applied, rows, canRejectWrites } = readDatabase(database);
-  const { log, members } = readLog(dir, applied, rows);
+  const { applied, storedMembers, canRejectWrites } = readDatabase(database);
+  const { log, members } = readLog(dir, applied, storedMembers);
   const entries = unappliedEntries(dir, log, applied);
   if (entries.length < log.lastIndex - applied)
     throw new BackupRejectedError(`it lacks some of the entries that follow entry ${applied}`);
@@ -77,35 +77,35 @@ export function readUnappliedRequests(dir: string, database: ByteSource): Unappl
 function readLog(
   dir: string,
   applied: number,
-  rows: readonly MemberInfo[],
+  storedMembers: readonly MemberInfo[],
 ): { log: EtcdLog; members: Membership } {
   const isRelevant = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
   const log = readEtcdLog(join(dir, 'wal'), isRelevant);
-  const base = newestSnapMark(join(dir, 'snap'), log.marks);
+  const base = readNewestSnapshotMetadata(join(dir, 'snap'), log.snapshots);
   const changes = log.entries.filter(({ type }) => type !== 'normal').map(readChange);
-  const members = new Membership(rows, base?.membership ?? { voters: [], learners: [] });
+  const members = new Membership(storedMembers, base?.membership ?? { voters: [], learners: [] });
   for (const change of changes) members.apply(change, change.index > (base?.index ?? 0));
   return { log, members };
 }
 
 interface Database extends Pick<UnappliedRequests, 'canRejectWrites'> {
   readonly applied: number;
-  readonly rows: readonly MemberInfo[];
+  readonly storedMembers: readonly MemberInfo[];
 }
 
 function readDatabase(source: ByteSource): Database {
   const file = openBbolt(withoutDigest(source));
   let applied = 0;
-  const rows: MemberInfo[] = [];
+  const storedMembers: MemberInfo[] = [];
   try {
-    for (const { key, value } of file.rows('meta') ?? [])
+    for (const { key, value } of file.entries('meta') ?? [])
       if (metaKey.index.compare(key) === 0) applied = readCounter(value);
-    for (const row of file.rows('members') ?? []) rows.push(readMemberEntry(row));
-    const hasAuth = [...(file.rows('auth') ?? [])].some(
+    for (const entry of file.entries('members') ?? []) storedMembers.push(readMemberEntry(entry));
+    const hasAuth = [...(file.entries('auth') ?? [])].some(
       ({ key, value }) => Buffer.from(key).toString() === 'authEnabled' && value[0] === 1,
     );
-    const hasAlarm = [...(file.rows('alarm') ?? [])].length > 0;
-    return { applied, rows, canRejectWrites: hasAuth || hasAlarm };
+    const hasAlarm = [...(file.entries('alarm') ?? [])].length > 0;
+    return { applied, storedMembers, canRejectWrites: hasAuth || hasAlarm };
   } catch (error) {
     if (error instanceof BackupDamagedError) throw error;
     throw new BackupDamagedError(source.path, String(error));
@@ -175,10 +175,10 @@ class Membership {
   readonly #current: Map<bigint, boolean>;
 
   constructor(
-    rows: readonly MemberInfo[],
+    storedMembers: readonly MemberInfo[],
     base: { readonly voters: readonly bigint[]; readonly learners: readonly bigint[] },
   ) {
-    this.#known = new Map(rows.map((row) => [row.id, row]));
+    this.#known = new Map(storedMembers.map((member) => [member.id, member]));
     this.#current = new Map([
       ...base.voters.map((id): [bigint, boolean] => [id, false]),
       ...base.learners.map((id): [bigint, boolean] => [id, true]),
@@ -202,10 +202,10 @@ class Membership {
     if (this.#current.size === 0)
       throw new BackupRejectedError(`${dir} has no membership information`);
     return [...this.#current].map(([id, isLearner]) => {
-      const row = this.#known.get(id);
-      if (!row || row.peerUrls.length === 0)
+      const member = this.#known.get(id);
+      if (!member || member.peerUrls.length === 0)
         throw new BackupRejectedError(`${dir} has no peer URLs for member ${id.toString(16)}`);
-      return { ...row, isLearner };
+      return { ...member, isLearner };
     });
   }
 

@@ -8,7 +8,7 @@ import type { Membership } from '../consensus/raft/message.js';
 import { BackupDamagedError } from '../backup/errors.js';
 import { fieldMap, readProtoFields, getNumberField } from './proto-fields.js';
 
-export interface EtcdSnapMark {
+export interface EtcdSnapshotMetadata {
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
@@ -18,10 +18,10 @@ export interface EtcdSnapMark {
  * Returns the newest snapshot that the WAL also records, as etcd does. If there is none, the WAL
  * has the complete history.
  */
-export function newestSnapMark(
+export function readNewestSnapshotMetadata(
   dir: string,
-  marks: readonly { readonly index: number; readonly term: number }[],
-): EtcdSnapMark | undefined {
+  snapshots: readonly { readonly index: number; readonly term: number }[],
+): EtcdSnapshotMetadata | undefined {
   const names = fs
     .readdirSync(dir)
     .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.snap$/.test(name))
@@ -30,8 +30,9 @@ export function newestSnapMark(
   for (const name of names) {
     const path = join(dir, name);
     try {
-      const mark = readSnapFile(fs.readFileSync(path));
-      if (marks.some(({ index, term }) => index === mark.index && term === mark.term)) return mark;
+      const metadata = readSnapFile(fs.readFileSync(path));
+      if (snapshots.some(({ index, term }) => index === metadata.index && term === metadata.term))
+        return metadata;
     } catch (error) {
       throw new BackupDamagedError(path, error instanceof Error ? error.message : String(error));
     }
@@ -39,7 +40,7 @@ export function newestSnapMark(
   return undefined;
 }
 
-function readSnapFile(file: Buffer): EtcdSnapMark {
+function readSnapFile(file: Buffer): EtcdSnapshotMetadata {
   const outer = fieldMap(file);
   const data = outer.get(2)?.bytes;
   if (!data) throw new Error('it is empty');

@@ -19,7 +19,7 @@ export interface EtcdLog {
   readonly lastTerm: number;
   readonly hardState: HardState;
   /** The snapshots recorded in the WAL. */
-  readonly marks: readonly { readonly index: number; readonly term: number }[];
+  readonly snapshots: readonly { readonly index: number; readonly term: number }[];
   /** The entries that passed the filter, in index order. */
   readonly entries: readonly EtcdEntry[];
 }
@@ -92,7 +92,7 @@ function hasZeroSector(bytes: Buffer, offset: number): boolean {
 
 class WalReader {
   readonly #filter: (entry: EtcdEntry) => boolean;
-  readonly #marks: { index: number; term: number }[] = [];
+  readonly #snapshots: { index: number; term: number }[] = [];
   #entries: EtcdEntry[] = [];
   #identity: { memberId: bigint; clusterId: bigint } | undefined;
   #last = { index: 0, term: 0 };
@@ -122,7 +122,7 @@ class WalReader {
 
   result(dir: string): EtcdLog {
     if (!this.#identity) throw new BackupDamagedError(dir, 'the WAL has no metadata record');
-    const newest = this.#marks.at(-1);
+    const newest = this.#snapshots.at(-1);
     // A WAL can start with a snapshot from the leader and have no entries yet.
     const last = newest && newest.index > this.#last.index ? newest : this.#last;
     return {
@@ -130,7 +130,7 @@ class WalReader {
       lastIndex: last.index,
       lastTerm: last.term,
       hardState: this.#state,
-      marks: this.#marks,
+      snapshots: this.#snapshots,
       entries: this.#entries,
     };
   }
@@ -149,7 +149,7 @@ class WalReader {
         commit: getNumberField(fields, 3),
       };
     } else if (type === recordType.snapshot) {
-      this.#marks.push({ index: getNumberField(fields, 1), term: getNumberField(fields, 2) });
+      this.#snapshots.push({ index: getNumberField(fields, 1), term: getNumberField(fields, 2) });
     } else if (type === recordType.entry) {
       const entryType = entryTypes[getNumberField(fields, 1)];
       if (entryType === undefined) throw new Error('an entry of unknown type');

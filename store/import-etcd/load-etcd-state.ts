@@ -7,7 +7,7 @@ import { withoutDigest } from '../backup/digest.js';
 import { BackupRejectedError } from '../backup/errors.js';
 import { encodeRevisionKey } from '../state/mvcc/revision.js';
 import { StateMachine } from '../state/state-machine.js';
-import { FileTables } from './file-tables.js';
+import { BboltBackend } from './bbolt-backend.js';
 
 /** etcd's users and members are left out. Only a replay of the WAL needs the leases. */
 export async function loadEtcdState(
@@ -15,30 +15,30 @@ export async function loadEtcdState(
   withLeases: boolean,
 ): Promise<StateMachine> {
   const { path } = source;
-  const tables = new FileTables(source);
-  const file = openBbolt(withoutDigest(tables.source));
-  const rows = file.rows('key');
-  if (rows === undefined)
+  const backend = new BboltBackend(source);
+  const file = openBbolt(withoutDigest(backend.source));
+  const entries = file.entries('key');
+  if (entries === undefined)
     throw new BackupRejectedError(
       `${path} is a bbolt database, but not etcd's: it has no bucket "key"`,
     );
-  for (const row of rows) {
-    validateEntry(path, 'key', row);
-    tables.addKeyRow(row);
+  for (const entry of entries) {
+    validateEntry(path, 'key', entry);
+    backend.addKeyEntry(entry);
   }
-  for (const row of (withLeases ? file.rows('lease') : undefined) ?? []) {
-    validateEntry(path, 'lease', row);
-    await tables.commit([{ table: 'lease', ...row }]);
+  for (const entry of (withLeases ? file.entries('lease') : undefined) ?? []) {
+    validateEntry(path, 'lease', entry);
+    await backend.commit([{ bucket: 'lease', ...entry }]);
   }
   let compacted = 0;
-  for (const row of file.rows('meta') ?? []) {
-    validateEntry(path, 'meta', row);
-    compacted = Math.max(compacted, revisionImpliedBy('meta', row));
+  for (const entry of file.entries('meta') ?? []) {
+    validateEntry(path, 'meta', entry);
+    compacted = Math.max(compacted, revisionImpliedBy('meta', entry));
   }
   // An interrupted compaction is marked as finished, so that the store does not resume it.
   if (compacted > 0)
-    await tables.commit([
-      { table: 'meta', key: metaKey.finished, value: encodeRevisionKey(compacted, 0) },
+    await backend.commit([
+      { bucket: 'meta', key: metaKey.finished, value: encodeRevisionKey(compacted, 0) },
     ]);
-  return StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
+  return StateMachine.load(backend, { clock: systemClock, quotaBytes: Infinity });
 }

@@ -43,8 +43,8 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   try {
     etcd = await readEtcdMember(member, source);
     const { identity, hardState, index, term, members } = etcd;
-    const tables = { index, term, members, keepsRemoved: true, bumpRevision: 0 };
-    filled = await populateMemberDir(next, { source, identity, hardState, tables });
+    const importOptions = { index, term, members, keepsRemoved: true, bumpRevision: 0 };
+    filled = await populateMemberDir(next, { source, identity, hardState, importOptions });
   } catch (error) {
     fs.rmSync(next, { recursive: true, force: true });
     throw error;

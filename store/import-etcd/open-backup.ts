@@ -11,7 +11,7 @@ import type { KeyValueStore } from '../kv.js';
 import { LocalStore } from '../state/local-store.js';
 import { StateMachine } from '../state/state-machine.js';
 import { hasBboltHeader, requireUnused } from './migrate-data-dir.js';
-import { copyOwnTables } from './copy-own-tables.js';
+import { copyOwnBackend } from './copy-own-backend.js';
 import { decompress } from './decompress.js';
 import { readUnappliedRequests } from './etcd-member.js';
 import { loadEtcdState } from './load-etcd-state.js';
@@ -49,11 +49,11 @@ async function loadOwnState(
   path: string,
   options: OpenBackupOptions,
 ): Promise<StateMachine> {
-  const tables = await copyOwnTables(member, path, options.onWarning);
+  const backend = await copyOwnBackend(member, path, options.onWarning);
   try {
-    return await StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
+    return await StateMachine.load(backend, { clock: systemClock, quotaBytes: Infinity });
   } catch (error) {
-    await tables.close();
+    await backend.close();
     throw error;
   }
 }
@@ -85,7 +85,7 @@ async function openEtcdDatabase(
         `it is truncated: ${source.sizeBytes} bytes are not a whole number of pages`,
       );
     const checksDigest = hasDigest(source) && !options.skipHashCheck;
-    // The file is read once for the rows, once for the key index and once for the digest.
+    // The file is read once for the entries, once for the key index and once for the digest.
     const totalBytes = source.sizeBytes * (checksDigest ? 3 : 2);
     const counted = withProgress(source, totalBytes, options.onProgress);
     if (checksDigest) await checkDigest(counted);

@@ -55,10 +55,10 @@ export async function bootstrapNewCluster(
       );
   }
   return {
-    type: 'found',
+    type: 'bootstrap',
     identity: { memberId: self.id, clusterId: computeClusterId(voters) },
     voters,
-    rows: members.map(memberWrite),
+    writes: members.map(memberWrite),
   };
 }
 
@@ -111,7 +111,7 @@ export function resumeFromWal(plan: BootstrapPlan): ReplicaStart {
   const memberId = computeMemberId(plan.peerUrls, plan.clusterToken);
   const voters = [memberId];
   const identity = { memberId, clusterId: computeClusterId(voters) };
-  return { type: 'found', identity, voters, rows: [] };
+  return { type: 'bootstrap', identity, voters, writes: [] };
 }
 
 async function fetchMembers(

@@ -25,7 +25,7 @@ export class Maintenance implements NodeMaintenance {
   async status(caller?: Caller): Promise<NodeStatus> {
     const { machine, replica, options } = this.#deps;
     machine.auth.checkLogin(caller);
-    const errors = machine.alarmRows.map(formatAlarm);
+    const errors = machine.memberAlarms.map(formatAlarm);
     if (!replica.hasLeader) errors.unshift(new StoreError('no-leader').message);
     return {
       dbSizeBytes: machine.fileBytes,
@@ -46,7 +46,7 @@ export class Maintenance implements NodeMaintenance {
     rejectIfLearner(this.#deps);
     await replica.confirmRead();
     machine.auth.checkLogin(caller);
-    return machine.alarmRows.map(toMemberAlarm);
+    return machine.memberAlarms.map(toMemberAlarm);
   }
 
   activateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]> {

@@ -18,7 +18,7 @@ import type {
   MemberKeyValueStore,
   MemberApi,
 } from '../member-api.js';
-import type { ResetRow } from '../state/command.js';
+import type { ResetKeyValue } from '../state/command.js';
 import { Cluster } from './cluster.js';
 import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
 import { forwardToLeader } from './leader/forward-to-leader.js';
@@ -166,17 +166,17 @@ export class Member implements MemberApi {
   }
 
   /**
-   * Atomically replaces the store's contents with `rows`, without leases or history. Revisions keep
+   * Atomically replaces the store's contents with `kvs`, without leases or history. Revisions keep
    * increasing, everything before the returned revision is compacted, and open watches get an event
    * for each changed key. Users and roles are kept. It requires a single-member cluster, because
    * other members may not support the command.
    * @throws StoreError 'request-too-large' above 32 MiB, unless the log is in memory.
    */
-  async reset(rows: readonly ResetRow[] = []): Promise<Revision> {
+  async reset(kvs: readonly ResetKeyValue[] = []): Promise<Revision> {
     const { replica, proposer, machine, options } = this.#deps;
     const { voters, learners } = replica.membership;
     assert(voters.length + learners.length === 1, 'only a store of one member can be reset');
-    const { revision } = await proposer.write({ type: 'reset', rows }, 'reset');
+    const { revision } = await proposer.write({ type: 'reset', rows: kvs }, 'reset');
     // The old data counts against the quota until it is compacted, so wait if there is much of it.
     if (options.quotaBytes > 0 && machine.sizeBytes > options.quotaBytes / 2)
       await machine.compactionDone();

@@ -155,15 +155,15 @@ function createStorage(
   { dataDir, faultInjector, waitsForDisk }: MemberSettings,
   counters: MemberCounters,
   clock: Clock,
-): Pick<ReplicaDeps, 'disk' | 'tables'> {
-  if (dataDir === undefined) return { disk: undefined, tables: memoryBackendStorage() };
+): Pick<ReplicaDeps, 'disk' | 'backendStorage'> {
+  if (dataDir === undefined) return { disk: undefined, backendStorage: memoryBackendStorage() };
   return {
     disk: nodeDisk(walDir(dataDir), async (sync) => {
       if (faultInjector && faultInjector.syncDelayMs > 0)
         await sleep(clock, faultInjector.syncDelayMs);
       await counters.sync(waitsForDisk ? sync : () => Promise.resolve());
     }),
-    tables: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
+    backendStorage: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
   };
 }
 

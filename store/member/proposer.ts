@@ -78,7 +78,7 @@ export class Proposer {
   }
 
   async #clearAlarms(): Promise<void> {
-    for (const { member, alarm } of this.#replica.machine.alarmRows)
+    for (const { member, alarm } of this.#replica.machine.memberAlarms)
       if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
   }
 

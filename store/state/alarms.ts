@@ -13,8 +13,8 @@ export class Alarms {
   constructor(backend: Backend, buffer: WriteBuffer) {
     this.#buffer = buffer;
     for (const { key } of backend.scan('alarm')) {
-      const row = decodeAlarm(key);
-      this.#alarms.set(alarmKey(row), row);
+      const active = decodeAlarm(key);
+      this.#alarms.set(alarmKey(active), active);
     }
   }
 
@@ -27,23 +27,23 @@ export class Alarms {
   }
 
   isActive(alarm: AlarmType): boolean {
-    return this.isAnyActive && this.list().some((row) => row.alarm === alarm);
+    return this.isAnyActive && this.list().some((active) => active.alarm === alarm);
   }
 
   /** Returns the alarm, whether or not it was already active. */
-  activate(row: AlarmMember): readonly AlarmMember[] {
-    if (!this.#alarms.has(alarmKey(row))) {
-      this.#alarms.set(alarmKey(row), row);
-      this.#buffer.put('alarm', encodeAlarm(row), noBytes);
+  activate(active: AlarmMember): readonly AlarmMember[] {
+    if (!this.#alarms.has(alarmKey(active))) {
+      this.#alarms.set(alarmKey(active), active);
+      this.#buffer.put('alarm', encodeAlarm(active), noBytes);
     }
-    return [row];
+    return [active];
   }
 
   /** Returns the alarm if it was active, and otherwise an empty list. */
-  deactivate(row: AlarmMember): readonly AlarmMember[] {
-    if (!this.#alarms.delete(alarmKey(row))) return [];
-    this.#buffer.remove('alarm', encodeAlarm(row));
-    return [row];
+  deactivate(active: AlarmMember): readonly AlarmMember[] {
+    if (!this.#alarms.delete(alarmKey(active))) return [];
+    this.#buffer.remove('alarm', encodeAlarm(active));
+    return [active];
   }
 }
 

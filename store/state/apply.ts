@@ -9,7 +9,7 @@ import {
   type Command,
   type CommandResult,
   type PlainResult,
-  type ResetRow,
+  type ResetKeyValue,
 } from './command.js';
 import type { KeyEntry } from './mvcc/key-index.js';
 import type { Keyspace } from './mvcc/keyspace.js';
@@ -128,7 +128,7 @@ function applySimpleCommand(
       return { type: 'revoked' };
     case 'lease-checkpoint':
       state.leases.checkpoint(command.id, command.remainingSeconds);
-      return { type: 'revoked' };
+      return { type: 'lease-checkpoint' };
     case 'reset':
       return { type: 'reset' };
     case 'alarm': {
@@ -137,7 +137,7 @@ function applySimpleCommand(
     }
     case 'member-publish':
     case 'member-update':
-      for (const row of state.members.run(command)) state.buffer.write(row);
+      for (const write of state.members.run(command)) state.buffer.write(write);
       return { type: 'member' };
     case 'auth':
       return state.auth.apply(command.change, command.caller, index);
@@ -180,19 +180,19 @@ function* publishRevision({ state: { keyspace }, hub }: ApplyDeps): Incremental<
 }
 
 /**
- * Replaces the keyspace with `rows` in one revision. Keys that already have the desired value keep
+ * Replaces the keyspace with `kvs` in one revision. Keys that already have the desired value keep
  * their revision and produce no event. For a rewritten key, watchers see only the put. An empty
  * revision follows and is compacted to in the same event-loop iteration, so no client can read the
  * reset revision or any earlier one. The NOSPACE alarm is disarmed.
  */
 function* reset(
   { state, hub }: ApplyDeps,
-  rows: readonly ResetRow[],
+  kvs: readonly ResetKeyValue[],
   meter: WorkMeter,
 ): Incremental<void> {
   const { keyspace, leases, compaction, alarms } = state;
   yield* leases.clear(meter, keyspace.sliceBudget);
-  const desired = new Map(rows.map((row) => [keyToString(row.key), row.value]));
+  const desired = new Map(kvs.map(({ key, value }) => [keyToString(key), value]));
   const obsolete: string[] = [];
   const compare = (entry: KeyEntry): number => {
     const value = desired.get(entry.key);
@@ -214,13 +214,13 @@ function* reset(
   }
   const isVisible = ({ key, event }: KeyChange): boolean =>
     event.type === 'put' || !desired.has(key);
-  const visibleRows = (keyspace.open?.rows ?? []).filter(isVisible);
-  yield* hub.publish({ revision: keyspace.revision + 1, rows: visibleRows }, () => {
+  const visible = (keyspace.open?.changes ?? []).filter(isVisible);
+  yield* hub.publish({ revision: keyspace.revision + 1, changes: visible }, () => {
     keyspace.finalize();
     keyspace.finalize();
   });
   compaction.scheduleAfterReset(keyspace.revision);
-  for (const row of alarms.list()) if (row.alarm === 'nospace') alarms.deactivate(row);
+  for (const active of alarms.list()) if (active.alarm === 'nospace') alarms.deactivate(active);
 }
 
 const isUnchanged = (keyspace: Keyspace, entry: KeyEntry, value: Uint8Array): boolean =>

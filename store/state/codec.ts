@@ -64,7 +64,7 @@ export function decodeKeyValue(bytes: Uint8Array): KeyValue {
         lease = BigInt(reader.signed());
         break;
       default:
-        assert.fail('unknown field in a KeyValue row');
+        assert.fail('unknown field in a KeyValue record');
     }
   }
   return { key, value, createRevision, modRevision, version, lease };
@@ -94,10 +94,10 @@ export function encodeLeaseKey(id: bigint): Uint8Array {
   return key;
 }
 
-export function encodeLease(row: LeaseRecord): Uint8Array {
-  writer.nonZero(3, row.remainingSeconds);
-  writer.nonZero(2, row.ttlSeconds);
-  writer.nonZero(1, row.id);
+export function encodeLease(record: LeaseRecord): Uint8Array {
+  writer.nonZero(3, record.remainingSeconds);
+  writer.nonZero(2, record.ttlSeconds);
+  writer.nonZero(1, record.id);
   return writer.takeBuffer();
 }
 
@@ -111,7 +111,7 @@ export function decodeLease(bytes: Uint8Array): LeaseRecord {
     if (field === 0x08) id = BigInt(reader.signed());
     else if (field === 0x10) ttlSeconds = readCounter(reader);
     else if (field === 0x18) remainingSeconds = readCounter(reader);
-    else assert.fail('unknown field in a Lease row');
+    else assert.fail('unknown field in a Lease record');
   }
   return { id, ttlSeconds, remainingSeconds };
 }
@@ -124,9 +124,9 @@ export interface AlarmMember {
 const alarmNumbers = { nospace: 1, corrupt: 2 } as const satisfies Record<AlarmType, number>;
 
 /** etcd stores an alarm as the bucket key, with an empty value. */
-export function encodeAlarm(row: AlarmMember): Uint8Array {
-  writer.nonZero(2, alarmNumbers[row.alarm]);
-  writer.nonZero(1, row.member);
+export function encodeAlarm(record: AlarmMember): Uint8Array {
+  writer.nonZero(2, alarmNumbers[record.alarm]);
+  writer.nonZero(1, record.member);
   return writer.takeBuffer();
 }
 
@@ -138,7 +138,7 @@ export function decodeAlarm(bytes: Uint8Array): AlarmMember {
     const field = reader.number();
     if (field === 0x08) member = BigInt(reader.varint());
     else if (field === 0x10) number = readCounter(reader);
-    else assert.fail('unknown field in an AlarmMember row');
+    else assert.fail('unknown field in an AlarmMember record');
   }
   assert(number === 1 || number === 2, 'unknown alarm');
   return { member, alarm: number === 1 ? 'nospace' : 'corrupt' };

@@ -44,12 +44,12 @@ export type Command =
       readonly alarm: AlarmType;
       readonly member: bigint;
     } & WithCaller)
-  /** Replaces the keyspace with these keys, without leases or history. See apply.ts. */
-  | { readonly type: 'reset'; readonly rows: readonly ResetRow[] }
+  /** Replaces the keyspace with these keys, without leases or history. `rows` is a stored name. */
+  | { readonly type: 'reset'; readonly rows: readonly ResetKeyValue[] }
   | MemberCommand
   | AuthCommand;
 
-export interface ResetRow {
+export interface ResetKeyValue {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
@@ -64,6 +64,7 @@ export type PlainResult =
   | { readonly type: 'compact' }
   | { readonly type: 'lease'; readonly lease: Lease }
   | { readonly type: 'revoked' }
+  | { readonly type: 'lease-checkpoint' }
   | { readonly type: 'reset' }
   /** The alarm that is now active or was cleared. Empty if there was nothing to clear. */
   | { readonly type: 'alarm'; readonly alarms: readonly AlarmMember[] }

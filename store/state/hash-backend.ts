@@ -17,7 +17,7 @@ const ignoredMetaKeys: ReadonlySet<string> = new Set([
   'term',
   'storageVersion',
 ]);
-const rowsPerStep = 1_000;
+const entriesPerStep = 1_000;
 const bytesPerStep = 2 ** 20;
 
 /** Hashes a consistent view incrementally. The caller must flush all writes first. */
@@ -25,9 +25,9 @@ export async function hashBackend(backend: Backend): Promise<number> {
   const view = committedView(backend.view());
   try {
     let hash = 0;
-    for (const table of bucketNames.toSorted()) {
-      hash = crc32c(hash, Buffer.from(table));
-      hash = await hashBucket(view, table, hash);
+    for (const bucket of bucketNames.toSorted()) {
+      hash = crc32c(hash, Buffer.from(bucket));
+      hash = await hashBucket(view, bucket, hash);
     }
     return hash;
   } finally {
@@ -35,21 +35,21 @@ export async function hashBackend(backend: Backend): Promise<number> {
   }
 }
 
-async function hashBucket(view: BackendView, table: BucketName, start: number): Promise<number> {
+async function hashBucket(view: BackendView, bucket: BucketName, start: number): Promise<number> {
   let hash = start;
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
     const from: Uint8Array = next;
     next = undefined;
-    let rowCount = 0;
+    let entryCount = 0;
     let bytes = 0;
-    for (const { key, value } of view.scan(table, from)) {
-      if (rowCount++ === rowsPerStep || bytes > bytesPerStep) {
+    for (const { key, value } of view.scan(bucket, from)) {
+      if (entryCount++ === entriesPerStep || bytes > bytesPerStep) {
         next = Uint8Array.from(key);
         break;
       }
       bytes += value.length;
-      if (table === 'meta' && ignoredMetaKeys.has(Buffer.from(key).toString('latin1'))) continue;
+      if (bucket === 'meta' && ignoredMetaKeys.has(Buffer.from(key).toString('latin1'))) continue;
       hash = crc32c(crc32c(hash, key), value);
     }
     if (next !== undefined) await yieldToEventLoop();

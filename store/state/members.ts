@@ -91,8 +91,10 @@ export class Members {
       const { name, clientUrls } = command;
       const known = member ?? { peerUrls, isLearner: false };
       const published = { ...known, id, name, clientUrls };
-      const row = this.#put(clientUrls.length > 0 ? published : { ...published, isStarted: true });
-      return [...row, ...this.#setVersion()];
+      const writes = this.#put(
+        clientUrls.length > 0 ? published : { ...published, isStarted: true },
+      );
+      return [...writes, ...this.#setVersion()];
     }
     if (!member) throw new StoreError('member-not-found');
     this.checkPeerUrls(peerUrls, id);
@@ -116,15 +118,15 @@ export class Members {
     this.#removed.add(id);
     const key = encodeMemberKey(id);
     return [
-      { table: 'members', key },
-      { table: 'members_removed', key, value: Buffer.from('removed') },
+      { bucket: 'members', key },
+      { bucket: 'members_removed', key, value: Buffer.from('removed') },
     ];
   }
 
   #setVersion(): readonly BackendWrite[] {
     if (this.#clusterVersion === clusterVersion) return [];
     this.#clusterVersion = clusterVersion;
-    return [{ table: 'cluster', key: versionKey, value: Buffer.from(clusterVersion) }];
+    return [{ bucket: 'cluster', key: versionKey, value: Buffer.from(clusterVersion) }];
   }
 }
 
@@ -140,7 +142,7 @@ export function hasStarted({ clientUrls, isStarted }: MemberInfo): boolean {
 }
 
 export function memberWrite(member: MemberInfo): BackendWrite {
-  return { table: 'members', key: encodeMemberKey(member.id), value: encodeMember(member) };
+  return { bucket: 'members', key: encodeMemberKey(member.id), value: encodeMember(member) };
 }
 
 /**
@@ -165,7 +167,7 @@ const json = (value: unknown): string =>
 
 export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
   // Safe because frontdesk or etcd wrote this JSON, and missing fields get defaults.
-  const row = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
+  const stored = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
     readonly peerURLs?: readonly string[] | null;
     readonly isLearner?: boolean;
     readonly name?: string;
@@ -174,11 +176,11 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
   };
   return {
     id,
-    name: row.name ?? '',
-    peerUrls: row.peerURLs ?? [],
-    clientUrls: row.clientURLs ?? [],
-    isLearner: row.isLearner ?? false,
-    ...(row.started === true && { isStarted: true }),
+    name: stored.name ?? '',
+    peerUrls: stored.peerURLs ?? [],
+    clientUrls: stored.clientURLs ?? [],
+    isLearner: stored.isLearner ?? false,
+    ...(stored.started === true && { isStarted: true }),
   };
 }
 

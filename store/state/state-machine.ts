@@ -105,15 +105,15 @@ export class StateMachine {
 
   /**
    * Applies one log entry and returns one result per command, or none if it was already applied.
-   * @param rows additional backend writes, such as membership changes, for the same commit.
+   * @param extraWrites additional backend writes, such as membership changes, for the same commit.
    */
   apply(
     index: number,
     term: number,
     commands: readonly Command[],
-    rows: readonly BackendWrite[] = [],
+    extraWrites: readonly BackendWrite[] = [],
   ): readonly CommandResult[] {
-    return runToCompletion(this.applySteps(index, term, commands, rows));
+    return runToCompletion(this.applySteps(index, term, commands, extraWrites));
   }
 
   /**
@@ -124,7 +124,7 @@ export class StateMachine {
     index: number,
     term: number,
     commands: readonly Command[],
-    rows: readonly BackendWrite[] = [],
+    extraWrites: readonly BackendWrite[] = [],
   ): Incremental<readonly CommandResult[]> {
     assert(!this.#isClosed, 'apply after close');
     const { buffer } = this.#state;
@@ -139,8 +139,8 @@ export class StateMachine {
         tryApplyShortTxn(deps, command, meter) ??
           (yield* applyCommand(deps, command, { index, meter })),
       );
-    for (const row of rows) buffer.write(row);
-    buffer.mark({ index, term, revision: this.#state.keyspace.revision });
+    for (const write of extraWrites) buffer.write(write);
+    buffer.endEntry({ index, term, revision: this.#state.keyspace.revision });
     return results;
   }
 
@@ -175,7 +175,7 @@ export class StateMachine {
     return this.#state.compaction.revision;
   }
 
-  get alarmRows(): readonly AlarmMember[] {
+  get memberAlarms(): readonly AlarmMember[] {
     return this.#state.alarms.list();
   }
 

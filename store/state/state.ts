@@ -8,7 +8,7 @@ import { Alarms } from './alarms.js';
 import {
   Compaction,
   defaultCompactionPace,
-  readCompactionMarks,
+  readCompactionRevisions,
   type CompactionPace,
 } from './mvcc/compaction.js';
 import { computeHashKv } from './mvcc/hash-kv.js';
@@ -66,12 +66,12 @@ export interface State {
 /** @param stored the result of restoreIndex() for the same backend. */
 export function loadState(backend: Backend, options: StateOptions, stored: RestoredIndex): State {
   const { clock } = options;
-  const marks = readCompactionMarks(backend);
-  const revision = Math.max(stored.revision, marks.scheduled, marks.finished);
+  const compacted = readCompactionRevisions(backend);
+  const revision = Math.max(stored.revision, compacted.scheduled, compacted.finished);
   const buffer = new WriteBuffer(backend, clock, options.flush ?? defaultFlushLimits, {
-    mark: { ...readApplied(backend), revision },
-    onCommit: (mark, seconds) => {
-      keyspace.recent.trim(mark.revision);
+    position: { ...readApplied(backend), revision },
+    onCommit: (position, seconds) => {
+      keyspace.recent.trim(position.revision);
       options.onCommit?.(seconds);
     },
   });
@@ -109,7 +109,7 @@ export function loadState(backend: Backend, options: StateOptions, stored: Resto
           computeHashKv({ backend, buffer, keyspace, reads }, revision, compactRevision),
       },
       {
-        marks,
+        revisions: compacted,
         pace: options.compaction ?? defaultCompactionPace,
       },
     ),
@@ -122,8 +122,8 @@ export const getSliceBudget = ({ sliceBudget }: StateOptions): number =>
 /** Returns the index and term of the last log entry in the backend, or zeros if there is none. */
 export function readApplied(backend: Pick<BackendView, 'get'>): { index: number; term: number } {
   const read = (key: Uint8Array): number => {
-    const row = backend.get('meta', key);
-    return row === undefined ? 0 : readCounter(row);
+    const value = backend.get('meta', key);
+    return value === undefined ? 0 : readCounter(value);
   };
   return { index: read(indexKey), term: read(termKey) };
 }

@@ -4,7 +4,7 @@ import type { AlarmMember } from './codec.js';
 import type { State } from './state.js';
 
 export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isLeader'> {
-  readonly alarmRows: readonly AlarmMember[];
+  readonly memberAlarms: readonly AlarmMember[];
   /** The size of the backend file, including free pages. `sizeBytes` is the part in use. */
   readonly fileBytes: number;
   readonly keys: number;
@@ -24,14 +24,14 @@ export function collectStatus(
   watchers: number,
 ): StateMachineStatus {
   const { keyspace, backend, compaction, buffer, leases } = state;
-  const alarmRows = state.alarms.list();
+  const memberAlarms = state.alarms.list();
   return {
     revision: keyspace.revision,
     compactRevision: Math.max(0, compaction.revision),
     sizeBytes: keyspace.sizeBytes,
     quotaBytes,
-    alarms: [...new Set(alarmRows.map(({ alarm }) => alarm))],
-    alarmRows,
+    alarms: [...new Set(memberAlarms.map(({ alarm }) => alarm))],
+    memberAlarms,
     fileBytes: backend.fileBytes(),
     keys: keyspace.index.liveCount,
     puts: keyspace.puts,

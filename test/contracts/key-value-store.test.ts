@@ -18,14 +18,14 @@ keyValueStoreContract('the state machine in memory', () => Promise.resolve(openI
 /** Uses small limits, so that reads and watches reach entries that are no longer in memory. */
 async function openOnLmdb(): Promise<KeyValueStore> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
-  const tables = await openLmdbBackend(dir);
-  const machine = StateMachine.open(tables, {
+  const backend = await openLmdbBackend(dir);
+  const machine = StateMachine.open(backend, {
     clock: systemClock,
     quotaBytes: 2 ** 30,
     flush: { intervalMs: 1, maxOps: 4, maxChunkOps: 3 },
     recent: { maxRevisions: 3, maxBytes: 2 ** 20 },
     watchers: { maxQueueBatches: 5, maxQueueBytes: 2 ** 20, maxWatchers: 1_000 },
-    compaction: { keysPerBatch: 2, rowsPerBatch: 2, pauseMs: 0 },
+    compaction: { keysPerBatch: 2, revisionsPerBatch: 2, pauseMs: 0 },
   });
   const store = new LocalStore(machine, systemClock);
   const close = store.close.bind(store);

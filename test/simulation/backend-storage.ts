@@ -8,7 +8,7 @@ import { SimulatedBackend } from './backend.js';
 
 interface FinalizedBackend {
   readonly index: number;
-  readonly tables: SimulatedBackend;
+  readonly backend: SimulatedBackend;
 }
 
 export class SimulatedBackendStorage {
@@ -57,10 +57,10 @@ export class SimulatedBackendStorage {
         return Promise.resolve(this.#staged.mount(process));
       },
       seal: async (index) => {
-        const tables = this.#staged;
-        if (!tables) throw new Error('nothing is staged');
+        const backend = this.#staged;
+        if (!backend) throw new Error('nothing is staged');
         await this.#do(process, () => {
-          this.#finalized = { index, tables };
+          this.#finalized = { index, backend };
           this.#staged = undefined;
         });
       },
@@ -69,7 +69,7 @@ export class SimulatedBackendStorage {
         const finalized = this.#finalized;
         if (!finalized) throw new Error('nothing is sealed');
         await this.#do(process, () => {
-          this.#current = finalized.tables;
+          this.#current = finalized.backend;
           this.#finalized = undefined;
         });
         return open();

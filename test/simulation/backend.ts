@@ -50,13 +50,13 @@ export class SimulatedBackend {
     let last = Promise.resolve();
     return {
       volatile: false,
-      get: (table, key) => this.#map(table).get(keyToString(key)),
-      scan: (table, start) => this.#scan(table, start),
+      get: (bucket, key) => this.#map(bucket).get(keyToString(key)),
+      scan: (bucket, start) => this.#scan(bucket, start),
       commit: (writes) => {
         last = last.then(() => this.#commit(process, writes));
         return last;
       },
-      view: () => createMapView((table) => this.#map(table)),
+      view: () => createMapView((bucket) => this.#map(bucket)),
       fileBytes: () => 0,
       bytesInUse: () => 0,
       defragment: () => Promise.resolve(),
@@ -64,14 +64,14 @@ export class SimulatedBackend {
     };
   }
 
-  *#scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
-    for (const [key, value] of this.#map(table).entries(start ? keyToString(start) : ''))
+  *#scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    for (const [key, value] of this.#map(bucket).entries(start ? keyToString(start) : ''))
       yield { key: stringToKey(key), value };
   }
 
-  #map(table: BucketName): SortedMap<Uint8Array> {
-    let map = this.#maps.get(table);
-    if (!map) this.#maps.set(table, (map = sortedMap()));
+  #map(bucket: BucketName): SortedMap<Uint8Array> {
+    let map = this.#maps.get(bucket);
+    if (!map) this.#maps.set(bucket, (map = sortedMap()));
     return map;
   }
 
@@ -94,9 +94,9 @@ export class SimulatedBackend {
   }
 
   #write(writes: readonly BackendWrite[]): void {
-    for (const { table, key, value } of writes) {
-      if (value === undefined) this.#map(table).delete(keyToString(key));
-      else this.#map(table).set(keyToString(key), Uint8Array.from(value));
+    for (const { bucket, key, value } of writes) {
+      if (value === undefined) this.#map(bucket).delete(keyToString(key));
+      else this.#map(bucket).set(keyToString(key), Uint8Array.from(value));
     }
   }
 }

@@ -3,7 +3,7 @@ import type { ConfChange, MemberId, Membership } from '../../store/consensus/raf
 import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { MemberAccess } from './client.js';
 import { Machine } from './machine.js';
-import { initialMemberRows } from './members.js';
+import { initialMemberWrites } from './members.js';
 import { Network } from './network.js';
 import type { Replica } from '../../store/consensus/replica.js';
 import type { ClientStore, SimulatedNode } from './node.js';
@@ -38,7 +38,7 @@ export class Cluster implements MemberAccess, WatchAccess {
     this.network = new Network(world);
     this.initialMembers = Array.from({ length: options.initialMembers }, (_, i) => BigInt(i + 1));
     this.#nextId = BigInt(options.initialMembers + 1);
-    for (const id of this.initialMembers) this.#add(id, 'found');
+    for (const id of this.initialMembers) this.#add(id, 'bootstrap');
   }
 
   get running(): readonly Machine[] {
@@ -151,10 +151,10 @@ export class Cluster implements MemberAccess, WatchAccess {
       type === 'join'
         ? { type, identity }
         : {
-            type: 'found',
+            type: 'bootstrap',
             identity,
             voters: this.initialMembers,
-            rows: initialMemberRows(this.initialMembers),
+            writes: initialMemberWrites(this.initialMembers),
           };
     const { maxDrift, syncMs } = this.#options;
     const clock = {

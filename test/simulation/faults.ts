@@ -50,13 +50,13 @@ const kinds = {
   },
   'failed commit': (faults) => {
     faults.withRunning((machine) => {
-      machine.home.planFailure();
+      machine.storage.planFailure();
     });
   },
   'slow disk': (faults) => {
     faults.withRunning((machine) => {
       machine.disk.slowness = faults.random.between(5, 50);
-      machine.home.slowDown(machine.disk.slowness);
+      machine.storage.slowDown(machine.disk.slowness);
     });
   },
   stop: (faults) => {
@@ -131,9 +131,9 @@ export class Faults {
   heal(): void {
     this.#isOver = true;
     this.cluster.network.heal();
-    for (const { disk, home, life } of this.cluster.machines.values()) {
+    for (const { disk, storage, life } of this.cluster.machines.values()) {
       disk.heal();
-      home.heal();
+      storage.heal();
       life?.process.resume();
     }
     this.#keepRunning();

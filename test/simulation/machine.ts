@@ -33,7 +33,7 @@ const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
 export class Machine {
   readonly id: MemberId;
   readonly disk: SimulatedDisk;
-  readonly home: SimulatedBackendStorage;
+  readonly storage: SimulatedBackendStorage;
   life: Incarnation | undefined;
   /** Whether the member has learned, from a peer or its own log, that it was removed. */
   isRemoved = false;
@@ -49,7 +49,7 @@ export class Machine {
     this.#network = network;
     this.#options = options;
     this.#random = world.random.fork();
-    this.home = new SimulatedBackendStorage(this.#random, 2 * syncMs);
+    this.storage = new SimulatedBackendStorage(this.#random, 2 * syncMs);
     this.disk = new SimulatedDisk({
       random: this.#random,
       syncMs,
@@ -108,7 +108,7 @@ export class Machine {
     const node = await openNode(
       {
         disk: this.disk.mount(process),
-        tables: this.home.mount(process),
+        backendStorage: this.storage.mount(process),
         transport: this.#network.transportOf(this.id, process),
         clock: process.clock,
         random: random.next,
@@ -147,7 +147,7 @@ export class Machine {
     this.#world.trace(`${String(this.id)} ${how}`);
     life.process.kill();
     this.#network.detach(this.id);
-    this.home.crash();
+    this.storage.crash();
     life.died.abort();
     for (const listener of life.onDeath) listener();
   }

@@ -9,7 +9,7 @@ function infoOf(id: MemberId, isLearner: boolean): MemberInfo {
   return { id, name, isLearner, peerUrls: [`http://${name}`], clientUrls: [] };
 }
 
-export function initialMemberRows(ids: readonly MemberId[]): readonly BackendWrite[] {
+export function initialMemberWrites(ids: readonly MemberId[]): readonly BackendWrite[] {
   return ids.map((id) => memberWrite(infoOf(id, false)));
 }
 

@@ -41,7 +41,7 @@ const options: ReplicaOptions = {
     flush: { intervalMs: 40, maxOps: 30, maxChunkOps: 8 },
     recent: { maxRevisions: 15, maxBytes: 1 << 20 },
     watchers: { maxWatchers: 100, maxQueueBatches: 4, maxQueueBytes: 1 << 16 },
-    compaction: { keysPerBatch: 2, rowsPerBatch: 4, pauseMs: 5 },
+    compaction: { keysPerBatch: 2, revisionsPerBatch: 4, pauseMs: 5 },
   },
   limits: {
     trailingEntries: 10,

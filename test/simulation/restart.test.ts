@@ -7,7 +7,7 @@ import { Wal } from '../../store/consensus/wal/wal.js';
 import { Cluster } from './cluster.js';
 import { SimulatedDisk } from './disk.js';
 import { Machine } from './machine.js';
-import { changeOf, initialMemberRows } from './members.js';
+import { changeOf, initialMemberWrites } from './members.js';
 import { Network } from './network.js';
 import { openNode } from './node.js';
 import { Process } from './process.js';
@@ -40,7 +40,7 @@ describe('a restarted member', () => {
     const emptied = new Machine(world, cluster.network, {
       id,
       clock: { rate: 1, wallOffsetMs: 0 },
-      start: { type: 'found', identity, voters, rows: initialMemberRows(voters) },
+      start: { type: 'bootstrap', identity, voters, writes: initialMemberWrites(voters) },
       syncMs: 1,
     });
     emptied.start();
@@ -59,17 +59,17 @@ describe('a restarted member', () => {
       syncMs: 1,
       onPowerCut: () => undefined,
     });
-    const home = new SimulatedBackendStorage(world.random, 1);
+    const storage = new SimulatedBackendStorage(world.random, 1);
     const mark = { index: 1, term: 1, membership: { voters, learners: [] } };
     const log = new Wal(disk.mount(process), { identity, start: mark });
     const data = encodeConfChange(changeOf('add-learner', 4n));
     const change = { index: 2, term: 1, type: 'conf-change', data } as const;
     const saved = log.save({ hardState: { term: 1, vote: 0n, commit: 1 }, entries: [change] });
-    const tables = await home.mount(process).open();
-    const committed = tables.commit([
-      ...initialMemberRows([...voters, 4n]),
-      { table: 'meta', key: indexKey, value: encodeCounter(2) },
-      { table: 'meta', key: termKey, value: encodeCounter(1) },
+    const backend = await storage.mount(process).open();
+    const committed = backend.commit([
+      ...initialMemberWrites([...voters, 4n]),
+      { bucket: 'meta', key: indexKey, value: encodeCounter(2) },
+      { bucket: 'meta', key: termKey, value: encodeCounter(1) },
     ]);
     await world.run(100);
     await Promise.all([saved, committed]);
@@ -77,7 +77,7 @@ describe('a restarted member', () => {
     const node = await openNode(
       {
         disk: disk.mount(process),
-        tables: home.mount(process),
+        backendStorage: storage.mount(process),
         transport: new Network(world).transportOf(1n, process),
         clock: process.clock,
         random: world.random.next,
@@ -88,7 +88,7 @@ describe('a restarted member', () => {
           world.fail(error);
         },
       },
-      { type: 'found', identity, voters, rows: [] },
+      { type: 'bootstrap', identity, voters, writes: [] },
     );
     await world.run(world.nowMs + 10);
     expect(world.failure).toBeUndefined();

@@ -12,10 +12,10 @@ import { syncPath } from '../../runtime/sync-path.js';
 import { all, bytes, put, text } from '../contracts/operations.js';
 import { imitateWindows } from '../support/imitate-windows.js';
 
-const write = (tables: Backend, key: string) =>
-  tables.commit([{ table: 'key', key: bytes(key), value: bytes(key) }]);
-const keysOf = (tables: Pick<Backend, 'scan'>) =>
-  Array.from(tables.scan('key'), ({ key }) => text(key));
+const write = (backend: Backend, key: string) =>
+  backend.commit([{ bucket: 'key', key: bytes(key), value: bytes(key) }]);
+const keysOf = (backend: Pick<Backend, 'scan'>) =>
+  Array.from(backend.scan('key'), ({ key }) => text(key));
 const onFatal = (error: unknown) => {
   throw error;
 };
@@ -58,16 +58,16 @@ const onFatal = (error: unknown) => {
   });
 
   it('defragmentation keeps open views and deletes each old file once it is closed', async () => {
-    const tables = await openLmdbBackend(dir);
-    await write(tables, 'a');
-    const view = tables.view();
+    const backend = await openLmdbBackend(dir);
+    await write(backend, 'a');
+    const view = backend.view();
     for (const key of ['b', 'c']) {
-      await tables.defragment();
-      await write(tables, key);
+      await backend.defragment();
+      await write(backend, key);
     }
     expect(keysOf(view)).toEqual(['a']);
     view.close();
-    await tables.close();
+    await backend.close();
     expect(fs.readdirSync(dir).sort()).toEqual(['db.generation-2', 'db.generation-2-lock']);
     const reopened = await openLmdbBackend(dir);
     expect(keysOf(reopened)).toEqual(['a', 'b', 'c']);
@@ -93,7 +93,7 @@ const onFatal = (error: unknown) => {
     await reopened.close();
   });
 
-  it('a crash before any file operation loses no committed row', async () => {
+  it('a crash before any file operation loses no committed entry', async () => {
     const live = join(dir, 'live');
     const committed: string[] = [];
     const crashes: { path: string; keys: string[] }[] = [];
@@ -106,15 +106,15 @@ const onFatal = (error: unknown) => {
         nodeFileSteps[step](from, to);
       };
     }
-    const tables = await openLmdbBackend(live, { files });
-    const view = tables.view();
+    const backend = await openLmdbBackend(live, { files });
+    const view = backend.view();
     for (const key of ['a', 'b']) {
-      await tables.defragment();
-      await write(tables, key);
+      await backend.defragment();
+      await write(backend, key);
       committed.push(key);
     }
     view.close();
-    await tables.close();
+    await backend.close();
     await (await openLmdbBackend(live, { files })).close();
     expect(crashes.length).toBeGreaterThan(15);
     for (const { path, keys } of crashes) {

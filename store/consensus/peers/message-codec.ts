@@ -2,7 +2,7 @@
 // integers); member IDs and read contexts are uint64. A frame is a sequence of messages. Decoded
 // entries reference the frame's memory.
 import { Buffer } from 'node:buffer';
-import type { Entry, KnownCommit, MemberId, Message, SnapshotMark } from '../raft/message.js';
+import type { Entry, KnownCommit, MemberId, Message, SnapshotMetadata } from '../raft/message.js';
 
 const types = [
   'append',
@@ -79,7 +79,7 @@ function encodeMessage(writer: Writer, message: Message): void {
       writer.knownCommit(message);
       return;
     case 'snapshot':
-      writer.mark(message.snapshot);
+      writer.snapshotMetadata(message.snapshot);
       return;
     case 'heartbeat-reply':
     case 'read-index':
@@ -135,7 +135,7 @@ function decodeMessage(reader: Reader): Message {
     case 'pre-vote-reply':
       return { type, ...envelope, granted: reader.byte() === 1, ...reader.knownCommit() };
     case 'snapshot':
-      return { type, ...envelope, snapshot: reader.mark() };
+      return { type, ...envelope, snapshot: reader.snapshotMetadata() };
     case 'heartbeat-reply':
     case 'read-index':
       return { type, ...envelope, readContext: reader.id() };
@@ -189,7 +189,7 @@ class Writer {
     }
   }
 
-  mark({ index, term, membership: { voters, learners } }: SnapshotMark): void {
+  snapshotMetadata({ index, term, membership: { voters, learners } }: SnapshotMetadata): void {
     this.number(index);
     this.number(term);
     for (const ids of [voters, learners]) {
@@ -248,7 +248,7 @@ class Reader {
     return entries;
   }
 
-  mark(): SnapshotMark {
+  snapshotMetadata(): SnapshotMetadata {
     const index = this.number();
     const term = this.number();
     const voters = this.#ids();

@@ -12,21 +12,21 @@ type VoteReply = Message & { type: 'vote-reply' | 'pre-vote-reply' };
 
 export class Candidate implements RoleBehavior {
   readonly name: Role;
-  private readonly core: Core;
-  private readonly campaign: Campaign;
-  private readonly votes = new Map<MemberId, boolean>();
+  readonly #core: Core;
+  readonly #campaign: Campaign;
+  readonly #votes = new Map<MemberId, boolean>();
 
   constructor(core: Core, campaign: Campaign) {
-    this.core = core;
-    this.campaign = campaign;
+    this.#core = core;
+    this.#campaign = campaign;
     this.name = campaign === 'pre-vote' ? 'pre-candidate' : 'candidate';
   }
 
   /** This is separate from the constructor because a single voter changes role immediately. */
   start(): void {
-    const { core } = this;
+    const core = this.#core;
     const { log } = core;
-    const isPreVote = this.campaign === 'pre-vote';
+    const isPreVote = this.#campaign === 'pre-vote';
     if (isPreVote) {
       core.leader = noMember;
     } else {
@@ -38,7 +38,7 @@ export class Candidate implements RoleBehavior {
       const request = {
         lastIndex: log.lastIndex,
         lastTerm: log.lastTerm,
-        transfer: this.campaign === 'transfer',
+        transfer: this.#campaign === 'transfer',
         ...knownCommit(core),
       };
       // A vote request waits for the save. Otherwise a crash could leave this member with a shorter
@@ -46,11 +46,11 @@ export class Candidate implements RoleBehavior {
       if (isPreVote) core.sendNow(voter, { type: 'pre-vote', ...request }, core.term + 1);
       else core.sendWhenSaved(voter, { type: 'vote', ...request });
     }
-    if (isPreVote) this.recordVote(core.id, true);
+    if (isPreVote) this.#recordVote(core.id, true);
   }
 
   tick(): void {
-    const { core } = this;
+    const core = this.#core;
     core.electionElapsed++;
     if (core.electionElapsed < core.electionTimeoutTicks) return;
     core.resetElectionTimer();
@@ -61,10 +61,10 @@ export class Candidate implements RoleBehavior {
   step(message: Message): void {
     switch (message.type) {
       case 'pre-vote-reply':
-        if (this.campaign === 'pre-vote') this.handleVoteReply(message);
+        if (this.#campaign === 'pre-vote') this.#handleVoteReply(message);
         break;
       case 'vote-reply':
-        if (this.campaign !== 'pre-vote') this.handleVoteReply(message);
+        if (this.#campaign !== 'pre-vote') this.#handleVoteReply(message);
         break;
       default:
         // Raft.step() has already stepped down for a leader's message. The rest are for other
@@ -74,7 +74,7 @@ export class Candidate implements RoleBehavior {
   }
 
   requestRead(id: bigint): void {
-    this.core.droppedReads.push(id);
+    this.#core.droppedReads.push(id);
   }
 
   flush(): void {
@@ -86,31 +86,31 @@ export class Candidate implements RoleBehavior {
   }
 
   saved(): void {
-    const { core } = this;
-    if (this.campaign !== 'pre-vote' && core.ownVoteSavedIn === core.term)
-      this.recordVote(core.id, true);
+    const core = this.#core;
+    if (this.#campaign !== 'pre-vote' && core.ownVoteSavedIn === core.term)
+      this.#recordVote(core.id, true);
   }
 
   stop(): void {
     // A candidate has no pending reads.
   }
 
-  private handleVoteReply(reply: VoteReply): void {
-    const { core } = this;
+  #handleVoteReply(reply: VoteReply): void {
+    const core = this.#core;
     if (learnCommit(core, reply) && !core.mayCampaign) {
       // A membership change turns out to be committed, and must be applied before campaigning.
       core.transitions.follow(core.term);
       return;
     }
-    this.recordVote(reply.from, reply.granted);
+    this.#recordVote(reply.from, reply.granted);
   }
 
-  private recordVote(voter: MemberId, granted: boolean): void {
-    const { core } = this;
-    if (!this.votes.has(voter)) this.votes.set(voter, granted);
-    switch (countVotes(core.membership.voters, this.votes)) {
+  #recordVote(voter: MemberId, granted: boolean): void {
+    const core = this.#core;
+    if (!this.#votes.has(voter)) this.#votes.set(voter, granted);
+    switch (countVotes(core.membership.voters, this.#votes)) {
       case 'won':
-        if (this.campaign === 'pre-vote') core.transitions.campaign('vote');
+        if (this.#campaign === 'pre-vote') core.transitions.campaign('vote');
         else core.transitions.lead();
         break;
       case 'lost':

@@ -71,9 +71,9 @@ export class Core {
   reads: ReadState[] = [];
   droppedReads: bigint[] = [];
   /** Membership changes emitted for applying but not yet passed to applyConfChange. */
-  private pendingConfChanges = 0;
+  #pendingConfChanges = 0;
   /** How many of the pending changes are already included in a restored snapshot's membership. */
-  private supersededConfChanges = 0;
+  #supersededConfChanges = 0;
 
   constructor(config: RaftConfig, stable: StableLog, transitions: Transitions) {
     this.id = config.id;
@@ -116,14 +116,14 @@ export class Core {
     return (
       this.isVoter &&
       !this.log.hasUnsavedSnapshot &&
-      this.pendingConfChanges === 0 &&
+      this.#pendingConfChanges === 0 &&
       !this.log.hasUnappliedConfChange()
     );
   }
 
   /** Returns true if everything up to `index` has been applied, including membership changes. */
   hasApplied(index: number): boolean {
-    return this.pendingConfChanges === 0 && this.log.applied >= index;
+    return this.#pendingConfChanges === 0 && this.log.applied >= index;
   }
 
   enterTerm(term: number): void {
@@ -176,20 +176,20 @@ export class Core {
 
   takeApplicable(maxBytes: number): readonly Entry[] {
     const entries = this.log.takeApplicable(maxBytes);
-    for (const entry of entries) if (entry.type === 'conf-change') this.pendingConfChanges++;
+    for (const entry of entries) if (entry.type === 'conf-change') this.#pendingConfChanges++;
     return entries;
   }
 
   /** Activates a membership change whose entry was emitted for applying. */
   applyConfChange(change: ConfChange): void {
-    assert(this.pendingConfChanges > 0, 'a membership change comes from a committed entry');
-    this.pendingConfChanges--;
-    if (this.supersededConfChanges > 0) this.supersededConfChanges--;
+    assert(this.#pendingConfChanges > 0, 'a membership change comes from a committed entry');
+    this.#pendingConfChanges--;
+    if (this.#supersededConfChanges > 0) this.#supersededConfChanges--;
     else this.membership = changeMembership(this.membership, change);
   }
 
   restoreMembership(membership: Membership): void {
-    this.supersededConfChanges = this.pendingConfChanges;
+    this.#supersededConfChanges = this.#pendingConfChanges;
     this.membership = membership;
   }
 }

@@ -4,25 +4,25 @@
 import assert from 'node:assert/strict';
 import { ForwardedReadIndex } from './forwarded-read-index.js';
 import type { Core, MessageBody, RoleBehavior } from './core.js';
-import type { Message, SnapshotMark } from './message.js';
+import type { Message, SnapshotMetadata } from './message.js';
 
 type Append = Message & { type: 'append' };
 type AppendReply = MessageBody & { type: 'append-reply' };
 
 export class Follower implements RoleBehavior {
   readonly name = 'follower';
-  private readonly core: Core;
-  private readonly reads: ForwardedReadIndex;
+  readonly #core: Core;
+  readonly #reads: ForwardedReadIndex;
 
   constructor(core: Core) {
-    this.core = core;
-    this.reads = new ForwardedReadIndex(core);
+    this.#core = core;
+    this.#reads = new ForwardedReadIndex(core);
   }
 
   tick(): void {
-    const { core } = this;
+    const core = this.#core;
     core.electionElapsed++;
-    this.reads.tick();
+    this.#reads.tick();
     // A single voter does not need to wait for the election timeout.
     if (!core.isOnlyVoter && core.electionElapsed < core.electionTimeoutTicks) return;
     if (!core.isVoter) return;
@@ -31,11 +31,11 @@ export class Follower implements RoleBehavior {
   }
 
   step(message: Message): void {
-    const { core } = this;
+    const core = this.#core;
     switch (message.type) {
       case 'append':
         core.heardFromLeader(message.from);
-        this.append(message);
+        this.#append(message);
         break;
       case 'heartbeat':
         core.heardFromLeader(message.from);
@@ -48,14 +48,14 @@ export class Follower implements RoleBehavior {
         break;
       case 'snapshot':
         core.heardFromLeader(message.from);
-        this.restore(message.snapshot);
+        this.#restore(message.snapshot);
         core.sendWhenSaved(message.from, acceptance(core.log.commit));
         break;
       case 'timeout-now':
         core.transitions.campaign('transfer');
         break;
       case 'read-index-reply':
-        this.reads.handleReply(message.readContext, message.index);
+        this.#reads.handleReply(message.readContext, message.index);
         break;
       case 'transfer-leader':
       case 'read-index':
@@ -68,11 +68,11 @@ export class Follower implements RoleBehavior {
   }
 
   requestRead(id: bigint): void {
-    this.reads.add(id);
+    this.#reads.add(id);
   }
 
   flush(): void {
-    this.reads.flush();
+    this.#reads.flush();
   }
 
   onEntriesEmitted(): void {
@@ -84,20 +84,20 @@ export class Follower implements RoleBehavior {
   }
 
   stop(): void {
-    this.reads.drop();
+    this.#reads.drop();
   }
   /**
    * Handles AppendEntries. Responses are sent in request order, after the entries are persisted.
    */
-  private append({ from, prevIndex, prevTerm, entries, commit }: Append): void {
-    const { core } = this;
+  #append({ from, prevIndex, prevTerm, entries, commit }: Append): void {
+    const core = this.#core;
     const { log } = core;
     log.checkCommitted(prevIndex, prevTerm);
     for (const { index, term } of entries) log.checkCommitted(index, term);
     // Every leader has all committed entries (Leader Completeness, Raft §5.4.3), so the consistency
     // check is needed only above the commit index.
     if (prevIndex > log.commit && !log.matches(prevIndex, prevTerm)) {
-      core.sendWhenSaved(from, this.rejection(prevIndex, prevTerm));
+      core.sendWhenSaved(from, this.#rejection(prevIndex, prevTerm));
       return;
     }
     log.accept(entries.filter(({ index }) => index > log.commit));
@@ -112,8 +112,8 @@ export class Follower implements RoleBehavior {
    * leader has no term above `prevTerm` up to `prevIndex`, so local entries of later terms are
    * skipped (end of Raft §5.3).
    */
-  private rejection(prevIndex: number, prevTerm: number): AppendReply {
-    const { log } = this.core;
+  #rejection(prevIndex: number, prevTerm: number): AppendReply {
+    const { log } = this.#core;
     const hintIndex = log.findLastWithTermAtMost(
       prevTerm,
       log.commit,
@@ -127,8 +127,8 @@ export class Follower implements RoleBehavior {
     return { type: 'append-reply', index: prevIndex, rejected: true, hintIndex, hintTerm };
   }
 
-  private restore(snapshot: SnapshotMark): void {
-    const { core } = this;
+  #restore(snapshot: SnapshotMetadata): void {
+    const core = this.#core;
     if (snapshot.index <= core.log.commit) return;
     if (core.log.matches(snapshot.index, snapshot.term)) {
       // The log already contains everything in the snapshot, so only the commit index advances.

@@ -15,46 +15,46 @@ export type ProposalOutcome = 'accepted' | 'not-leader' | 'backlog-full';
 export class Leader implements RoleBehavior {
   readonly name = 'leader';
   readonly replication: Replication;
-  private readonly core: Core;
-  private readonly reads: LeaderReadIndex;
-  private heartbeatElapsed = 0;
-  private transferee: MemberId = noMember;
+  readonly #core: Core;
+  readonly #reads: LeaderReadIndex;
+  #heartbeatElapsed = 0;
+  #transferee: MemberId = noMember;
   /** No membership change may be proposed until this index has been applied. */
-  private confChangeIndex: number;
+  #confChangeIndex: number;
   /** The size of this term's proposals that have not yet been emitted for applying. */
-  private uncommittedBytes = 0;
+  #uncommittedBytes = 0;
 
   constructor(core: Core) {
-    this.core = core;
+    this.#core = core;
     this.replication = new Replication(core);
-    this.reads = new LeaderReadIndex(core);
+    this.#reads = new LeaderReadIndex(core);
     // The log may end with a change from an earlier leader. Waiting is cheaper than scanning for
     // it.
-    this.confChangeIndex = core.log.lastIndex;
+    this.#confChangeIndex = core.log.lastIndex;
     core.leader = core.id;
     core.resetElectionTimer();
     // Only an entry of the current term can be committed by counting replicas, so append a no-op
     // that commits all earlier entries with it (Raft §5.4.2, §8).
-    this.append('normal', emptyData);
+    this.#append('normal', emptyData);
   }
 
   tick(): void {
-    const { core } = this;
+    const core = this.#core;
     core.electionElapsed++;
     if (core.electionElapsed >= core.config.electionTicks) {
       core.electionElapsed = 0;
       // Abort a leadership transfer that takes longer than an election timeout (dissertation
       // §3.10).
-      this.transferee = noMember;
+      this.#transferee = noMember;
       if (!this.replication.takeQuorumActive()) {
         core.transitions.follow(core.term);
         return;
       }
-      if (!core.isVoter) this.transferToBestVoter();
+      if (!core.isVoter) this.#transferToBestVoter();
     }
     this.replication.tick();
-    this.heartbeatElapsed++;
-    if (this.heartbeatElapsed >= core.config.heartbeatTicks) this.sendHeartbeats();
+    this.#heartbeatElapsed++;
+    if (this.#heartbeatElapsed >= core.config.heartbeatTicks) this.#sendHeartbeats();
   }
 
   step(message: Message): void {
@@ -62,13 +62,13 @@ export class Leader implements RoleBehavior {
       case 'append-reply':
         this.replication.handleAppendReply(message);
         this.replication.commitByQuorum();
-        if (message.from === this.transferee) this.finishTransfer();
+        if (message.from === this.#transferee) this.#finishTransfer();
         break;
       case 'heartbeat-reply':
-        this.handleHeartbeatReply(message.from, Number(message.readContext));
+        this.#handleHeartbeatReply(message.from, Number(message.readContext));
         break;
       case 'read-index':
-        this.reads.add(message.from, message.readContext);
+        this.#reads.add(message.from, message.readContext);
         break;
       case 'transfer-leader':
         this.transfer(message.transferee);
@@ -85,13 +85,13 @@ export class Leader implements RoleBehavior {
   }
 
   propose(type: Entry['type'], data: Uint8Array): ProposalOutcome {
-    if (this.transferee !== noMember) return 'not-leader';
-    const bytes = this.uncommittedBytes + data.length;
+    if (this.#transferee !== noMember) return 'not-leader';
+    const bytes = this.#uncommittedBytes + data.length;
     // A single proposal is always accepted, regardless of its size.
-    if (this.uncommittedBytes > 0 && bytes > this.core.config.maxUncommittedBytes)
+    if (this.#uncommittedBytes > 0 && bytes > this.#core.config.maxUncommittedBytes)
       return 'backlog-full';
-    this.uncommittedBytes = bytes;
-    this.append(type, data);
+    this.#uncommittedBytes = bytes;
+    this.#append(type, data);
     return 'accepted';
   }
 
@@ -100,43 +100,43 @@ export class Leader implements RoleBehavior {
    * empty entry.
    */
   proposeConfChange(data: Uint8Array): ProposalOutcome {
-    if (!this.core.hasApplied(this.confChangeIndex)) return this.propose('normal', emptyData);
+    if (!this.#core.hasApplied(this.#confChangeIndex)) return this.propose('normal', emptyData);
     const outcome = this.propose('conf-change', data);
-    if (outcome === 'accepted') this.confChangeIndex = this.core.log.lastIndex;
+    if (outcome === 'accepted') this.#confChangeIndex = this.#core.log.lastIndex;
     return outcome;
   }
 
   transfer(to: MemberId): void {
-    const { core } = this;
-    if (to === core.id || to === this.transferee || !core.membership.voters.includes(to)) return;
-    this.transferee = to;
+    const core = this.#core;
+    if (to === core.id || to === this.#transferee || !core.membership.voters.includes(to)) return;
+    this.#transferee = to;
     core.electionElapsed = 0;
-    this.finishTransfer();
+    this.#finishTransfer();
   }
 
   membershipChanged(): void {
-    const { core } = this;
+    const core = this.#core;
     this.replication.refresh();
-    if (!core.membership.voters.includes(this.transferee)) this.transferee = noMember;
-    if (!core.isVoter) this.transferToBestVoter();
+    if (!core.membership.voters.includes(this.#transferee)) this.#transferee = noMember;
+    if (!core.isVoter) this.#transferToBestVoter();
     this.replication.commitByQuorum();
-    this.confirmReads();
+    this.#confirmReads();
   }
 
   onEntriesEmitted(entries: readonly Entry[]): void {
     for (const { term, data } of entries)
-      if (term === this.core.term) this.uncommittedBytes -= data.length;
-    assert(this.uncommittedBytes >= 0, 'uncommitted bytes never go negative');
+      if (term === this.#core.term) this.#uncommittedBytes -= data.length;
+    assert(this.#uncommittedBytes >= 0, 'uncommitted bytes never go negative');
   }
 
   requestRead(id: bigint): void {
-    this.reads.add(this.core.id, id);
+    this.#reads.add(this.#core.id, id);
   }
 
   flush(): void {
-    if (this.reads.startRound()) {
-      if (this.core.isOnlyVoter) this.confirmReads();
-      else this.sendHeartbeats();
+    if (this.#reads.startRound()) {
+      if (this.#core.isOnlyVoter) this.#confirmReads();
+      else this.#sendHeartbeats();
     }
     this.replication.sendAppends();
   }
@@ -146,11 +146,11 @@ export class Leader implements RoleBehavior {
   }
 
   stop(): void {
-    this.reads.drop();
+    this.#reads.drop();
   }
 
-  private append(type: Entry['type'], data: Uint8Array): void {
-    const { log, term } = this.core;
+  #append(type: Entry['type'], data: Uint8Array): void {
+    const { log, term } = this.#core;
     log.append({ index: log.lastIndex + 1, term, type, data });
   }
 
@@ -159,35 +159,36 @@ export class Leader implements RoleBehavior {
    * until then, without counting itself (dissertation §4.2.2). If it stepped down immediately, the
    * others might never learn of its removal and would wait for its vote.
    */
-  private transferToBestVoter(): void {
+  #transferToBestVoter(): void {
     const matchOf = (voter: MemberId): number => this.replication.progress.get(voter)?.match ?? 0;
-    const { voters } = this.core.membership;
+    const { voters } = this.#core.membership;
     this.transfer(voters.reduce((best, voter) => (matchOf(voter) > matchOf(best) ? voter : best)));
   }
 
-  private handleHeartbeatReply(from: MemberId, readRound: number): void {
+  #handleHeartbeatReply(from: MemberId, readRound: number): void {
     const progress = this.replication.progress.get(from);
     if (progress === undefined) return;
     this.replication.handleHeartbeatReply(from);
     progress.readRound = Math.max(progress.readRound, readRound);
-    this.confirmReads();
-    if (from === this.transferee) this.finishTransfer();
+    this.#confirmReads();
+    if (from === this.#transferee) this.#finishTransfer();
   }
 
-  private confirmReads(): void {
-    this.reads.confirm((member) => this.replication.progress.get(member)?.readRound ?? 0);
+  #confirmReads(): void {
+    this.#reads.confirm((member) => this.replication.progress.get(member)?.readRound ?? 0);
   }
 
-  private sendHeartbeats(): void {
-    this.heartbeatElapsed = 0;
-    this.replication.sendHeartbeats(this.reads.round);
+  #sendHeartbeats(): void {
+    this.#heartbeatElapsed = 0;
+    this.replication.sendHeartbeats(this.#reads.round);
   }
 
   /**
    * Sends TimeoutNow once the transferee has the whole log. No proposals are accepted meanwhile.
    */
-  private finishTransfer(): void {
-    const { core, transferee } = this;
+  #finishTransfer(): void {
+    const core = this.#core;
+    const transferee = this.#transferee;
     const match = this.replication.progress.get(transferee)?.match;
     if (match === core.log.lastIndex) core.sendNow(transferee, { type: 'timeout-now' });
   }

@@ -9,7 +9,7 @@
 // that the report covers, so an overwritten entry is never considered persisted.
 
 import assert from 'node:assert/strict';
-import type { Entry, SnapshotMark, StableLog } from './message.js';
+import type { Entry, SnapshotMetadata, StableLog } from './message.js';
 
 /** Added to each entry's size, so that size limits also bound the number of empty entries. */
 const entryOverheadBytes = 32;
@@ -17,12 +17,12 @@ const maxScanBytes = 1 << 20;
 
 interface Save {
   lastIndex: number;
-  readonly snapshot: SnapshotMark | undefined;
+  readonly snapshot: SnapshotMetadata | undefined;
 }
 
 export interface UnsavedPart {
   readonly entries: readonly Entry[];
-  readonly snapshot: SnapshotMark | undefined;
+  readonly snapshot: SnapshotMetadata | undefined;
 }
 
 /** A peer refers to an entry that this member acknowledged earlier but no longer has. */
@@ -53,22 +53,22 @@ export class ReplicatedLog {
   applied: number;
   /** The highest index up to which this log is persisted on the local disk. */
   stableIndex: number;
-  private readonly stable: StableLog;
-  private unstable: Entry[] = [];
+  readonly #stable: StableLog;
+  #unstable: Entry[] = [];
   /** The highest index emitted for saving. */
-  private savingIndex: number;
-  private readonly saves: Save[] = [];
+  #savingIndex: number;
+  readonly #saves: Save[] = [];
   /**
    * A snapshot that was restored but not yet saved. It replaces everything before the unstable
    * tail.
    */
-  private restored: SnapshotMark | undefined;
-  private isRestoredEmitted = true;
+  #restored: SnapshotMetadata | undefined;
+  #isRestoredEmitted = true;
 
   constructor(stable: StableLog, commit: number, applied: number) {
-    this.stable = stable;
+    this.#stable = stable;
     this.stableIndex = stable.lastIndex;
-    this.savingIndex = stable.lastIndex;
+    this.#savingIndex = stable.lastIndex;
     // The saved commit index can lag behind `applied`, because it is written only along with
     // entries.
     this.commit = Math.max(commit, applied, stable.firstIndex - 1);
@@ -78,26 +78,26 @@ export class ReplicatedLog {
   }
 
   get firstIndex(): number {
-    return this.restored ? this.restored.index + 1 : this.stable.firstIndex;
+    return this.#restored ? this.#restored.index + 1 : this.#stable.firstIndex;
   }
 
   get lastIndex(): number {
-    return this.stableIndex + this.unstable.length;
+    return this.stableIndex + this.#unstable.length;
   }
 
   get lastTerm(): number {
-    return this.knownTerm(this.lastIndex);
+    return this.#knownTerm(this.lastIndex);
   }
 
   get hasUnsavedSnapshot(): boolean {
-    return this.restored !== undefined;
+    return this.#restored !== undefined;
   }
 
   /** Returns undefined outside [firstIndex - 1, lastIndex]. */
   term(index: number): number | undefined {
-    if (index > this.stableIndex) return this.unstable[index - this.stableIndex - 1]?.term;
-    if (this.restored) return index === this.restored.index ? this.restored.term : undefined;
-    return index >= this.stable.firstIndex - 1 ? this.stable.term(index) : undefined;
+    if (index > this.stableIndex) return this.#unstable[index - this.stableIndex - 1]?.term;
+    if (this.#restored) return index === this.#restored.index ? this.#restored.term : undefined;
+    return index >= this.#stable.firstIndex - 1 ? this.#stable.term(index) : undefined;
   }
 
   /** Logs with the same term at an index are identical up to it (Log Matching, Raft §5.3). */
@@ -125,14 +125,14 @@ export class ReplicatedLog {
     if (from >= to) return [];
     const stableEnd = this.stableIndex + 1;
     if (from >= stableEnd) {
-      return sliceByBytes(this.unstable, from - stableEnd, to - stableEnd, maxBytes);
+      return sliceByBytes(this.#unstable, from - stableEnd, to - stableEnd, maxBytes);
     }
-    const stored = this.stable.entries(from, Math.min(to, stableEnd), maxBytes);
+    const stored = this.#stable.entries(from, Math.min(to, stableEnd), maxBytes);
     if (to <= stableEnd || stored.length < stableEnd - from) return stored;
     const bytesLeft = maxBytes - stored.reduce((sum, entry) => sum + entryBytes(entry), 0);
-    const next = this.unstable[0];
+    const next = this.#unstable[0];
     if (next === undefined || entryBytes(next) > bytesLeft) return stored;
-    return [...stored, ...sliceByBytes(this.unstable, 0, to - stableEnd, bytesLeft)];
+    return [...stored, ...sliceByBytes(this.#unstable, 0, to - stableEnd, bytesLeft)];
   }
 
   /**
@@ -140,7 +140,7 @@ export class ReplicatedLog {
    */
   append(entry: Entry): void {
     assert.equal(entry.index, this.lastIndex + 1, 'a log has no gaps');
-    this.unstable.push(entry);
+    this.#unstable.push(entry);
   }
 
   /**
@@ -152,7 +152,7 @@ export class ReplicatedLog {
     const first = entries[start];
     if (first === undefined) return;
     assert(first.index > this.commit, 'a committed entry is never overwritten (Raft §5.4.3)');
-    if (first.index <= this.lastIndex) this.truncate(first.index);
+    if (first.index <= this.lastIndex) this.#truncate(first.index);
     for (let i = start; i < entries.length; i++) {
       const entry = entries[i];
       if (entry !== undefined) this.append(entry);
@@ -171,56 +171,56 @@ export class ReplicatedLog {
    * the range must be known.
    */
   findLastWithTermAtMost(term: number, from: number, to: number): number | undefined {
-    if (from > to || this.knownTerm(from) > term) return undefined;
+    if (from > to || this.#knownTerm(from) > term) return undefined;
     let found = from;
     let end = to;
     // Invariant: terms up to `found` are <= `term`, and terms after `end` are greater.
     while (found < end) {
       const middle = Math.ceil((found + end) / 2);
-      if (this.knownTerm(middle) <= term) found = middle;
+      if (this.#knownTerm(middle) <= term) found = middle;
       else end = middle - 1;
     }
     return found;
   }
 
   /** Replaces the whole log with a snapshot (Raft §7). */
-  restore(snapshot: SnapshotMark): void {
+  restore(snapshot: SnapshotMetadata): void {
     assert(snapshot.index > this.commit, 'a snapshot must be ahead of the commit index');
-    this.unstable = [];
+    this.#unstable = [];
     this.stableIndex = snapshot.index;
-    this.savingIndex = snapshot.index;
+    this.#savingIndex = snapshot.index;
     this.commit = snapshot.index;
     this.applied = snapshot.index;
-    this.restored = snapshot;
-    this.isRestoredEmitted = false;
-    for (const save of this.saves) save.lastIndex = 0;
+    this.#restored = snapshot;
+    this.#isRestoredEmitted = false;
+    for (const save of this.#saves) save.lastIndex = 0;
   }
 
-  storedSnapshot(): SnapshotMark {
-    return this.stable.snapshot();
+  storedSnapshot(): SnapshotMetadata {
+    return this.#stable.snapshot();
   }
 
   get hasUnsaved(): boolean {
-    return this.savingIndex < this.lastIndex || !this.isRestoredEmitted;
+    return this.#savingIndex < this.lastIndex || !this.#isRestoredEmitted;
   }
 
   /** Returns what the driver must save next. Each call needs one saveFinished() call, in order. */
   takeUnsaved(): UnsavedPart {
-    const entries = this.unstable.slice(this.savingIndex - this.stableIndex);
-    const snapshot = this.isRestoredEmitted ? undefined : this.restored;
-    this.savingIndex = this.lastIndex;
-    this.isRestoredEmitted = true;
-    this.saves.push({ lastIndex: this.lastIndex, snapshot });
+    const entries = this.#unstable.slice(this.#savingIndex - this.stableIndex);
+    const snapshot = this.#isRestoredEmitted ? undefined : this.#restored;
+    this.#savingIndex = this.lastIndex;
+    this.#isRestoredEmitted = true;
+    this.#saves.push({ lastIndex: this.lastIndex, snapshot });
     return { entries, snapshot };
   }
 
   saveFinished(): void {
-    const save = this.saves.shift();
+    const save = this.#saves.shift();
     assert(save !== undefined, 'only an emitted save can be reported as finished');
-    if (save.snapshot !== undefined && save.snapshot === this.restored) this.restored = undefined;
+    if (save.snapshot !== undefined && save.snapshot === this.#restored) this.#restored = undefined;
     const count = save.lastIndex - this.stableIndex;
     if (count <= 0) return;
-    this.unstable = count === this.unstable.length ? [] : this.unstable.slice(count);
+    this.#unstable = count === this.#unstable.length ? [] : this.#unstable.slice(count);
     this.stableIndex = save.lastIndex;
   }
 
@@ -243,21 +243,21 @@ export class ReplicatedLog {
     return false;
   }
 
-  private knownTerm(index: number): number {
+  #knownTerm(index: number): number {
     const term = this.term(index);
     assert(term !== undefined, `the term at index ${index} must be known`);
     return term;
   }
 
-  private truncate(from: number): void {
+  #truncate(from: number): void {
     if (from <= this.stableIndex) {
       this.stableIndex = from - 1;
-      this.unstable = [];
+      this.#unstable = [];
     } else {
-      this.unstable.length = from - this.stableIndex - 1;
+      this.#unstable.length = from - this.stableIndex - 1;
     }
-    this.savingIndex = Math.min(this.savingIndex, from - 1);
-    for (const save of this.saves) save.lastIndex = Math.min(save.lastIndex, from - 1);
+    this.#savingIndex = Math.min(this.#savingIndex, from - 1);
+    for (const save of this.#saves) save.lastIndex = Math.min(save.lastIndex, from - 1);
   }
 }
 

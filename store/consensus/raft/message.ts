@@ -27,7 +27,7 @@ export interface Membership {
 /**
  * Snapshot metadata, which marks where the log starts. The driver transfers and stores the data.
  */
-export interface SnapshotMark {
+export interface SnapshotMetadata {
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
@@ -86,7 +86,7 @@ export type Message = Envelope &
         readonly type: 'vote-reply' | 'pre-vote-reply';
         readonly granted: boolean;
       } & KnownCommit)
-    | { readonly type: 'snapshot'; readonly snapshot: SnapshotMark }
+    | { readonly type: 'snapshot'; readonly snapshot: SnapshotMetadata }
     | { readonly type: 'timeout-now' }
     | { readonly type: 'read-index'; readonly readContext: bigint }
     | { readonly type: 'read-index-reply'; readonly readContext: bigint; readonly index: number }
@@ -109,14 +109,14 @@ export interface StableLog {
   term(index: number): number;
   /** Returns the entries in [from, to), limited to `maxBytes` but including at least one. */
   entries(from: number, to: number, maxBytes: number): readonly Entry[];
-  snapshot(): SnapshotMark;
+  snapshot(): SnapshotMetadata;
 }
 
 export interface RaftConfig {
   readonly id: MemberId;
   readonly hardState: HardState;
   /**
-   * The membership as of `applied`. A cluster's initial members start from a snapshot mark at index
+   * The membership as of `applied`. A cluster's initial members start from snapshot metadata at index
    * 1, term 1 that holds it. A joining member starts at index 0 with no members, so it learns the
    * membership from a snapshot before it sees any change.
    */
@@ -139,7 +139,7 @@ interface Save {
   /** Overwrites anything stored at or after entries[0].index. */
   readonly entries: readonly Entry[];
   /** Replaces the whole log and the state machine. It must be stored before the entries. */
-  readonly snapshot?: SnapshotMark | undefined;
+  readonly snapshot?: SnapshotMetadata | undefined;
 }
 
 /** A batch of work for the driver, which must fsync `save` before it sends `sendAfterSave`. */

@@ -20,61 +20,61 @@ export class Progress {
   isRecentlyActive = false;
   /** The latest heartbeat round that the follower has acknowledged. See read-index.ts. */
   readRound = 0;
-  private readonly maxWindow: number;
-  private matchIndex = 0;
-  private nextIndex: number;
-  private current: ReplicationState = 'probe';
+  readonly #maxWindow: number;
+  #matchIndex = 0;
+  #nextIndex: number;
+  #current: ReplicationState = 'probe';
   /** The number of appends that may currently be in flight. */
-  private window = 1;
+  #window = 1;
   /** The last index of each in-flight append, oldest first. */
-  private inflightEnds: number[] = [];
+  #inflightEnds: number[] = [];
   /** The highest commit index sent to the follower. Heartbeats repeat it in case it was lost. */
-  private sentCommit = 0;
+  #sentCommit = 0;
   /** True if a tick has passed since the last acknowledged append. */
-  private isQuiet = false;
+  #isQuiet = false;
 
   constructor(lastIndex: number, maxWindow: number) {
-    this.nextIndex = lastIndex + 1;
-    this.maxWindow = maxWindow;
+    this.#nextIndex = lastIndex + 1;
+    this.#maxWindow = maxWindow;
   }
 
   /** The highest index known to be replicated and persisted on the follower. */
   get match(): number {
-    return this.matchIndex;
+    return this.#matchIndex;
   }
 
   get next(): number {
-    return this.nextIndex;
+    return this.#nextIndex;
   }
 
   get state(): ReplicationState {
-    return this.current;
+    return this.#current;
   }
 
   get inflight(): number {
-    return this.inflightEnds.length;
+    return this.#inflightEnds.length;
   }
 
   get isPaused(): boolean {
-    return this.current === 'snapshot' || this.inflightEnds.length >= this.window;
+    return this.#current === 'snapshot' || this.#inflightEnds.length >= this.#window;
   }
 
   /** Returns true if an append should be sent now. */
   shouldSend(lastIndex: number, commit: number): boolean {
     if (this.isPaused) return false;
-    return this.current === 'probe' || this.nextIndex <= lastIndex || this.sentCommit < commit;
+    return this.#current === 'probe' || this.#nextIndex <= lastIndex || this.#sentCommit < commit;
   }
 
   appendSent(lastIndex: number, commit: number): void {
     assert(!this.isPaused, 'in-flight appends stay within the window');
-    this.inflightEnds.push(lastIndex);
+    this.#inflightEnds.push(lastIndex);
     this.recordSentCommit(Math.min(commit, lastIndex));
-    if (this.current === 'replicate') this.nextIndex = lastIndex + 1;
+    if (this.#current === 'replicate') this.#nextIndex = lastIndex + 1;
   }
 
   /** Records that a message carrying this commit index was sent. */
   recordSentCommit(commit: number): void {
-    this.sentCommit = Math.max(this.sentCommit, commit);
+    this.#sentCommit = Math.max(this.#sentCommit, commit);
   }
 
   /**
@@ -82,69 +82,69 @@ export class Progress {
    * @param isRetained whether the leader's log still has the entries that follow it.
    */
   accepted(index: number, isRetained: boolean): void {
-    const hasAdvanced = index > this.matchIndex;
-    this.matchIndex = Math.max(this.matchIndex, index);
-    this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
-    this.isQuiet = false;
-    const isAllAcknowledged = this.nextIndex === this.matchIndex + 1;
-    if (this.current === 'replicate') {
-      this.inflightEnds = this.inflightEnds.filter((end) => end > index);
-      this.window = Math.min(this.window + 1, this.maxWindow);
+    const hasAdvanced = index > this.#matchIndex;
+    this.#matchIndex = Math.max(this.#matchIndex, index);
+    this.#nextIndex = Math.max(this.#nextIndex, this.#matchIndex + 1);
+    this.#isQuiet = false;
+    const isAllAcknowledged = this.#nextIndex === this.#matchIndex + 1;
+    if (this.#current === 'replicate') {
+      this.#inflightEnds = this.#inflightEnds.filter((end) => end > index);
+      this.#window = Math.min(this.#window + 1, this.#maxWindow);
       assert(
-        isAllAcknowledged || this.inflightEnds.length > 0,
+        isAllAcknowledged || this.#inflightEnds.length > 0,
         'unacknowledged entries are in flight',
       );
     } else if (
-      this.current === 'probe' ? hasAdvanced || isAllAcknowledged : hasAdvanced && isRetained
+      this.#current === 'probe' ? hasAdvanced || isAllAcknowledged : hasAdvanced && isRetained
     ) {
       // The logs are now known to match at `matchIndex`, whichever index was being probed.
-      this.current = 'replicate';
-      this.nextIndex = this.matchIndex + 1;
-      this.inflightEnds = [];
-      this.window = Math.min(initialWindow, this.maxWindow);
+      this.#current = 'replicate';
+      this.#nextIndex = this.#matchIndex + 1;
+      this.#inflightEnds = [];
+      this.#window = Math.min(initialWindow, this.#maxWindow);
     }
   }
 
   /** Returns false if a rejection at `index` is stale, because newer responses superseded it. */
   isRejectionCurrent(index: number): boolean {
-    if (index <= this.matchIndex || this.current === 'snapshot') return false;
-    return this.current === 'probe' ? index === this.nextIndex - 1 : index < this.nextIndex;
+    if (index <= this.#matchIndex || this.#current === 'snapshot') return false;
+    return this.#current === 'probe' ? index === this.#nextIndex - 1 : index < this.#nextIndex;
   }
 
   /** Enters the probe state. The next append tests whether the logs match at `index`. */
   probe(index: number): void {
-    assert(index >= this.matchIndex, 'the match index never decreases');
-    this.current = 'probe';
-    this.nextIndex = index + 1;
-    this.inflightEnds = [];
-    this.window = 1;
+    assert(index >= this.#matchIndex, 'the match index never decreases');
+    this.#current = 'probe';
+    this.#nextIndex = index + 1;
+    this.#inflightEnds = [];
+    this.#window = 1;
   }
 
   /** After the snapshot, probing restarts from the end of the log, as for a new member. */
   snapshotSent(lastIndex: number): void {
     this.probe(lastIndex);
-    this.current = 'snapshot';
+    this.#current = 'snapshot';
   }
 
   /**
    * Enters the probe state as if a probe had been lost, so the next heartbeat response resends it.
    */
   snapshotFinished(): void {
-    if (this.current !== 'snapshot') return;
-    this.probe(this.nextIndex - 1);
-    this.inflightEnds = [this.nextIndex - 1];
-    this.isQuiet = true;
+    if (this.#current !== 'snapshot') return;
+    this.probe(this.#nextIndex - 1);
+    this.#inflightEnds = [this.#nextIndex - 1];
+    this.#isQuiet = true;
   }
 
   /**
    * Called when a message to the follower was lost. One probe finds out whether appends were too.
    */
   unreachable(): void {
-    if (this.current === 'replicate') this.probe(this.nextIndex - 1);
+    if (this.#current === 'replicate') this.probe(this.#nextIndex - 1);
   }
 
   tick(): void {
-    this.isQuiet = true;
+    this.#isQuiet = true;
   }
 
   /**
@@ -153,8 +153,9 @@ export class Progress {
    * follower may just have a slow disk.
    */
   shouldResend(): boolean {
-    const mayBeLost = this.isQuiet && this.current !== 'snapshot' && this.inflightEnds.length > 0;
-    if (mayBeLost) this.isQuiet = false;
+    const mayBeLost =
+      this.#isQuiet && this.#current !== 'snapshot' && this.#inflightEnds.length > 0;
+    if (mayBeLost) this.#isQuiet = false;
     return mayBeLost;
   }
 }

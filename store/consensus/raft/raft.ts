@@ -48,24 +48,25 @@ export interface MemberProgress {
 }
 
 export class Raft {
+  /** Not `#private`, because the simulation's safety checker reads the log through it. */
   private readonly core: Core;
-  private readonly readyBuilder: ReadyBuilder;
-  private current: RoleBehavior;
+  readonly #readyBuilder: ReadyBuilder;
+  #current: RoleBehavior;
   constructor(config: RaftConfig, stable: StableLog) {
     checkConfig(config);
     this.core = new Core(config, stable, {
       follow: (term) => {
-        this.follow(term);
+        this.#follow(term);
       },
       campaign: (campaign) => {
-        this.startCampaign(campaign);
+        this.#startCampaign(campaign);
       },
       lead: () => {
-        this.lead();
+        this.#lead();
       },
     });
-    this.current = new Follower(this.core);
-    this.readyBuilder = new ReadyBuilder(this.core, config.hardState);
+    this.#current = new Follower(this.core);
+    this.#readyBuilder = new ReadyBuilder(this.core, config.hardState);
   }
 
   get id(): MemberId {
@@ -73,7 +74,7 @@ export class Raft {
   }
 
   get role(): Role {
-    return this.current.name;
+    return this.#current.name;
   }
 
   get leader(): MemberId {
@@ -104,8 +105,8 @@ export class Raft {
 
   /** Returns an empty list unless this member is the leader. */
   progress(): readonly MemberProgress[] {
-    if (!(this.current instanceof Leader)) return [];
-    return [...this.current.replication.progress].map(([member, progress]) => ({
+    if (!(this.#current instanceof Leader)) return [];
+    return [...this.#current.replication.progress].map(([member, progress]) => ({
       member,
       match: progress.match,
       next: progress.next,
@@ -118,14 +119,14 @@ export class Raft {
 
   /** Advances the logical clock by one tick, the unit of electionTicks and heartbeatTicks. */
   tick(): void {
-    this.current.tick();
+    this.#current.tick();
   }
 
   /**
    * Starts an election without waiting for the timeout, so that a single member starts immediately.
    */
   campaign(): void {
-    if (this.current.name !== 'leader') this.startCampaign('pre-vote');
+    if (this.#current.name !== 'leader') this.#startCampaign('pre-vote');
   }
 
   step(message: Message): void {
@@ -133,26 +134,26 @@ export class Raft {
     assert.equal(message.to, core.id, 'messages are delivered to the member they name');
     const action = checkTerm(core, message);
     if (action === 'drop') return;
-    if (action === 'enter its term') this.follow(message.term);
+    if (action === 'enter its term') this.#follow(message.term);
     if (isVoteRequest(message)) {
       handleVoteRequest(core, message);
-      this.stepDownIfConfChangePending();
+      this.#stepDownIfConfChangePending();
       return;
     }
     // Another member won the election for this term (Raft §5.2).
-    if (isFromLeader(message) && this.current instanceof Candidate) this.follow(core.term);
-    this.current.step(message);
+    if (isFromLeader(message) && this.#current instanceof Candidate) this.#follow(core.term);
+    this.#current.step(message);
   }
 
   propose(payload: Uint8Array): ProposalOutcome {
-    if (!(this.current instanceof Leader)) return 'not-leader';
-    return this.current.propose('normal', payload);
+    if (!(this.#current instanceof Leader)) return 'not-leader';
+    return this.#current.propose('normal', payload);
   }
 
   /** If another change is pending, an empty entry is appended instead. */
   proposeConfChange(change: ConfChange): ProposalOutcome {
-    if (!(this.current instanceof Leader)) return 'not-leader';
-    return this.current.proposeConfChange(encodeConfChange(change));
+    if (!(this.#current instanceof Leader)) return 'not-leader';
+    return this.#current.proposeConfChange(encodeConfChange(change));
   }
 
   /**
@@ -161,8 +162,8 @@ export class Raft {
   applyConfChange(change: ConfChange): Membership {
     const { core } = this;
     core.applyConfChange(change);
-    if (this.current instanceof Leader) this.current.membershipChanged();
-    else if (this.current instanceof Candidate && !core.isVoter) this.follow(core.term);
+    if (this.#current instanceof Leader) this.#current.membershipChanged();
+    else if (this.#current instanceof Candidate && !core.isVoter) this.#follow(core.term);
     return core.membership;
   }
 
@@ -171,7 +172,7 @@ export class Raft {
    * unless the leader never responds.
    */
   requestRead(id: bigint): void {
-    this.current.requestRead(id);
+    this.#current.requestRead(id);
   }
 
   /**
@@ -180,27 +181,27 @@ export class Raft {
    */
   transferLeader(to: MemberId): void {
     const { core } = this;
-    if (this.current instanceof Leader) this.current.transfer(to);
+    if (this.#current instanceof Leader) this.#current.transfer(to);
     else if (core.leader !== 0n && core.leader !== core.id)
       core.sendNow(core.leader, { type: 'transfer-leader', transferee: to });
   }
 
   /** Reports that a snapshot transfer succeeded or failed. Appends to `member` pause until then. */
   reportSnapshot(member: MemberId): void {
-    if (this.current instanceof Leader)
-      this.current.replication.progress.get(member)?.snapshotFinished();
+    if (this.#current instanceof Leader)
+      this.#current.replication.progress.get(member)?.snapshotFinished();
   }
 
   /** Reports that a message to `member` was lost, which switches it from replicating to probing. */
   reportUnreachable(member: MemberId): void {
-    if (this.current instanceof Leader)
-      this.current.replication.progress.get(member)?.unreachable();
+    if (this.#current instanceof Leader)
+      this.#current.replication.progress.get(member)?.unreachable();
   }
 
   /** Advances the election timer to `ticks`. It has no effect once a leader is known. */
   advanceElection(ticks: number): void {
     const { core } = this;
-    if (this.current.name === 'follower' && core.leader === 0n)
+    if (this.#current.name === 'follower' && core.leader === 0n)
       core.electionElapsed = Math.max(core.electionElapsed, ticks);
   }
 
@@ -219,43 +220,43 @@ export class Raft {
   }
 
   takeReady(): Ready | undefined {
-    this.current.flush();
-    return this.readyBuilder.take(this.current);
+    this.#current.flush();
+    return this.#readyBuilder.take(this.#current);
   }
 
   /** Reports that `ready.save` is durable. A Ready without `save` does not need to be reported. */
   saved(ready: Ready): void {
     if (!ready.save) return;
-    this.readyBuilder.saved(ready);
-    this.current.saved();
+    this.#readyBuilder.saved(ready);
+    this.#current.saved();
   }
 
   /**
    * A candidate can learn from a vote request that a membership change is committed. It then steps
    * down, to apply the change first.
    */
-  private stepDownIfConfChangePending(): void {
-    if (this.current instanceof Candidate && !this.core.mayCampaign) this.follow(this.core.term);
+  #stepDownIfConfChangePending(): void {
+    if (this.#current instanceof Candidate && !this.core.mayCampaign) this.#follow(this.core.term);
   }
 
-  private follow(term: number): void {
-    this.current.stop();
+  #follow(term: number): void {
+    this.#current.stop();
     this.core.enterTerm(term);
-    this.current = new Follower(this.core);
+    this.#current = new Follower(this.core);
   }
 
-  private startCampaign(campaign: Campaign): void {
+  #startCampaign(campaign: Campaign): void {
     if (!this.core.mayCampaign) return;
-    this.current.stop();
+    this.#current.stop();
     const candidate = new Candidate(this.core, campaign);
-    this.current = candidate;
+    this.#current = candidate;
     candidate.start();
   }
 
-  private lead(): void {
-    assert.equal(this.current.name, 'candidate', 'only an elected candidate leads (Raft §5.2)');
-    this.current.stop();
-    this.current = new Leader(this.core);
+  #lead(): void {
+    assert.equal(this.#current.name, 'candidate', 'only an elected candidate leads (Raft §5.2)');
+    this.#current.stop();
+    this.#current = new Leader(this.core);
   }
 }
 

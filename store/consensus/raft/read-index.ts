@@ -23,35 +23,35 @@ interface Round {
 export class LeaderReadIndex {
   /** The number of the latest round, which heartbeats carry. */
   round = 0;
-  private readonly core: Core;
-  private waiting: Read[] = [];
-  private rounds: Round[] = [];
-  private pendingCount = 0;
+  readonly #core: Core;
+  #waiting: Read[] = [];
+  #rounds: Round[] = [];
+  #pendingCount = 0;
 
   constructor(core: Core) {
-    this.core = core;
+    this.#core = core;
   }
 
   add(from: MemberId, id: bigint): void {
-    if (this.pendingCount < maxPendingReads) {
-      this.waiting.push({ from, id });
-      this.pendingCount++;
-    } else if (from === this.core.id) {
-      this.core.droppedReads.push(id);
+    if (this.#pendingCount < maxPendingReads) {
+      this.#waiting.push({ from, id });
+      this.#pendingCount++;
+    } else if (from === this.#core.id) {
+      this.#core.droppedReads.push(id);
     }
     // A forwarded read is dropped silently. The follower retries until its own deadline.
   }
 
   /** Returns true if a new round started and heartbeats must be sent. */
   startRound(): boolean {
-    const { core } = this;
+    const core = this.#core;
     // Until an entry of the current term is committed, the commit index may lag behind what an
     // earlier leader acknowledged (dissertation §6.4, step 1).
     const knowsCommit = core.log.term(core.log.commit) === core.term;
-    if (this.waiting.length === 0 || !knowsCommit) return false;
+    if (this.#waiting.length === 0 || !knowsCommit) return false;
     this.round++;
-    this.rounds.push({ number: this.round, index: core.log.commit, reads: this.waiting });
-    this.waiting = [];
+    this.#rounds.push({ number: this.round, index: core.log.commit, reads: this.#waiting });
+    this.#waiting = [];
     return true;
   }
 
@@ -59,14 +59,14 @@ export class LeaderReadIndex {
    * Completes the rounds that a quorum has acknowledged. `ackedRound` returns a member's latest.
    */
   confirm(ackedRound: (member: MemberId) => number): void {
-    if (this.rounds.length === 0) return;
-    const { id, membership } = this.core;
+    if (this.#rounds.length === 0) return;
+    const { id, membership } = this.#core;
     const confirmed = quorumIndex(membership.voters, (voter) =>
       voter === id ? this.round : ackedRound(voter),
     );
-    while (this.rounds[0] !== undefined && this.rounds[0].number <= confirmed) {
-      this.completeRound(this.rounds[0]);
-      this.rounds.shift();
+    while (this.#rounds[0] !== undefined && this.#rounds[0].number <= confirmed) {
+      this.#completeRound(this.#rounds[0]);
+      this.#rounds.shift();
     }
   }
 
@@ -74,17 +74,17 @@ export class LeaderReadIndex {
    * Called on losing leadership. Local reads are dropped, and followers retry with the next leader.
    */
   drop(): void {
-    for (const { reads } of [...this.rounds, { reads: this.waiting }])
+    for (const { reads } of [...this.#rounds, { reads: this.#waiting }])
       for (const read of reads)
-        if (read.from === this.core.id) this.core.droppedReads.push(read.id);
-    this.rounds = [];
-    this.waiting = [];
+        if (read.from === this.#core.id) this.#core.droppedReads.push(read.id);
+    this.#rounds = [];
+    this.#waiting = [];
   }
 
-  private completeRound(round: Round): void {
-    const { core } = this;
+  #completeRound(round: Round): void {
+    const core = this.#core;
     const { index } = round;
-    this.pendingCount -= round.reads.length;
+    this.#pendingCount -= round.reads.length;
     for (const { from, id } of round.reads) {
       if (from === core.id) core.reads.push({ id, index });
       else core.sendNow(from, { type: 'read-index-reply', readContext: id, index });

@@ -16,11 +16,12 @@ type AppendReply = Message & { type: 'append-reply' };
 export class Replication {
   /** The progress of every member except the leader. */
   readonly progress = new Map<MemberId, Progress>();
+  /** Not `#private`, because the simulation's mutants read it. */
   private readonly core: Core;
 
   constructor(core: Core) {
     this.core = core;
-    for (const peer of core.peers) this.add(peer);
+    for (const peer of core.peers) this.#add(peer);
   }
 
   /** Updates `progress` after a membership change. */
@@ -28,7 +29,7 @@ export class Replication {
     const peers = new Set(this.core.peers);
     for (const member of this.progress.keys()) if (!peers.has(member)) this.progress.delete(member);
     // A new member counts as active, because it may not respond before the next CheckQuorum.
-    for (const peer of peers) if (!this.progress.has(peer)) this.add(peer).isRecentlyActive = true;
+    for (const peer of peers) if (!this.progress.has(peer)) this.#add(peer).isRecentlyActive = true;
   }
 
   tick(): void {
@@ -39,7 +40,7 @@ export class Replication {
     const { log } = this.core;
     for (const [id, member] of this.progress) {
       while (member.shouldSend(log.lastIndex, log.commit)) {
-        const end = this.sendAppend(id, member, this.core.config.maxAppendBytes);
+        const end = this.#sendAppend(id, member, this.core.config.maxAppendBytes);
         member.appendSent(end, log.commit);
       }
     }
@@ -60,7 +61,7 @@ export class Replication {
     const member = this.progress.get(from);
     if (!member) return;
     member.isRecentlyActive = true;
-    if (member.shouldResend()) this.sendAppend(from, member, 0);
+    if (member.shouldResend()) this.#sendAppend(from, member, 0);
   }
 
   handleAppendReply(reply: AppendReply): void {
@@ -74,8 +75,8 @@ export class Replication {
       if (reply.index > log.lastIndex) throw new CommittedEntryMissing(reply.index, log.lastIndex);
       member.accepted(reply.index, log.term(reply.index) !== undefined);
     } else if (member.isRejectionCurrent(reply.index)) {
-      const index = this.findProbeIndex(member, reply);
-      if (index === undefined) this.sendSnapshot(reply.from, member);
+      const index = this.#findProbeIndex(member, reply);
+      if (index === undefined) this.#sendSnapshot(reply.from, member);
       else member.probe(index);
     }
   }
@@ -103,7 +104,7 @@ export class Replication {
     return active.length >= majority(membership.voters.length);
   }
 
-  private add(id: MemberId): Progress {
+  #add(id: MemberId): Progress {
     const { config, log } = this.core;
     const member = new Progress(log.lastIndex, config.maxInflightMessages);
     this.progress.set(id, member);
@@ -114,7 +115,7 @@ export class Replication {
    * Sends entries from `next`, or an empty probe if `maxBytes` is 0. Returns the last index
    * covered.
    */
-  private sendAppend(to: MemberId, member: Progress, maxBytes: number): number {
+  #sendAppend(to: MemberId, member: Progress, maxBytes: number): number {
     const { log } = this.core;
     // The entry was compacted. Probe the follower's current position before sending a snapshot.
     if (log.term(member.next - 1) === undefined) member.probe(log.lastIndex);
@@ -131,7 +132,7 @@ export class Replication {
    * term above `hintTerm` up to its hint, so the leader skips its entries of later terms (end of
    * §5.3). Returns undefined if that index has been compacted.
    */
-  private findProbeIndex(member: Progress, reply: AppendReply): number | undefined {
+  #findProbeIndex(member: Progress, reply: AppendReply): number | undefined {
     const { log } = this.core;
     const from = Math.max(member.match, log.firstIndex - 1);
     const to = Math.min(reply.hintIndex, reply.index - 1);
@@ -144,7 +145,7 @@ export class Replication {
   /**
    * Called after a rejection showed that the follower is alive and needs compacted entries (§7).
    */
-  private sendSnapshot(to: MemberId, member: Progress): void {
+  #sendSnapshot(to: MemberId, member: Progress): void {
     const { log } = this.core;
     this.core.sendNow(to, { type: 'snapshot', snapshot: log.storedSnapshot() });
     member.snapshotSent(log.lastIndex);

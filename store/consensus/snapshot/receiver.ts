@@ -2,19 +2,19 @@
 //
 // 1. The data is written to a staging backend, verified, indexed and sealed, which makes it durable
 //    under its log index.
-// 2. The Raft core restores the snapshot, and the WAL saves its mark and discards all entries.
+// 2. The Raft core restores the snapshot, and the WAL saves its metadata and discards all entries.
 // 3. The sealed backend replaces the current one with a single rename.
 // 4. The state machine switches to it.
 //
-// After a crash, openBackend uses a sealed backend if and only if the WAL's mark is at its index
+// After a crash, openBackend uses a sealed backend exactly if the WAL's snapshot is at its index
 // and the current backend is older. A crash before step 2 discards the snapshot, and a crash
-// between steps 2 and 3 is completed at the next start. No later mark can be saved in between,
+// between steps 2 and 3 is completed at the next start. No later snapshot can be saved in between,
 // because the driver waits for step 4.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../../state/state-machine.js';
 import { readApplied } from '../../state/state.js';
 import type { RestoredIndex } from '../../state/mvcc/index-restore.js';
-import type { SnapshotMark } from '../raft/message.js';
+import type { SnapshotMetadata } from '../raft/message.js';
 import { commitFailure, type Backend, type BackendWrite } from '../../backend/backend.js';
 import { dropUncommittedEntries } from '../../backend/chunked-commit.js';
 import { decodeSnapshotChunks } from './stream.js';
@@ -98,7 +98,7 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Called after the WAL has saved the mark. Errors are fatal; the next start completes the
+   * Called after the WAL has saved the metadata. Errors are fatal; the next start completes the
    * install.
    */
   async install(received: ReceivedSnapshot): Promise<void> {
@@ -114,18 +114,21 @@ export class SnapshotReceiver {
     this.take()?.failed(new SnapshotRejectedError('the member is stopping'));
   }
 
-  async #stage(mark: SnapshotMark, chunks: AsyncIterable<Uint8Array>): Promise<RestoredIndex> {
+  async #stage(
+    metadata: SnapshotMetadata,
+    chunks: AsyncIterable<Uint8Array>,
+  ): Promise<RestoredIndex> {
     const staged = await this.#storage.stage();
-    const commit = (rows: readonly BackendWrite[]): Promise<void> =>
-      staged.commit(rows).catch((error: unknown) => {
+    const commit = (writes: readonly BackendWrite[]): Promise<void> =>
+      staged.commit(writes).catch((error: unknown) => {
         throw commitFailure(error);
       });
     let waiting: BackendWrite[] = [];
     let bytes = 0;
-    for await (const rows of decodeSnapshotChunks(chunks)) {
+    for await (const writes of decodeSnapshotChunks(chunks)) {
       if (this.#isClosed) throw new SnapshotRejectedError('the member is stopping');
-      waiting.push(...rows);
-      for (const { key, value } of rows) bytes += key.length + (value?.length ?? 0);
+      waiting.push(...writes);
+      for (const { key, value } of writes) bytes += key.length + (value?.length ?? 0);
       if (bytes < commitBytes) continue;
       await commit(waiting);
       waiting = [];
@@ -133,7 +136,7 @@ export class SnapshotReceiver {
     }
     await commit(waiting);
     const { index, term } = readApplied(staged);
-    if (index !== mark.index || term !== mark.term)
+    if (index !== metadata.index || term !== metadata.term)
       throw new Error('the snapshot data does not match its index and term');
     const stored = await this.#machine.preloadIndex(staged);
     await this.#storage.seal(index);
@@ -142,10 +145,13 @@ export class SnapshotReceiver {
 }
 
 /** Opens the backend at startup, completing or discarding an interrupted snapshot install. */
-export async function openBackend(storage: BackendStorage, mark: SnapshotMark): Promise<Backend> {
+export async function openBackend(
+  storage: BackendStorage,
+  metadata: SnapshotMetadata,
+): Promise<Backend> {
   const backend = await storage.open();
   const { index } = readApplied(backend);
-  if (index < mark.index && storage.sealedIndex() === mark.index) {
+  if (index < metadata.index && storage.sealedIndex() === metadata.index) {
     const adopted = await storage.adopt();
     await backend.close();
     return adopted;

@@ -23,21 +23,21 @@ export async function* snapshotChunks(
   chunkBytes: number,
 ): AsyncGenerator<Uint8Array, undefined> {
   let crc = 0;
-  let rowCount = 0;
-  for (const [number, table] of bucketNames.entries()) {
+  let entryCount = 0;
+  for (const [number, bucket] of bucketNames.entries()) {
     let next: Uint8Array | undefined = new Uint8Array(0);
     while (next) {
-      const page: Page = readPage(view, { table, number }, next, chunkBytes);
+      const page: Page = readPage(view, { bucket, number }, next, chunkBytes);
       next = page.next;
-      if (page.rowCount === 0) continue;
-      rowCount += page.rowCount;
+      if (page.entryCount === 0) continue;
+      entryCount += page.entryCount;
       crc = crc32(page.bytes, crc);
       yield page.bytes;
     }
   }
   const end = Buffer.alloc(trailerBytes);
   end[0] = trailerTag;
-  end.writeDoubleLE(rowCount, 1);
+  end.writeDoubleLE(entryCount, 1);
   end.writeUInt32LE(crc, 9);
   yield end;
   return undefined;
@@ -45,23 +45,23 @@ export async function* snapshotChunks(
 
 interface Page {
   readonly bytes: Uint8Array;
-  readonly rowCount: number;
+  readonly entryCount: number;
   /** The key at which the bucket's next page starts. */
   readonly next: Uint8Array | undefined;
 }
 
 function readPage(
   view: BackendView,
-  { table, number }: { readonly table: BucketName; readonly number: number },
+  { bucket, number }: { readonly bucket: BucketName; readonly number: number },
   start: Uint8Array,
   maxBytes: number,
 ): Page {
   const parts: Uint8Array[] = [];
   let bytes = 0;
-  let rowCount = 0;
-  for (const { key, value } of view.scan(table, start)) {
+  let entryCount = 0;
+  for (const { key, value } of view.scan(bucket, start)) {
     if (bytes >= maxBytes) {
-      return { bytes: Buffer.concat(parts, bytes), rowCount, next: Uint8Array.from(key) };
+      return { bytes: Buffer.concat(parts, bytes), entryCount, next: Uint8Array.from(key) };
     }
     const header = Buffer.alloc(entryHeaderBytes);
     header[0] = number;
@@ -70,9 +70,9 @@ function readPage(
     // Copy the bytes, because a scan's results are valid only until its next step.
     parts.push(header, Uint8Array.from(key), Uint8Array.from(value));
     bytes += entryHeaderBytes + key.length + value.length;
-    rowCount++;
+    entryCount++;
   }
-  return { bytes: Buffer.concat(parts, bytes), rowCount, next: undefined };
+  return { bytes: Buffer.concat(parts, bytes), entryCount, next: undefined };
 }
 
 /** Yields the entries of each chunk. Throws if the stream is truncated, too long or corrupt. */
@@ -80,19 +80,19 @@ export async function* decodeSnapshotChunks(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<readonly BackendWrite[], undefined> {
   let crc = 0;
-  let rowCount = 0;
+  let entryCount = 0;
   let isComplete = false;
   for await (const chunk of chunks) {
     if (isComplete) throw new Error('the snapshot has data after its trailer');
     if (chunk[0] === trailerTag) {
-      checkTrailer(chunk, rowCount, crc);
+      checkTrailer(chunk, entryCount, crc);
       isComplete = true;
       continue;
     }
     crc = crc32(chunk, crc);
-    const rows = decodeRows(chunk);
-    rowCount += rows.length;
-    yield rows;
+    const writes = decodeEntries(chunk);
+    entryCount += writes.length;
+    yield writes;
   }
   if (!isComplete) throw new Error('the snapshot is truncated');
   return undefined;
@@ -101,28 +101,28 @@ export async function* decodeSnapshotChunks(
 const view = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-function checkTrailer(chunk: Uint8Array, rowCount: number, crc: number): void {
+function checkTrailer(chunk: Uint8Array, entryCount: number, crc: number): void {
   const end = view(chunk);
   if (end.length !== trailerBytes) throw new Error('the snapshot trailer is damaged');
-  if (end.readDoubleLE(1) !== rowCount)
+  if (end.readDoubleLE(1) !== entryCount)
     throw new Error('the snapshot has the wrong number of entries');
   if (end.readUInt32LE(9) !== crc) throw new Error('the checksum of the snapshot is wrong');
 }
 
-function decodeRows(chunk: Uint8Array): BackendWrite[] {
+function decodeEntries(chunk: Uint8Array): BackendWrite[] {
   const bytes = view(chunk);
-  const rows: BackendWrite[] = [];
+  const writes: BackendWrite[] = [];
   let offset = 0;
   while (offset < bytes.length) {
-    const table = bucketNames[bytes[offset] ?? trailerTag];
-    if (!table || offset + entryHeaderBytes > bytes.length)
+    const bucket = bucketNames[bytes[offset] ?? trailerTag];
+    if (!bucket || offset + entryHeaderBytes > bytes.length)
       throw new Error('the snapshot is damaged');
     const keyEnd = offset + entryHeaderBytes + bytes.readUInt32LE(offset + 1);
     const end = keyEnd + bytes.readUInt32LE(offset + 5);
     if (end > bytes.length) throw new Error('the snapshot is damaged');
     const key = bytes.subarray(offset + entryHeaderBytes, keyEnd);
-    rows.push({ table, key, value: bytes.subarray(keyEnd, end) });
+    writes.push({ bucket, key, value: bytes.subarray(keyEnd, end) });
     offset = end;
   }
-  return rows;
+  return writes;
 }

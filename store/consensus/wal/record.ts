@@ -1,7 +1,7 @@
 // Encodes the records in a WAL frame's payload. A record is a type byte, fixed-size little-endian
 // fields, and any variable-length data.
 import { Buffer } from 'node:buffer';
-import type { Entry, HardState, Membership, SnapshotMark } from '../raft/message.js';
+import type { Entry, HardState, Membership, SnapshotMetadata } from '../raft/message.js';
 
 /** The member that owns a WAL. It is checked at startup, so a WAL is never used by another one. */
 export interface LogIdentity {
@@ -12,12 +12,12 @@ export interface LogIdentity {
 export type WalRecord =
   | { readonly type: 'identity'; readonly identity: LogIdentity }
   | { readonly type: 'hard-state'; readonly hardState: HardState }
-  | { readonly type: 'mark'; readonly mark: SnapshotMark }
+  | { readonly type: 'snapshot'; readonly metadata: SnapshotMetadata }
   | { readonly type: 'entry'; readonly entry: Entry }
   /** The seed of the segment's header checksums. See frame.ts. */
   | { readonly type: 'seed'; readonly seed: number };
 
-const code = { identity: 1, 'hard-state': 2, mark: 3, entry: 4, seed: 5 } as const;
+const code = { identity: 1, 'hard-state': 2, snapshot: 3, entry: 4, seed: 5 } as const;
 const entryHeaderBytes = 1 + 4 + 8 + 8 + 1;
 
 export function encodeRecord(record: WalRecord): Uint8Array[] {
@@ -39,8 +39,8 @@ export function encodeRecord(record: WalRecord): Uint8Array[] {
       bytes.writeBigUInt64LE(record.identity.memberId, 9);
       return [bytes];
     }
-    case 'mark':
-      return [encodeMark(record.mark)];
+    case 'snapshot':
+      return [encodeSnapshot(record.metadata)];
     case 'seed': {
       const bytes = Buffer.alloc(5);
       bytes[0] = code.seed;
@@ -60,12 +60,12 @@ function encodeEntry(entry: Entry): Uint8Array[] {
   return [header, entry.data];
 }
 
-function encodeMark(mark: SnapshotMark): Uint8Array {
-  const { voters, learners } = mark.membership;
+function encodeSnapshot(metadata: SnapshotMetadata): Uint8Array {
+  const { voters, learners } = metadata.membership;
   const bytes = Buffer.alloc(1 + 8 + 8 + 2 + 2 + 8 * (voters.length + learners.length));
-  bytes[0] = code.mark;
-  writeSafeInteger(bytes, mark.index, 1);
-  writeSafeInteger(bytes, mark.term, 9);
+  bytes[0] = code.snapshot;
+  writeSafeInteger(bytes, metadata.index, 1);
+  writeSafeInteger(bytes, metadata.term, 9);
   bytes.writeUInt16LE(voters.length, 17);
   bytes.writeUInt16LE(learners.length, 19);
   [...voters, ...learners].forEach((id, at) => bytes.writeBigUInt64LE(id, 21 + 8 * at));
@@ -108,9 +108,9 @@ export function decodeRecords(payload: Uint8Array): WalRecord[] {
       };
       records.push({ type: 'identity', identity });
       offset += 17;
-    } else if (type === code.mark) {
-      const { mark, end } = decodeMark(bytes, offset);
-      records.push({ type: 'mark', mark });
+    } else if (type === code.snapshot) {
+      const { metadata, end } = decodeSnapshot(bytes, offset);
+      records.push({ type: 'snapshot', metadata });
       offset = end;
     } else if (type === code.seed) {
       records.push({ type: 'seed', seed: bytes.readUInt32LE(offset + 1) });
@@ -124,7 +124,10 @@ export function decodeRecords(payload: Uint8Array): WalRecord[] {
   return records;
 }
 
-function decodeMark(bytes: Buffer, offset: number): { mark: SnapshotMark; end: number } {
+function decodeSnapshot(
+  bytes: Buffer,
+  offset: number,
+): { metadata: SnapshotMetadata; end: number } {
   const voterCount = bytes.readUInt16LE(offset + 17);
   const learnerCount = bytes.readUInt16LE(offset + 19);
   const ids = (from: number, count: number): bigint[] =>
@@ -134,7 +137,7 @@ function decodeMark(bytes: Buffer, offset: number): { mark: SnapshotMark; end: n
     learners: ids(offset + 21 + 8 * voterCount, learnerCount),
   };
   return {
-    mark: {
+    metadata: {
       index: readSafeInteger(bytes, offset + 1),
       term: readSafeInteger(bytes, offset + 9),
       membership,

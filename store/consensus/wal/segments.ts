@@ -1,6 +1,6 @@
 // Manages the WAL's segment files, which are read only at startup. A segment is named `<first frame
 // sequence>-<next entry index>.wal`, in hex. It starts with a header frame that holds the identity,
-// HardState and snapshot mark, so earlier segments can be deleted once the mark covers their
+// HardState and snapshot metadata, so earlier segments can be deleted once a snapshot covers their
 // entries.
 import assert from 'node:assert/strict';
 import type { WalDisk, WalFile } from './disk.js';

@@ -1,8 +1,8 @@
-// The durable Raft log (WAL). Entries after the last snapshot mark are also held in memory, so the
+// The durable Raft log (WAL). Entries after the last snapshot are also held in memory, so the
 // Raft core can read them synchronously. The segment files are read only at startup. Without a
 // disk, only the in-memory log is kept.
 import assert from 'node:assert/strict';
-import type { Entry, HardState, SnapshotMark, StableLog } from '../raft/message.js';
+import type { Entry, HardState, SnapshotMetadata, StableLog } from '../raft/message.js';
 import type { WalDisk } from './disk.js';
 import type { LogIdentity, WalRecord } from './record.js';
 import { Segments } from './segments.js';
@@ -14,14 +14,14 @@ export interface WalOptions {
    * Where a new WAL starts: index 1 and term 1 with the initial members when bootstrapping, or
    * index 0 and term 0 with no members when joining.
    */
-  readonly start: SnapshotMark;
+  readonly start: SnapshotMetadata;
   readonly segmentBytes?: number;
 }
 
 export interface SaveBatch {
   readonly hardState?: HardState | undefined;
   readonly entries: readonly Entry[];
-  readonly snapshot?: SnapshotMark | undefined;
+  readonly snapshot?: SnapshotMetadata | undefined;
 }
 
 export const defaultSegmentBytes = 8 << 20;
@@ -30,9 +30,9 @@ const emptyHardState: HardState = { term: 0, vote: 0n, commit: 0 };
 export class Wal implements StableLog {
   readonly #segments: Segments | undefined;
   #identity: LogIdentity;
-  #mark: SnapshotMark;
+  #snapshot: SnapshotMetadata;
   #hardState = emptyHardState;
-  /** Invariant: #entries[i].index === #mark.index + 1 + i. */
+  /** Invariant: #entries[i].index === #snapshot.index + 1 + i. */
   #entries: Entry[] = [];
   /** The total size of the data in #entries. */
   #entriesBytes = 0;
@@ -44,7 +44,7 @@ export class Wal implements StableLog {
    */
   constructor(disk: WalDisk | undefined, options: WalOptions) {
     this.#identity = options.identity;
-    this.#mark = options.start;
+    this.#snapshot = options.start;
     if (!disk) return;
     this.#segments = new Segments(disk, options.segmentBytes ?? defaultSegmentBytes);
     for (const name of disk.list().filter((file) => file.endsWith('.wal.tmp'))) disk.remove(name);
@@ -65,15 +65,15 @@ export class Wal implements StableLog {
   }
 
   get firstIndex(): number {
-    return this.#mark.index + 1;
+    return this.#snapshot.index + 1;
   }
 
   get lastIndex(): number {
-    return this.#mark.index + this.#entries.length;
+    return this.#snapshot.index + this.#entries.length;
   }
 
   term(index: number): number {
-    if (index === this.#mark.index) return this.#mark.term;
+    if (index === this.#snapshot.index) return this.#snapshot.term;
     return this.#at(index).term;
   }
 
@@ -94,8 +94,8 @@ export class Wal implements StableLog {
     return this.#entriesBytes;
   }
 
-  snapshot(): SnapshotMark {
-    return this.#mark;
+  snapshot(): SnapshotMetadata {
+    return this.#snapshot;
   }
 
   /**
@@ -105,30 +105,30 @@ export class Wal implements StableLog {
   async save(batch: SaveBatch): Promise<void> {
     // A new segment's header must hold the state from before this save, because it can survive a
     // crash that the save does not. A new commit index would point past the end of the log, and a
-    // new snapshot mark would retain entries that the snapshot replaces.
+    // new snapshot record would retain entries that the snapshot replaces.
     const header: readonly WalRecord[] = [
       { type: 'identity', identity: this.#identity },
-      { type: 'mark', mark: this.#mark },
+      { type: 'snapshot', metadata: this.#snapshot },
       { type: 'hard-state', hardState: this.#hardState },
     ];
     this.#updateMemory(batch);
     if (!this.#segments) return;
     const isRolled = await this.#segments.append(toRecords(batch), this.lastIndex, header);
-    if (isRolled) this.#segments.dropCovered(this.#mark.index);
+    if (isRolled) this.#segments.dropCovered(this.#snapshot.index);
   }
 
   /**
-   * Discards the entries up to `mark`, which must be durable in the backend. Their segment files
+   * Discards the entries up to `metadata`, which must be durable in the backend. Their segment files
    * are deleted at the next roll.
    */
-  compactTo(mark: SnapshotMark): void {
-    if (mark.index <= this.#mark.index) return;
-    assert.ok(mark.index <= this.lastIndex, 'only entries that exist are compacted');
-    const remaining = this.#entries.slice(mark.index - this.#mark.index);
+  compactTo(metadata: SnapshotMetadata): void {
+    if (metadata.index <= this.#snapshot.index) return;
+    assert.ok(metadata.index <= this.lastIndex, 'only entries that exist are compacted');
+    const remaining = this.#entries.slice(metadata.index - this.#snapshot.index);
     this.#entries.length -= remaining.length;
     this.#entriesBytes -= totalBytes(this.#entries);
     this.#entries = remaining;
-    this.#mark = mark;
+    this.#snapshot = metadata;
   }
 
   /**
@@ -137,7 +137,7 @@ export class Wal implements StableLog {
    */
   findCompactionIndex(limit: number, entries: number, bytes: number): number {
     let index = Math.min(limit, this.lastIndex);
-    const floor = Math.max(this.#mark.index, index - entries);
+    const floor = Math.max(this.#snapshot.index, index - entries);
     let retainedBytes = 0;
     while (index > floor) {
       retainedBytes += this.#at(index).data.length;
@@ -163,7 +163,7 @@ export class Wal implements StableLog {
       // A snapshot from the leader replaces the whole log (Raft §7).
       this.#entries = [];
       this.#entriesBytes = 0;
-      this.#mark = batch.snapshot;
+      this.#snapshot = batch.snapshot;
     }
     const [first] = batch.entries;
     if (!first) return;
@@ -175,13 +175,13 @@ export class Wal implements StableLog {
   }
 
   #replay(segments: Segments): void {
-    // Segments before the newest mark may have been deleted, so the log starts at that mark
+    // Segments before the newest snapshot may have been deleted, so the log starts there
     // regardless of older segment headers.
     for (const record of segments.readNewestHeader() ?? [])
-      if (record.type === 'mark') this.#mark = record.mark;
+      if (record.type === 'snapshot') this.#snapshot = record.metadata;
     segments.read((records, isHeader, path) => {
       for (const record of records) {
-        if (record.type === 'mark' && !isHeader) this.#replaySnapshot(record.mark);
+        if (record.type === 'snapshot' && !isHeader) this.#replaySnapshot(record.metadata);
         else this.#replayRecord(record, path);
       }
       return this.lastIndex;
@@ -189,11 +189,11 @@ export class Wal implements StableLog {
   }
 
   /**
-   * Discards everything replayed so far, even entries after `mark`: a snapshot replaced the log.
+   * Discards all replayed entries, even those after the snapshot, which replaced the whole log.
    */
-  #replaySnapshot(mark: SnapshotMark): void {
-    const isNewer = mark.index > this.#mark.index;
-    this.#updateMemory({ entries: [], snapshot: isNewer ? mark : this.#mark });
+  #replaySnapshot(metadata: SnapshotMetadata): void {
+    const isNewer = metadata.index > this.#snapshot.index;
+    this.#updateMemory({ entries: [], snapshot: isNewer ? metadata : this.#snapshot });
   }
 
   #replayRecord(record: WalRecord, path: string): void {
@@ -211,19 +211,19 @@ export class Wal implements StableLog {
       case 'hard-state':
         this.#hardState = record.hardState;
         return;
-      case 'mark': {
-        const { mark } = record;
-        if (mark.index <= this.#mark.index) return;
-        if (mark.index <= this.lastIndex && this.term(mark.index) === mark.term)
-          this.compactTo(mark);
-        else this.#updateMemory({ entries: [], snapshot: mark });
+      case 'snapshot': {
+        const { metadata } = record;
+        if (metadata.index <= this.#snapshot.index) return;
+        if (metadata.index <= this.lastIndex && this.term(metadata.index) === metadata.term)
+          this.compactTo(metadata);
+        else this.#updateMemory({ entries: [], snapshot: metadata });
         return;
       }
       case 'seed':
         return;
       case 'entry':
         // The backend already has this entry. Its segment was retained for later entries.
-        if (record.entry.index <= this.#mark.index) return;
+        if (record.entry.index <= this.#snapshot.index) return;
         this.#updateMemory({ entries: [record.entry] });
     }
   }
@@ -231,7 +231,7 @@ export class Wal implements StableLog {
 
 function toRecords({ entries, snapshot, hardState }: SaveBatch): readonly WalRecord[] {
   const records: WalRecord[] = entries.map((entry) => ({ type: 'entry', entry }));
-  if (snapshot) records.unshift({ type: 'mark', mark: snapshot });
+  if (snapshot) records.unshift({ type: 'snapshot', metadata: snapshot });
   if (hardState) records.push({ type: 'hard-state', hardState });
   return records;
 }

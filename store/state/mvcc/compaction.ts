@@ -15,7 +15,7 @@ const scheduledKey = Buffer.from('scheduledCompactRev');
 const finishedKey = Buffer.from('finishedCompactRev');
 const maxHashes = 10;
 
-export interface CompactionMarks {
+export interface CompactionRevisions {
   /** -1 if the store was never compacted. As in etcd, compacting to 0 is accepted once. */
   readonly scheduled: number;
   readonly finished: number;
@@ -23,20 +23,20 @@ export interface CompactionMarks {
 
 export interface CompactionPace {
   readonly keysPerBatch: number;
-  readonly rowsPerBatch: number;
+  readonly revisionsPerBatch: number;
   readonly pauseMs: number;
 }
 
 export const defaultCompactionPace: CompactionPace = {
   keysPerBatch: 1_000,
-  rowsPerBatch: 2_000,
+  revisionsPerBatch: 2_000,
   pauseMs: 10,
 };
 
-export function readCompactionMarks(backend: Backend): CompactionMarks {
+export function readCompactionRevisions(backend: Backend): CompactionRevisions {
   const read = (key: Uint8Array): number => {
-    const row = backend.get('meta', key);
-    return row === undefined ? -1 : parseRevisionKey(row).main;
+    const value = backend.get('meta', key);
+    return value === undefined ? -1 : parseRevisionKey(value).main;
   };
   return { scheduled: read(scheduledKey), finished: read(finishedKey) };
 }
@@ -70,7 +70,7 @@ export class Compaction {
 
   constructor(
     deps: CompactionDeps,
-    start: { readonly marks: CompactionMarks; readonly pace: CompactionPace },
+    start: { readonly revisions: CompactionRevisions; readonly pace: CompactionPace },
   ) {
     this.#keyspace = deps.keyspace;
     this.#buffer = deps.buffer;
@@ -78,8 +78,8 @@ export class Compaction {
     this.#reads = deps.reads;
     this.#hash = deps.hash;
     this.#pace = start.pace;
-    this.#scheduled = Math.max(start.marks.scheduled, start.marks.finished);
-    this.#finished = start.marks.finished;
+    this.#scheduled = Math.max(start.revisions.scheduled, start.revisions.finished);
+    this.#finished = start.revisions.finished;
     if (this.#finished === this.#scheduled) return;
     // Resume an interrupted compaction. It gets no hash, because some of its data is already gone.
     this.#isRunning = true;
@@ -159,7 +159,7 @@ export class Compaction {
   }
 
   #runBatch({ revision, nextKey }: Pass): void {
-    const { keysPerBatch, rowsPerBatch } = this.#pace;
+    const { keysPerBatch, revisionsPerBatch } = this.#pace;
     const keys: string[] = [];
     let visited = 0;
     let next: string | undefined;
@@ -171,10 +171,10 @@ export class Compaction {
       if (countCompactable(entry, revision) > 0) keys.push(entry.key);
       return true;
     });
-    let rowsLeft = rowsPerBatch;
+    let revisionsLeft = revisionsPerBatch;
     for (const key of keys) {
-      rowsLeft -= this.#keyspace.compactKey(key, revision, rowsLeft);
-      if (rowsLeft > 0) continue;
+      revisionsLeft -= this.#keyspace.compactKey(key, revision, revisionsLeft);
+      if (revisionsLeft > 0) continue;
       next = key; // This key may have more revisions to delete.
       break;
     }

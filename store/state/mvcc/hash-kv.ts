@@ -23,7 +23,7 @@ export interface KeyHash {
   readonly hashRevision: number;
 }
 
-const rowsPerStep = 1_000;
+const entriesPerStep = 1_000;
 const bytesPerStep = 2 ** 20;
 
 export interface HashedState {
@@ -79,20 +79,20 @@ async function hashKeyspace(
   let hash = crc32c(0, Buffer.from('key'));
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
-    let rowCount = 0;
+    let entryCount = 0;
     let bytes = 0;
     const start: Uint8Array = next;
     next = undefined;
-    for (const row of backend.scan('key', start)) {
-      if (rowCount++ === rowsPerStep || bytes > bytesPerStep) {
-        next = Uint8Array.from(row.key);
+    for (const entry of backend.scan('key', start)) {
+      if (entryCount++ === entriesPerStep || bytes > bytesPerStep) {
+        next = Uint8Array.from(entry.key);
         break;
       }
-      bytes += row.value.length;
-      const { main } = parseRevisionKey(row.key);
+      bytes += entry.value.length;
+      const { main } = parseRevisionKey(entry.key);
       if (main > revision) break;
-      if (main > compactedAt || isLatestLive(row, index, liveAtRevision))
-        hash = crc32c(crc32c(hash, row.key), row.value);
+      if (main > compactedAt || isLatestLive(entry, index, liveAtRevision))
+        hash = crc32c(crc32c(hash, entry.key), entry.value);
     }
     if (next !== undefined) await yieldToEventLoop();
     if (isInvalidated()) return undefined;

@@ -55,8 +55,8 @@ function* readLeases(
 ): Incremental<readonly StoredLease[]> {
   const leases = new Map<bigint, StoredLease>();
   yield* forEachEntry(backend, 'lease', sliceBudget, ({ value }) => {
-    const row = decodeLease(value);
-    leases.set(row.id, { ...row, keys: new Set() });
+    const lease = decodeLease(value);
+    leases.set(lease.id, { ...lease, keys: new Set() });
   });
   if (leases.size === 0) return [];
   let next: string | undefined = '';
@@ -80,22 +80,22 @@ function* readLeases(
 
 export function* forEachEntry(
   backend: Pick<BackendView, 'scan'>,
-  table: BucketName,
+  bucket: BucketName,
   sliceBudget: number,
-  visit: (row: BucketEntry) => void,
+  visit: (entry: BucketEntry) => void,
 ): Incremental<void> {
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
     const start: Uint8Array = next;
     next = undefined;
     let work = 0;
-    for (const row of backend.scan(table, start)) {
+    for (const entry of backend.scan(bucket, start)) {
       if (work >= sliceBudget) {
-        next = Uint8Array.from(row.key);
+        next = Uint8Array.from(entry.key);
         break;
       }
-      visit(row);
-      work += entryWork(row.value.length);
+      visit(entry);
+      work += entryWork(entry.value.length);
     }
     if (next !== undefined) yield undefined;
   }

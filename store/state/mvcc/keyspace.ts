@@ -36,7 +36,7 @@ export interface LeaseAttachments {
 
 export interface RevisionChanges {
   readonly revision: number;
-  readonly rows: readonly KeyChange[];
+  readonly changes: readonly KeyChange[];
 }
 
 export interface KeyspaceOptions {
@@ -56,10 +56,10 @@ export class Keyspace {
   #revision: number;
   /** An estimate of the space that the keyspace takes in the backend. */
   #sizeBytes: number;
-  #openRows: KeyChange[] = [];
+  #openChanges: KeyChange[] = [];
   #openBytes = 0;
-  /** Undefined if the backend retains the rows, which must then not share memory. */
-  readonly #allocateRow: ((bytes: number) => Buffer) | undefined;
+  /** Undefined if the backend retains the values, which must then not share memory. */
+  readonly #allocateValue: ((bytes: number) => Buffer) | undefined;
   readonly #tombstones = new TombstonePool();
   /** The numbers of puts and deletes since startup, for metrics. */
   puts = 0;
@@ -77,7 +77,7 @@ export class Keyspace {
     this.#backend = deps.backend;
     this.#buffer = deps.buffer;
     this.#leases = deps.leases;
-    this.#allocateRow = deps.backend.volatile ? undefined : slabAllocator();
+    this.#allocateValue = deps.backend.volatile ? undefined : slabAllocator();
     this.index = index;
     this.#revision = revision;
     this.#sizeBytes = sizeBytes;
@@ -92,7 +92,7 @@ export class Keyspace {
 
   /** The revision that a running transaction sees: the open one, once it has written anything. */
   get openRevision(): number {
-    return this.#openRows.length > 0 ? this.#revision + 1 : this.#revision;
+    return this.#openChanges.length > 0 ? this.#revision + 1 : this.#revision;
   }
 
   get sizeBytes(): number {
@@ -108,11 +108,11 @@ export class Keyspace {
   /** Reads the key-value of a live record. */
   read(record: KeyRecord): KeyValue {
     const recent =
-      this.recent.find(record.main, record.sub) ?? this.#openRow(record.main, record.sub);
+      this.recent.find(record.main, record.sub) ?? this.#findOpenKeyValue(record.main, record.sub);
     if (recent !== undefined) return recent;
-    const row = this.#backend.get('key', encodeRevisionKey(record.main, record.sub));
-    assert(row !== undefined, 'an indexed revision is missing from the key bucket');
-    return decodeKeyValue(row);
+    const stored = this.#backend.get('key', encodeRevisionKey(record.main, record.sub));
+    assert(stored !== undefined, 'an indexed revision is missing from the key bucket');
+    return decodeKeyValue(stored);
   }
 
   /** Like read(), but uses only the index and returns an empty value. */
@@ -133,13 +133,13 @@ export class Keyspace {
     const entry = this.index.get(keyString);
     const old = entry?.version === 0 ? undefined : entry;
     const main = this.#revision + 1;
-    const sub = this.#openRows.length;
+    const sub = this.#openChanges.length;
     const create = old?.create ?? main;
     const version = (old?.version ?? 0) + 1;
     const oldLease = old?.lease ?? 0n;
     const kv = { key, value, createRevision: create, modRevision: main, version, lease };
-    const row = encodeKeyValue(kv, this.#allocateRow);
-    const bytes = this.#add(keyString, encodeRevisionKey(main, sub), row, { type: 'put', kv });
+    const encoded = encodeKeyValue(kv, this.#allocateValue);
+    const bytes = this.#add(keyString, encodeRevisionKey(main, sub), encoded, { type: 'put', kv });
     this.index.add(keyString, { main, sub, create, version, lease, bytes }, entry);
     if (oldLease !== lease) {
       if (oldLease !== 0n) this.#leases.detach(oldLease, keyString);
@@ -179,7 +179,7 @@ export class Keyspace {
     this.deletes++;
     const { key, lease } = entry;
     const main = this.#revision + 1;
-    const sub = this.#openRows.length;
+    const sub = this.#openChanges.length;
     const value = this.#tombstones.value(key);
     const kv = tombstoneKeyValue(value.subarray(value.length - key.length), main);
     const bytes = this.#add(key, encodeRevisionKey(main, sub, true), value, { type: 'delete', kv });
@@ -189,17 +189,17 @@ export class Keyspace {
 
   /** The open revision and its changes, or undefined if nothing has been written. */
   get open(): RevisionChanges | undefined {
-    const rows = this.#openRows;
-    return rows.length === 0 ? undefined : { revision: this.#revision + 1, rows };
+    const changes = this.#openChanges;
+    return changes.length === 0 ? undefined : { revision: this.#revision + 1, changes };
   }
 
   /** Makes the open revision the current one. */
   finalize(): void {
-    const rows = this.#openRows;
+    const changes = this.#openChanges;
     this.#revision++;
-    this.#openRows = [];
+    this.#openChanges = [];
     this.#tombstones.nextRevision();
-    this.recent.add(this.#revision, rows, this.#openBytes);
+    this.recent.add(this.#revision, changes, this.#openBytes);
     this.#openBytes = 0;
   }
 
@@ -215,26 +215,26 @@ export class Keyspace {
     return dropped.length;
   }
 
-  #add(key: string, row: Uint8Array, value: Uint8Array, event: WatchEvent): number {
-    this.#buffer.put('key', row, value);
+  #add(key: string, revisionKey: Uint8Array, value: Uint8Array, event: WatchEvent): number {
+    this.#buffer.put('key', revisionKey, value);
     const change = { key, event, eventWithPrevious: undefined };
     // The array is retained. A literal allocates one slot, whereas push() allocates seventeen.
-    if (this.#openRows.length === 0) this.#openRows = [change];
-    else this.#openRows.push(change);
+    if (this.#openChanges.length === 0) this.#openChanges = [change];
+    else this.#openChanges.push(change);
     this.#openBytes += recentChangeBytes(key, event.kv.value);
-    const bytes = estimateStoredBytes(row.length, value.length);
+    const bytes = estimateStoredBytes(revisionKey.length, value.length);
     this.#sizeBytes += bytes;
     return bytes;
   }
 
-  #openRow(main: number, sub: number): KeyValue | undefined {
-    return main === this.#revision + 1 ? this.#openRows[sub]?.event.kv : undefined;
+  #findOpenKeyValue(main: number, sub: number): KeyValue | undefined {
+    return main === this.#revision + 1 ? this.#openChanges[sub]?.event.kv : undefined;
   }
 }
 
 const slabBytes = 64 << 10;
 
-/** Rows are dropped together after their commit, and a slice costs far less than a new buffer. */
+/** Values are dropped together after their commit, and a slice costs far less than a new buffer. */
 function slabAllocator(): (bytes: number) => Buffer {
   let slab = Buffer.alloc(0);
   let offset = 0;

@@ -17,15 +17,15 @@ export interface RecentLimits {
 }
 
 export const defaultRecentLimits: RecentLimits = { maxRevisions: 10_000, maxBytes: 16 * 2 ** 20 };
-const rowOverheadBytes = 300;
+const changeOverheadBytes = 300;
 
 /** Returns the bytes that one change counts against the size limit. */
 export const recentChangeBytes = (key: string, value: Uint8Array): number =>
-  rowOverheadBytes + key.length + value.length;
+  changeOverheadBytes + key.length + value.length;
 
 interface Slot {
   /** Indexed by sub-revision. */
-  readonly rows: readonly KeyChange[];
+  readonly changes: readonly KeyChange[];
   readonly bytes: number;
 }
 
@@ -58,18 +58,18 @@ export class RecentRevisions {
    * @param bytes the sum of recentChangeBytes(). The caller accumulates it, because a revision can
    * have a million changes.
    */
-  add(revision: number, rows: readonly KeyChange[], bytes: number): void {
+  add(revision: number, changes: readonly KeyChange[], bytes: number): void {
     assert(revision === this.#base + this.#slots.length, 'revisions have no gaps');
-    this.#slots.push({ rows, bytes });
+    this.#slots.push({ changes, bytes });
     this.#bytes += bytes;
   }
 
-  rows(revision: number): readonly KeyChange[] | undefined {
-    return revision < this.#first ? undefined : this.#slots[revision - this.#base]?.rows;
+  changes(revision: number): readonly KeyChange[] | undefined {
+    return revision < this.#first ? undefined : this.#slots[revision - this.#base]?.changes;
   }
 
   find(revision: number, sub: number): KeyValue | undefined {
-    return this.rows(revision)?.[sub]?.event.kv;
+    return this.changes(revision)?.[sub]?.event.kv;
   }
 
   /** Evicts revisions that exceed the limits, but none newer than `committedRevision`. */
@@ -92,4 +92,4 @@ export class RecentRevisions {
   }
 }
 
-const evictedSlot: Slot = { rows: [], bytes: 0 };
+const evictedSlot: Slot = { changes: [], bytes: 0 };

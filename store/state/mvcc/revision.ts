@@ -28,10 +28,10 @@ export function encodeRevisionKey(main: number, sub: number, tombstone = false):
 export function parseRevisionKey(bytes: Uint8Array): RevisionKey {
   assert(
     bytes.length === revisionKeyBytes || bytes.length === revisionKeyBytes + 1,
-    'row key length',
+    'revision key length',
   );
-  assert(bytes[8] === separator, 'row key separator');
+  assert(bytes[8] === separator, 'revision key separator');
   const tombstone = bytes.length > revisionKeyBytes;
-  if (tombstone) assert(bytes[revisionKeyBytes] === tombstoneMark, 'row key mark');
+  if (tombstone) assert(bytes[revisionKeyBytes] === tombstoneMark, 'revision key mark');
   return { main: readCounter(bytes, 0), sub: readCounter(bytes, 9), tombstone };
 }

@@ -23,18 +23,18 @@ export class PrevKvCache {
   readonly #large = new WeakMap<KeyChange, WeakRef<WatchEvent>>();
   #work = 0;
 
-  withPrevKv(row: KeyChange, state: ReadableState): WatchEvent {
-    if (row.eventWithPrevious) return row.eventWithPrevious;
-    const known = this.#large.get(row)?.deref();
+  withPrevKv(change: KeyChange, state: ReadableState): WatchEvent {
+    if (change.eventWithPrevious) return change.eventWithPrevious;
+    const known = this.#large.get(change)?.deref();
     if (known !== undefined) return known;
-    if (this.#populated.push(row) === 1)
+    if (this.#populated.push(change) === 1)
       void Promise.resolve().then(() => {
         this.#release();
       });
-    const event = this.#find(row, state);
+    const event = this.#find(change, state);
     const previousBytes = event.prevKv?.value.length ?? 0;
-    if (previousBytes >= largeBytes) this.#large.set(row, new WeakRef(event));
-    return (row.eventWithPrevious = event);
+    if (previousBytes >= largeBytes) this.#large.set(change, new WeakRef(event));
+    return (change.eventWithPrevious = event);
   }
 
   /** Returns and resets the work units spent on lookups. */
@@ -45,7 +45,7 @@ export class PrevKvCache {
   }
 
   #release(): void {
-    for (const row of this.#populated) row.eventWithPrevious = undefined;
+    for (const change of this.#populated) change.eventWithPrevious = undefined;
     this.#populated = [];
   }
 

@@ -14,12 +14,12 @@ const largeBytes = 16 * 1024;
 export class ReplayCache {
   readonly #large = new Map<string, WeakRef<KeyChange>>();
 
-  decode(row: BucketEntry): KeyChange {
-    if (row.value.length < largeBytes) return toKeyChange(row);
-    const name = keyToString(row.key);
+  decode(entry: BucketEntry): KeyChange {
+    if (entry.value.length < largeBytes) return toKeyChange(entry);
+    const name = keyToString(entry.key);
     const known = this.#large.get(name)?.deref();
     if (known !== undefined) return known;
-    const event = toKeyChange(row);
+    const event = toKeyChange(entry);
     this.#large.delete(name);
     this.#large.set(name, new WeakRef(event));
     const [oldest] = this.#large.keys();

@@ -79,17 +79,17 @@ export class WatchHub implements WatcherSource {
    * Offers a revision's changes to the matching watchers incrementally. It then calls `finalize`
    * and delivers them synchronously, so that no watcher sees a revision that cannot be read yet.
    */
-  *publish({ revision, rows }: RevisionChanges, finalize: () => void): Incremental<void> {
+  *publish({ revision, changes }: RevisionChanges, finalize: () => void): Incremental<void> {
     const touched: Watcher[] = [];
     if (this.#all.size > 0) {
       this.#isPublishing = true;
       let work = 0;
-      for (const row of rows) {
+      for (const change of changes) {
         if (work > this.#state.keyspace.sliceBudget) {
           work = 0;
           yield undefined;
         }
-        this.#offer(row, revision, touched);
+        this.#offer(change, revision, touched);
         work += offerWork + this.#previous.takeWork();
       }
       this.#isPublishing = false;
@@ -99,9 +99,9 @@ export class WatchHub implements WatcherSource {
   }
 
   /** Like publish(), for a revision with few changes. */
-  publishNow({ revision, rows }: RevisionChanges, finalize: () => void): void {
+  publishNow({ revision, changes }: RevisionChanges, finalize: () => void): void {
     const touched: Watcher[] = [];
-    if (this.#all.size > 0) for (const row of rows) this.#offer(row, revision, touched);
+    if (this.#all.size > 0) for (const change of changes) this.#offer(change, revision, touched);
     this.#previous.takeWork();
     finalize();
     this.#deliver(revision, touched);
@@ -116,12 +116,12 @@ export class WatchHub implements WatcherSource {
     if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
   }
 
-  #offer(row: KeyChange, revision: number, touched: Watcher[]): void {
+  #offer(change: KeyChange, revision: number, touched: Watcher[]): void {
     const offer = (watcher: Watcher): void => {
-      if (watcher.offer(row, revision)) touched.push(watcher);
+      if (watcher.offer(change, revision)) touched.push(watcher);
     };
-    this.#byKey.get(row.key)?.forEach(offer);
-    this.#byRange.forKey(row.key, offer);
+    this.#byKey.get(change.key)?.forEach(offer);
+    this.#byRange.forKey(change.key, offer);
   }
 
   replay(watcher: Watcher): void {
@@ -140,8 +140,8 @@ export class WatchHub implements WatcherSource {
     if (watcher.reported < this.#state.keyspace.revision) this.#scheduleProgress();
   }
 
-  withPrevious(row: KeyChange): WatchEvent {
-    return this.#previous.withPrevKv(row, this.#state);
+  withPrevious(change: KeyChange): WatchEvent {
+    return this.#previous.withPrevKv(change, this.#state);
   }
 
   unsync(watcher: Watcher): void {
@@ -217,14 +217,14 @@ export class WatchHub implements WatcherSource {
     this.#previous.takeWork();
     for (let work = 0; watcher.position <= current && watcher.hasCapacity; work += revisionWork) {
       const revision = watcher.position;
-      const rows = recent.rows(revision) ?? [];
-      for (let sub = watcher.positionSub; sub < rows.length; sub++) {
-        const row = rows[sub];
+      const changes = recent.changes(revision) ?? [];
+      for (let sub = watcher.positionSub; sub < changes.length; sub++) {
+        const change = changes[sub];
         if (work > sliceBudget) {
           watcher.positionSub = sub;
           return;
         }
-        if (row && inRange(watcher.range, row.key)) watcher.offer(row, revision);
+        if (change && inRange(watcher.range, change.key)) watcher.offer(change, revision);
         work += offerWork + this.#previous.takeWork();
       }
       watcher.position++;
@@ -237,23 +237,23 @@ export class WatchHub implements WatcherSource {
   #replayBackend(watcher: Watcher): void {
     const { recent, sliceBudget } = this.#state.keyspace;
     const recentFirst = recent.first;
-    let rowCount = 0;
+    let entryCount = 0;
     let bytes = 0;
     let work = 0;
     this.#previous.takeWork();
     const start = encodeRevisionKey(watcher.position, watcher.positionSub);
-    for (const row of this.#state.backend.scan('key', start)) {
-      const { main, sub } = parseRevisionKey(row.key);
+    for (const entry of this.#state.backend.scan('key', start)) {
+      const { main, sub } = parseRevisionKey(entry.key);
       if (main > watcher.position) {
         watcher.deliver(watcher.position);
         watcher.position = Math.min(main, recentFirst);
         watcher.positionSub = 0;
         const isFull =
-          rowCount >= maxReplayEntries || bytes >= maxReplayBytes || work > sliceBudget;
+          entryCount >= maxReplayEntries || bytes >= maxReplayBytes || work > sliceBudget;
         const isEnough = isFull || !watcher.hasCapacity;
         if (main >= recentFirst || isEnough) return;
       } else if (
-        rowCount >= 2 * maxReplayEntries ||
+        entryCount >= 2 * maxReplayEntries ||
         bytes >= 2 * maxReplayBytes ||
         work > 2 * sliceBudget
       ) {
@@ -261,9 +261,9 @@ export class WatchHub implements WatcherSource {
         watcher.positionSub = sub;
         return;
       }
-      rowCount++;
-      bytes += row.value.length;
-      const event = this.#replayed.decode(row);
+      entryCount++;
+      bytes += entry.value.length;
+      const event = this.#replayed.decode(entry);
       if (inRange(watcher.range, event.key)) watcher.offer(event, main);
       work += this.#previous.takeWork();
     }

@@ -30,7 +30,7 @@ export interface WatcherSource {
   replay(watcher: Watcher): void;
   /** Requests a progress notification for a watcher that has no events to deliver. */
   awaitProgress(watcher: Watcher): void;
-  withPrevious(row: KeyChange): WatchEvent;
+  withPrevious(change: KeyChange): WatchEvent;
   /** Stops offering new revisions to a watcher whose queue overflowed. */
   unsync(watcher: Watcher): void;
   remove(watcher: Watcher): void;
@@ -136,11 +136,11 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   }
 
   /** Collects a change of the revision being published. Returns true for the first one. */
-  offer(row: KeyChange, revision: number): boolean {
+  offer(change: KeyChange, revision: number): boolean {
     if (revision < this.startRevision) return false;
-    const { type } = row.event;
+    const { type } = change.event;
     if (type === 'put' ? this.#query.noPut : this.#query.noDelete) return false;
-    this.#events.push(this.#query.prevKv ? this.#source.withPrevious(row) : row.event);
+    this.#events.push(this.#query.prevKv ? this.#source.withPrevious(change) : change.event);
     return this.#events.length === 1;
   }
 

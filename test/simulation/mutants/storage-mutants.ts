@@ -70,19 +70,19 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'the applied index is stored apart from the data',
-    how: 'the index is committed first, the rows after it',
+    how: 'the index is committed first, the keys after it',
     install: () =>
       patch(
         SimulatedBackend.prototype,
         'mount',
         (mount) =>
           function (this: SimulatedBackend, process) {
-            const tables = mount.call(this, process);
+            const backend = mount.call(this, process);
             return {
-              ...tables,
+              ...backend,
               commit: async (writes) => {
-                await tables.commit(writes.filter(({ table }) => table === 'meta'));
-                await tables.commit(writes.filter(({ table }) => table !== 'meta'));
+                await backend.commit(writes.filter(({ bucket }) => bucket === 'meta'));
+                await backend.commit(writes.filter(({ bucket }) => bucket !== 'meta'));
               },
             };
           },
@@ -90,20 +90,22 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'the applied index is not stored',
-    how: 'after a restart entries that are in the tables are applied again',
+    how: 'after a restart entries that are in the backend are applied again',
     install: () =>
       patch(
         SimulatedBackend.prototype,
         'mount',
         (mount) =>
           function (this: SimulatedBackend, process) {
-            const tables = mount.call(this, process);
+            const backend = mount.call(this, process);
             const isIndex = (key: Uint8Array): boolean =>
               Buffer.from(key).toString() === 'consistent_index';
             return {
-              ...tables,
+              ...backend,
               commit: (writes) =>
-                tables.commit(writes.filter(({ table, key }) => table !== 'meta' || !isIndex(key))),
+                backend.commit(
+                  writes.filter(({ bucket, key }) => bucket !== 'meta' || !isIndex(key)),
+                ),
             };
           },
       ),
@@ -117,12 +119,12 @@ export const storageMutants: readonly Mutant[] = [
         'mount',
         (mount) =>
           function (this: SimulatedBackend, process) {
-            const tables = mount.call(this, process);
+            const backend = mount.call(this, process);
             return {
-              ...tables,
+              ...backend,
               commit: (writes) =>
-                tables.commit(
-                  writes.filter(({ table, key }) => table !== 'key' || key.length < 18),
+                backend.commit(
+                  writes.filter(({ bucket, key }) => bucket !== 'key' || key.length < 18),
                 ),
             };
           },
@@ -138,14 +140,14 @@ export const storageMutants: readonly Mutant[] = [
         'mount',
         (mount) =>
           function (this: SimulatedBackendStorage, process) {
-            const home = mount.call(this, process);
+            const storage = mount.call(this, process);
             return {
-              ...home,
+              ...storage,
               seal: async (index) => {
-                await home.seal(index);
-                await home.adopt();
+                await storage.seal(index);
+                await storage.adopt();
               },
-              adopt: () => home.open(),
+              adopt: () => storage.open(),
             };
           },
       ),

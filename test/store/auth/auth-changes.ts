@@ -38,9 +38,9 @@ export const enabled: readonly AuthChange[] = [...withRoot, { action: 'enable' }
 
 export function machineAfter(
   changes: readonly AuthChange[],
-  tables: Backend = memoryBackend(),
+  backend: Backend = memoryBackend(),
 ): StateMachine {
-  const machine = openMachine(tables);
+  const machine = openMachine(backend);
   for (const auth of changes) {
     const error = change(machine, auth);
     if (error !== undefined) throw new Error(`${auth.action}: ${error}`);

@@ -18,11 +18,11 @@ import {
   withRoot,
 } from './auth-changes.js';
 
-const rowsOf = (tables: Backend): string[] =>
-  (['auth', 'authUsers', 'authRoles'] as const).flatMap((table) =>
-    [...tables.scan(table)].map(
+const entriesOf = (backend: Backend): string[] =>
+  (['auth', 'authUsers', 'authRoles'] as const).flatMap((bucket) =>
+    [...backend.scan(bucket)].map(
       ({ key, value }) =>
-        `${table} ${Buffer.from(key).toString()} ${Buffer.from(value).toString('latin1')}`,
+        `${bucket} ${Buffer.from(key).toString()} ${Buffer.from(value).toString('latin1')}`,
     ),
   );
 
@@ -207,10 +207,10 @@ describe('user and role changes', () => {
   });
 
   it('ignores a granted role that no longer exists', async () => {
-    const tables = memoryBackend();
-    const row = Buffer.from('0a01751a04676f6e65', 'hex'); // User "u" with role "gone".
-    await tables.commit([{ table: 'authUsers', key: bytes('u'), value: row }]);
-    const machine = machineAfter(enabled, tables);
+    const backend = memoryBackend();
+    const entry = Buffer.from('0a01751a04676f6e65', 'hex'); // User "u" with role "gone".
+    await backend.commit([{ bucket: 'authUsers', key: bytes('u'), value: entry }]);
+    const machine = machineAfter(enabled, backend);
     expect(() => {
       machine.auth.checkAccess(callerFor(machine, 'u'), 'read', { key: bytes('k') });
     }).toThrow('permission denied');
@@ -264,14 +264,14 @@ describe('replicated auth state', () => {
 
   it('is identical on members that apply the same commands', async () => {
     const all = [memoryBackend(), memoryBackend()];
-    const [first, second] = all.map((tables) => openMachine(tables));
+    const [first, second] = all.map((backend) => openMachine(backend));
     for (const auth of changes) apply(first!, { type: 'auth', change: auth });
     const commands = changes.map((auth): Command => ({ type: 'auth', change: auth }));
     apply(second!, ...commands.slice(0, 5)); // Different batching.
     apply(second!, ...commands.slice(5));
     await Promise.all([first!.flush(), second!.flush()]);
-    expect(rowsOf(all[0]!)).toEqual(rowsOf(all[1]!));
-    expect(rowsOf(all[0]!)).toHaveLength(2 + 4 + 2);
+    expect(entriesOf(all[0]!)).toEqual(entriesOf(all[1]!));
+    expect(entriesOf(all[0]!)).toHaveLength(2 + 4 + 2);
   });
 
   it('survives a restart', async () => {
@@ -291,12 +291,12 @@ describe('replicated auth state', () => {
   });
 
   it('is carried by a backend copy, as in a snapshot (#14571)', async () => {
-    const tables = memoryBackend();
-    const machine = machineAfter(changes, tables);
+    const backend = memoryBackend();
+    const machine = machineAfter(changes, backend);
     await machine.flush();
     const copy = memoryBackend();
-    for (const table of ['auth', 'authUsers', 'authRoles', 'meta'] as const)
-      await copy.commit([...tables.scan(table)].map((row) => ({ table, ...row })));
+    for (const bucket of ['auth', 'authUsers', 'authRoles', 'meta'] as const)
+      await copy.commit([...backend.scan(bucket)].map((entry) => ({ bucket, ...entry })));
     const other = openMachine(copy);
     expect(other.appliedIndex).toBe(machine.appliedIndex);
     for (const member of [machine, other]) {

@@ -16,9 +16,9 @@ const hash = '$2a$10$fKXHqqDswGt7C7IPXq.na70OzL3YWPDBS6f1fgFLA0KmG0cs3AS3S';
 /**
  * The bytes that etcd 3.4.23 stored after `etcdctl user add`, `role grant-permission` and so on.
  */
-const users: readonly { row: StoredUser; file: string }[] = [
+const users: readonly { entry: StoredUser; file: string }[] = [
   {
-    row: {
+    entry: {
       name: 'alice',
       password: bytes(hash),
       roles: ['r1', 'zz'],
@@ -27,7 +27,7 @@ const users: readonly { row: StoredUser; file: string }[] = [
     file: `0a05616c696365123c${hex(bytes(hash))}1a0272311a027a7a2200`,
   },
   {
-    row: { name: 'bob:', password: bytes(''), roles: [], options: { noPassword: true } },
+    entry: { name: 'bob:', password: bytes(''), roles: [], options: { noPassword: true } },
     file: '0a04626f623a22020801',
   },
 ];
@@ -38,10 +38,10 @@ const allow = (type: KeyPermission['type'], key: string, end?: string): KeyPermi
   ...(end !== undefined && { end: bytes(end) }),
 });
 
-const roles: readonly { row: StoredRole; file: string }[] = [
-  { row: { name: 'zz', permissions: [] }, file: '0a027a7a' },
+const roles: readonly { entry: StoredRole; file: string }[] = [
+  { entry: { name: 'zz', permissions: [] }, file: '0a027a7a' },
   {
-    row: {
+    entry: {
       name: 'r1',
       permissions: [
         allow('read', '\0', '\0'),
@@ -67,16 +67,16 @@ const roles: readonly { row: StoredRole; file: string }[] = [
 ];
 
 describe('user and role encoding', () => {
-  it.each(users)('user $row.name is written and read as etcd does', ({ row, file }) => {
-    expect(hex(encodeUser(row))).toBe(file);
+  it.each(users)('user $entry.name is written and read as etcd does', ({ entry, file }) => {
+    expect(hex(encodeUser(entry))).toBe(file);
     expect(plain(decodeUser(bytes(Buffer.from(file, 'hex').toString('latin1'))))).toEqual(
-      plain(row),
+      plain(entry),
     );
   });
 
-  it.each(roles)('role $row.name is written and read as etcd does', ({ row, file }) => {
-    expect(hex(encodeRole(row))).toBe(file);
-    expect(plain(decodeRole(Buffer.from(file, 'hex')))).toEqual(plain(row));
+  it.each(roles)('role $entry.name is written and read as etcd does', ({ entry, file }) => {
+    expect(hex(encodeRole(entry))).toBe(file);
+    expect(plain(decodeRole(Buffer.from(file, 'hex')))).toEqual(plain(entry));
   });
 
   it('round-trips a user without options, as older etcd versions wrote them', () => {
@@ -87,8 +87,8 @@ describe('user and role encoding', () => {
 
   it('encodes lengths above 127', () => {
     const name = 'n'.repeat(300);
-    const row = { name, permissions: [allow('write', 'k'.repeat(200))] };
-    expect(plain(decodeRole(encodeRole(row)))).toEqual(plain(row));
+    const entry = { name, permissions: [allow('write', 'k'.repeat(200))] };
+    expect(plain(decodeRole(encodeRole(entry)))).toEqual(plain(entry));
   });
 
   it('rejects a truncated record', () => {

@@ -68,7 +68,7 @@ describeWithEtcd('a snapshot with long role names', () => {
     await saveSnapshot(toEtcd, await member.maintenance.snapshot());
     await member.close();
     const file = openBbolt(bufferSource(fs.readFileSync(toEtcd)));
-    expect(Array.from(file.rows('authRoles'), ({ key }) => Buffer.from(key).toString())).toEqual(
+    expect(Array.from(file.entries('authRoles'), ({ key }) => Buffer.from(key).toString())).toEqual(
       names,
     );
   });

@@ -19,18 +19,18 @@ const script = `
   const { openLmdbBackend } = await import(module);
   const value = Buffer.alloc(2 ** 22, 1);
   const warmUp = await openLmdbBackend(dir + '-warm-up');
-  await warmUp.commit([{ table: 'key', key: Buffer.from([1]), value }]);
+  await warmUp.commit([{ bucket: 'key', key: Buffer.from([1]), value }]);
   await warmUp.close();
   const usedKiB = /VmSize:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1];
   execFileSync('prlimit', ['--pid=' + process.pid, '--as=' + (usedKiB * 1024 + spareMiB * 2 ** 20)]);
   try {
-    const tables = await openLmdbBackend(dir, { waitsForDisk: false });
-    const commit = (i) => tables.commit([{ table: 'key', key: Buffer.from([i]), value }]);
+    const backend = await openLmdbBackend(dir, { waitsForDisk: false });
+    const commit = (i) => backend.commit([{ bucket: 'key', key: Buffer.from([i]), value }]);
     await commit(0);
-    const view = tables.view();
+    const view = backend.view();
     for (let i = 1; i < 40; i++) await commit(i);
-    const count = (rows) => [...rows.scan('key')].filter((row) => value.equals(row.value)).length;
-    console.log(count(view), count(tables));
+    const count = (entries) => [...entries.scan('key')].filter((entry) => value.equals(entry.value)).length;
+    console.log(count(view), count(backend));
   } catch (error) {
     console.log(error.message);
   }

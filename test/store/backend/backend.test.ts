@@ -7,23 +7,23 @@ import { memoryBackend, type Backend } from '../../../store/backend/backend.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-async function onDisk(run: (tables: Backend) => Promise<void>): Promise<void> {
+async function onDisk(run: (backend: Backend) => Promise<void>): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-view-'));
-  const tables = await openLmdbBackend(dir);
+  const backend = await openLmdbBackend(dir);
   try {
-    await run(tables);
+    await run(backend);
   } finally {
-    await tables.close();
+    await backend.close();
     await rm(dir, { recursive: true });
   }
 }
 
-const inMemory = (run: (tables: Backend) => Promise<void>): Promise<void> => run(memoryBackend());
+const inMemory = (run: (backend: Backend) => Promise<void>): Promise<void> => run(memoryBackend());
 
-const put = (tables: Backend, count: number, value: string): Promise<void> =>
-  tables.commit(
+const put = (backend: Backend, count: number, value: string): Promise<void> =>
+  backend.commit(
     Array.from({ length: count }, (_, i) => ({
-      table: 'key',
+      bucket: 'key',
       key: bytes(`key-${String(i).padStart(5, '0')}`),
       value: bytes(value),
     })),
@@ -34,17 +34,17 @@ describe.each([
   ['in memory', inMemory],
 ])('a backend view %s', (_name, withBackend) => {
   it('is unaffected by updates, inserts and deletes, even during a scan', async () => {
-    await withBackend(async (tables) => {
-      await put(tables, 3_000, 'old');
-      const view = tables.view();
-      const rows = view.scan('key')[Symbol.iterator]();
+    await withBackend(async (backend) => {
+      await put(backend, 3_000, 'old');
+      const view = backend.view();
+      const entries = view.scan('key')[Symbol.iterator]();
       let seen = 0;
-      for (let step = rows.next(); step.done !== true; step = rows.next()) {
+      for (let step = entries.next(); step.done !== true; step = entries.next()) {
         expect(Buffer.from(step.value.value).toString()).toBe('old');
-        if (seen === 10) await put(tables, 4_000, 'new');
+        if (seen === 10) await put(backend, 4_000, 'new');
         if (seen === 1_000) {
-          await tables.commit([{ table: 'key', key: bytes('key-02000') }]);
-          expect(tables.get('key', bytes('key-02000'))).toBeUndefined();
+          await backend.commit([{ bucket: 'key', key: bytes('key-02000') }]);
+          expect(backend.get('key', bytes('key-02000'))).toBeUndefined();
         }
         seen++;
       }
@@ -52,24 +52,24 @@ describe.each([
       expect(Buffer.from(view.get('key', bytes('key-02000')) ?? []).toString()).toBe('old');
       view.close();
       view.close();
-      expect([...tables.scan('key')]).toHaveLength(3_999);
+      expect([...backend.scan('key')]).toHaveLength(3_999);
     });
   });
 
   it('sees the latest commit, scans from a start key, and can coexist with another view', async () => {
-    await withBackend(async (tables) => {
-      await put(tables, 3, 'a');
-      const first = tables.view();
-      await put(tables, 3, 'b');
-      const second = tables.view();
+    await withBackend(async (backend) => {
+      await put(backend, 3, 'a');
+      const first = backend.view();
+      await put(backend, 3, 'b');
+      const second = backend.view();
       const values = (view: typeof first): string[] =>
         [...view.scan('key', bytes('key-00001'))].map(({ value }) => Buffer.from(value).toString());
       expect(values(second)).toEqual(['b', 'b']);
       first.close();
-      await put(tables, 3, 'c');
+      await put(backend, 3, 'c');
       expect(values(second)).toEqual(['b', 'b']);
       second.close();
-      expect(Buffer.from(tables.get('key', bytes('key-00002')) ?? []).toString()).toBe('c');
+      expect(Buffer.from(backend.get('key', bytes('key-00002')) ?? []).toString()).toBe('c');
     });
   });
 });

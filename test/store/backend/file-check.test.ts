@@ -11,21 +11,21 @@ describe('backend file validation', () => {
   let dir: string;
   let path: string;
   beforeAll(async () => {
-    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-tables-'));
+    dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-backend-'));
     path = join(dir, 'db');
-    const tables = await openLmdbBackend(dir);
+    const backend = await openLmdbBackend(dir);
     for (let round = 0; round < 20; round++) {
       const writes = Array.from({ length: 50 }, (_, index) => ({
-        table: 'key' as const,
+        bucket: 'key' as const,
         key: bytes(`key-${round}-${index}`),
         value: bytes('x'.repeat(200 * (1 + (index % 30)))),
       }));
-      await tables.commit(writes);
+      await backend.commit(writes);
       checkBackendFile(path);
-      await tables.commit(writes.slice(10).map(({ table, key }) => ({ table, key })));
+      await backend.commit(writes.slice(10).map(({ bucket, key }) => ({ bucket, key })));
       checkBackendFile(path);
     }
-    await tables.close();
+    await backend.close();
   });
   afterAll(() => {
     fs.rmSync(dir, { recursive: true });

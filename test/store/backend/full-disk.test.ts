@@ -20,11 +20,11 @@ const script = `
   const [, module, folder] = process.argv;
   process.on('unhandledRejection', (error) => console.log('unhandled rejection', error));
   const { openLmdbBackend } = await import(module);
-  const tables = await openLmdbBackend(folder);
-  const row = (i) => ({ table: 'key', key: Buffer.from([i]), value: Buffer.alloc(500_000) });
+  const backend = await openLmdbBackend(folder);
+  const entry = (i) => ({ bucket: 'key', key: Buffer.from([i]), value: Buffer.alloc(500_000) });
   let count = 0;
   try {
-    for (; count < 50; count++) await tables.commit([row(count)]);
+    for (; count < 50; count++) await backend.commit([entry(count)]);
   } catch (error) {
     console.log(count > 0, error.message);
   }
@@ -37,7 +37,7 @@ it('a commit on a full disk rejects without causing an unhandled rejection', asy
   const shell = `ulimit -f ${maxFileBlocks}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
   const { stdout } = await promisify(execFile)('sh', [
     ...['-c', shell, process.execPath],
-    ...[script, module, join(dir, 'tables')],
+    ...[script, module, join(dir, 'backend')],
   ]);
   expect(stdout).toMatch(/^true .*\n$/);
 });

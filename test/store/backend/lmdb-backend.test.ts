@@ -11,33 +11,33 @@ import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 const key = (i: number): Uint8Array => Buffer.from(`key ${String(i).padStart(6, '0')}`);
 const value = Buffer.alloc(900, 'v');
 
-const put = (tables: Backend, from: number, count: number): Promise<void> =>
-  tables.commit(
-    Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i), value })),
+const put = (backend: Backend, from: number, count: number): Promise<void> =>
+  backend.commit(
+    Array.from({ length: count }, (_, i) => ({ bucket: 'key', key: key(from + i), value })),
   );
 
-const remove = (tables: Backend, from: number, count: number): Promise<void> =>
-  tables.commit(Array.from({ length: count }, (_, i) => ({ table: 'key', key: key(from + i) })));
+const remove = (backend: Backend, from: number, count: number): Promise<void> =>
+  backend.commit(Array.from({ length: count }, (_, i) => ({ bucket: 'key', key: key(from + i) })));
 
-const rowCount = ({ scan }: { scan: Backend['scan'] }): number => [...scan('key')].length;
-const countIn = (tables: Backend): number => rowCount({ scan: (name) => tables.scan(name) });
+const entryCount = ({ scan }: { scan: Backend['scan'] }): number => [...scan('key')].length;
+const countIn = (backend: Backend): number => entryCount({ scan: (name) => backend.scan(name) });
 
 describe('LMDB backend defragmentation', () => {
   let dir: string;
-  let tables: Backend | undefined;
+  let backend: Backend | undefined;
   beforeEach(() => {
     dir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-defragment-'));
   });
   afterEach(async () => {
-    await tables?.close();
+    await backend?.close();
     fs.rmSync(dir, { recursive: true });
   });
 
   const openWithHoles = async (files?: FileSteps): Promise<Backend> => {
-    tables = await openLmdbBackend(dir, files ? { files } : {});
-    await put(tables, 0, 4000);
-    await remove(tables, 100, 3900);
-    return tables;
+    backend = await openLmdbBackend(dir, files ? { files } : {});
+    await put(backend, 0, 4000);
+    await remove(backend, 100, 3900);
+    return backend;
   };
 
   it('reclaims free pages and preserves every entry', async () => {
@@ -67,8 +67,8 @@ describe('LMDB backend defragmentation', () => {
     await Promise.all([put(opened, 7000, 10), opened.defragment(), opened.defragment()]);
     expect(countIn(opened)).toBe(130);
     await opened.close();
-    tables = await openLmdbBackend(dir);
-    expect(countIn(tables)).toBe(130);
+    backend = await openLmdbBackend(dir);
+    expect(countIn(backend)).toBe(130);
   });
 
   it('does not affect views that are already open', async () => {
@@ -121,7 +121,7 @@ describe('LMDB backend defragmentation', () => {
       count = 0;
       await opened.defragment();
       await opened.close();
-      tables = undefined;
+      backend = undefined;
       const revived = await openLmdbBackend(dead);
       expect(countIn(revived)).toBe(100);
       expect(fs.readdirSync(dead).sort()).toEqual(['db', 'db-lock']);
@@ -142,24 +142,26 @@ describe('appends', () => {
   });
   afterEach(() => rm(dir, { recursive: true }));
 
-  const rowOf = (id: number, value: string): BackendWrite => ({
-    table: 'key',
+  const entryOf = (id: number, value: string): BackendWrite => ({
+    bucket: 'key',
     key: Buffer.from(String(id).padStart(8, '0')),
     value: Buffer.from(value),
   });
 
-  const textsOf = (tables: Backend): string[] =>
-    [...tables.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
+  const textsOf = (backend: Backend): string[] =>
+    [...backend.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
 
   describe('keys written in ascending order', () => {
     it('fill their LMDB pages', async () => {
-      const tables = await openLmdbBackend(dir);
+      const backend = await openLmdbBackend(dir);
       const value = 'v'.repeat(1_100);
       for (let from = 0; from < 3_000; from += 300)
-        await tables.commit(Array.from({ length: 300 }, (_, index) => rowOf(from + index, value)));
+        await backend.commit(
+          Array.from({ length: 300 }, (_, index) => entryOf(from + index, value)),
+        );
       // Appends fit three entries per page, whereas inserts leave two.
-      expect(tables.bytesInUse() / 3_000).toBeLessThan(1_500);
-      await tables.close();
+      expect(backend.bytesInUse() / 3_000).toBeLessThan(1_500);
+      await backend.close();
     });
   });
 
@@ -168,32 +170,32 @@ describe('appends', () => {
       const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
       await fc.assert(
         fc.asyncProperty(ids, async (commits) => {
-          const [tables, twin] = [await openLmdbBackend(dir), memoryBackend()];
-          await tables.commit([...tables.scan('key')].map(({ key }) => ({ table: 'key', key })));
+          const [backend, twin] = [await openLmdbBackend(dir), memoryBackend()];
+          await backend.commit([...backend.scan('key')].map(({ key }) => ({ bucket: 'key', key })));
           for (const [number, each] of commits.entries()) {
             // Some writes are deletes, including of the last key.
             const writes = each.map((id, index) => {
-              const { value, ...row } = rowOf(id, `${number}.${index}`);
-              return id % 5 === 0 || !value ? row : { ...row, value };
+              const { value, ...entry } = entryOf(id, `${number}.${index}`);
+              return id % 5 === 0 || !value ? entry : { ...entry, value };
             });
-            await tables.commit(writes);
+            await backend.commit(writes);
             await twin.commit(writes);
           }
-          expect(textsOf(tables)).toEqual(textsOf(twin));
-          await tables.close();
+          expect(textsOf(backend)).toEqual(textsOf(twin));
+          await backend.close();
         }),
         { numRuns: 20 },
       );
     });
 
     it('are not lost when another handle has written a higher key', async () => {
-      const [tables, other] = [await openLmdbBackend(dir), await openLmdbBackend(dir)];
-      await tables.commit([rowOf(1, 'ours')]);
-      await other.commit([rowOf(9, 'theirs')]);
-      await tables.commit([rowOf(2, 'ours'), rowOf(3, 'ours')]);
-      expect(textsOf(tables)).toEqual([1, 2, 3, 9].map((id) => expect.stringContaining(`${id}=`)));
+      const [backend, other] = [await openLmdbBackend(dir), await openLmdbBackend(dir)];
+      await backend.commit([entryOf(1, 'ours')]);
+      await other.commit([entryOf(9, 'theirs')]);
+      await backend.commit([entryOf(2, 'ours'), entryOf(3, 'ours')]);
+      expect(textsOf(backend)).toEqual([1, 2, 3, 9].map((id) => expect.stringContaining(`${id}=`)));
       await other.close();
-      await tables.close();
+      await backend.close();
     });
   });
 });

@@ -11,14 +11,14 @@ import { itSlow } from '../../support/slow.js';
 
 type Buckets = Readonly<Record<string, readonly BucketEntry[]>>;
 
-const row = (key: string | Uint8Array, value: string | Uint8Array): BucketEntry => ({
+const entry = (key: string | Uint8Array, value: string | Uint8Array): BucketEntry => ({
   key: Buffer.from(key as string),
   value: Buffer.from(value as string),
 });
 
 async function fileOf(buckets: Buckets, pageBytes = 4096): Promise<Buffer> {
   const named = Object.entries(buckets)
-    .map(([name, rows]) => ({ name, rows: () => rows }))
+    .map(([name, entries]) => ({ name, entries: () => entries }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const plan = await planFile(named, pageBytes);
   const chunks: Uint8Array[] = [];
@@ -28,24 +28,27 @@ async function fileOf(buckets: Buckets, pageBytes = 4096): Promise<Buffer> {
   return file;
 }
 
-function rowsIn(file: Uint8Array): Buckets {
+function entriesIn(file: Uint8Array): Buckets {
   const opened = openBbolt(bufferSource(file));
   return Object.fromEntries(
-    opened.bucketNames.map((name) => [name, [...(opened.rows(name) ?? [])]]),
+    opened.bucketNames.map((name) => [name, [...(opened.entries(name) ?? [])]]),
   );
 }
 
 /** Formats buckets as a string, which Jest compares about 100 times faster than byte arrays. */
 const textOf = (buckets: Buckets): string =>
   Object.entries(buckets)
-    .map(([name, rows]) => [name, ...rows.map(({ key, value }) => `${hex(key)}=${hex(value)}`)])
+    .map(([name, entries]) => [
+      name,
+      ...entries.map(({ key, value }) => `${hex(key)}=${hex(value)}`),
+    ])
     .join('\n');
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 const many = (count: number, valueBytes: number): BucketEntry[] =>
   Array.from({ length: count }, (_, i) =>
-    row(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(valueBytes, i)),
+    entry(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(valueBytes, i)),
   );
 
 describe('a bbolt file', () => {
@@ -55,21 +58,21 @@ describe('a bbolt file', () => {
       { weight: 9, arbitrary: fc.uint8Array({ maxLength: 200 }) },
       { weight: 1, arbitrary: fc.nat(20_000).map((size) => Buffer.alloc(size, size)) },
     );
-    const rows = fc
+    const entries = fc
       .uniqueArray(fc.tuple(bytes, value), {
         maxLength: 60,
         selector: ([key]) => Buffer.from(key).toString('hex'),
       })
       .map((pairs) =>
-        pairs.map(([key, text]) => row(key, text)).sort((a, b) => Buffer.compare(a.key, b.key)),
+        pairs.map(([key, text]) => entry(key, text)).sort((a, b) => Buffer.compare(a.key, b.key)),
       );
     const pageSizes = fc.constantFrom(512, 1024, 4096, 65_536);
     await fc.assert(
       fc.asyncProperty(
-        fc.record({ a: rows, key: rows, 'z z': rows }),
+        fc.record({ a: entries, key: entries, 'z z': entries }),
         pageSizes,
         async (all, size) => {
-          expect(textOf(rowsIn(await fileOf(all, size)))).toBe(textOf(all));
+          expect(textOf(entriesIn(await fileOf(all, size)))).toBe(textOf(all));
         },
       ),
       { numRuns: 40 },
@@ -77,18 +80,18 @@ describe('a bbolt file', () => {
   });
 
   it('supports empty buckets, multi-level trees and multi-page values', async () => {
-    const big = row('big', Buffer.alloc(1_000_000, 7));
-    const buckets = { empty: [], key: many(20_000, 30), meta: [big, row('small', 'x')] };
-    expect(textOf(rowsIn(await fileOf(buckets, 512)))).toBe(textOf(buckets));
+    const big = entry('big', Buffer.alloc(1_000_000, 7));
+    const buckets = { empty: [], key: many(20_000, 30), meta: [big, entry('small', 'x')] };
+    expect(textOf(entriesIn(await fileOf(buckets, 512)))).toBe(textOf(buckets));
   });
 
   itSlow('is written in bounded memory', async () => {
     // Entries are generated lazily. If the writer retained them, they would take 100 MB.
-    const rows = function* (): Iterable<BucketEntry> {
+    const entries = function* (): Iterable<BucketEntry> {
       for (let i = 0; i < 20_000; i++)
-        yield row(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(5_000));
+        yield entry(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(5_000));
     };
-    const buckets = [{ name: 'key', rows }];
+    const buckets = [{ name: 'key', entries }];
     const plan = await planFile(buckets);
     let bytes = 0;
     const before = process.memoryUsage().rss;
@@ -98,10 +101,10 @@ describe('a bbolt file', () => {
   });
 
   it('is streamed in chunks of at most two large entries', async () => {
-    const rows = Array.from({ length: 40 }, (_, i) =>
-      row(`key-${i + 10}`, Buffer.alloc(1_000_000)),
+    const entries = Array.from({ length: 40 }, (_, i) =>
+      entry(`key-${i + 10}`, Buffer.alloc(1_000_000)),
     );
-    const buckets = [{ name: 'key', rows: () => rows }];
+    const buckets = [{ name: 'key', entries: () => entries }];
     const sizes: number[] = [];
     for await (const { length } of encodeFile(buckets, await planFile(buckets))) sizes.push(length);
     expect(Math.max(...sizes)).toBeLessThan(2_100_000);
@@ -113,27 +116,27 @@ describe('a bbolt file', () => {
     for (const metaPage of [0, 1]) {
       const copy = Buffer.from(file);
       copy[metaPage * 4096 + 70] = 0xff;
-      expect(textOf(rowsIn(copy))).toBe(textOf(buckets));
+      expect(textOf(entriesIn(copy))).toBe(textOf(buckets));
     }
     const copy = Buffer.from(file);
     copy[70] = copy[4096 + 70] = 0xff;
-    expect(() => rowsIn(copy)).toThrow(
+    expect(() => entriesIn(copy)).toThrow(
       'backup is damaged at offset 0: meta page checksum mismatch',
     );
   });
 
   it('is rejected when it is truncated or has no valid meta page', async () => {
     const file = await fileOf({ key: many(300, 100) });
-    expect(() => rowsIn(file.subarray(0, file.length - 4096))).toThrow(
+    expect(() => entriesIn(file.subarray(0, file.length - 4096))).toThrow(
       `backup is damaged: it has ${file.length - 4096} bytes, expected ${file.length}`,
     );
-    expect(() => rowsIn(Buffer.alloc(8192))).toThrow('invalid bbolt magic number');
-    expect(() => rowsIn(Buffer.alloc(0))).toThrow('0 bytes are too few for a bbolt file');
+    expect(() => entriesIn(Buffer.alloc(8192))).toThrow('invalid bbolt magic number');
+    expect(() => entriesIn(Buffer.alloc(0))).toThrow('0 bytes are too few for a bbolt file');
   });
 });
 
 describe('a corrupt bbolt file without a checksum', () => {
-  const buckets = { alarm: [], key: many(120, 40), lease: [row('l', Buffer.alloc(3_000, 1))] };
+  const buckets = { alarm: [], key: many(120, 40), lease: [entry('l', Buffer.alloc(3_000, 1))] };
 
   it('is rejected if the root points to a meta page, another tree or past the end', async () => {
     const file = await fileOf(buckets, 512);
@@ -144,12 +147,12 @@ describe('a corrupt bbolt file without a checksum', () => {
         encodeMetaPage(0, { ...meta, rootPage: root, pageCount }),
         file.subarray(512),
       ]);
-    expect(textOf(rowsIn(rooted(rootPage)))).toBe(textOf(buckets));
+    expect(textOf(entriesIn(rooted(rootPage)))).toBe(textOf(buckets));
     for (const root of [0, 1, pageCount, pageCount + 7, 2 ** 52]) {
-      expect(() => rowsIn(rooted(root))).toThrow(BackupDamagedError);
+      expect(() => entriesIn(rooted(root))).toThrow(BackupDamagedError);
     }
     // Using another tree as the root bucket yields entries that belong to no bucket.
-    expect(() => rowsIn(rooted(rootPage - 1))).toThrow(BackupDamagedError);
+    expect(() => entriesIn(rooted(rootPage - 1))).toThrow(BackupDamagedError);
   });
 
   itSlow('is either read or reported as damaged after a single bit flip', async () => {
@@ -162,7 +165,7 @@ describe('a corrupt bbolt file without a checksum', () => {
       copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
       tries++;
       try {
-        rowsIn(copy);
+        entriesIn(copy);
       } catch (error) {
         if (!(error instanceof BackupDamagedError)) throw error;
         rejected++;
@@ -174,7 +177,7 @@ describe('a corrupt bbolt file without a checksum', () => {
   it('is reported as damaged when truncated to any length', async () => {
     const file = await fileOf(buckets, 512);
     for (let size = 0; size < file.length; size += 37)
-      expect(() => rowsIn(file.subarray(0, size))).toThrow(BackupDamagedError);
+      expect(() => entriesIn(file.subarray(0, size))).toThrow(BackupDamagedError);
   });
 
   it('is either read or reported as damaged after a random overwrite', async () => {
@@ -187,7 +190,7 @@ describe('a corrupt bbolt file without a checksum', () => {
           const copy = Buffer.from(file);
           copy.set(noise, at);
           try {
-            rowsIn(copy);
+            entriesIn(copy);
           } catch (error) {
             if (!(error instanceof BackupDamagedError)) throw error;
           }

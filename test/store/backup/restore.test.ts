@@ -141,7 +141,10 @@ describe('restoreBackup', () => {
       ['members', 'not-hex', '{}'],
       ['meta', 'term', 'short'],
     ] as const) {
-      fs.writeFileSync(bare, await withRow(body, bucket, { key: bytes(key), value: bytes(value) }));
+      fs.writeFileSync(
+        bare,
+        await withEntry(body, bucket, { key: bytes(key), value: bytes(value) }),
+      );
       const attempt = restoreTo(join(dir, 'never'), { file: bare, skipHashCheck: true });
       await expect(attempt).rejects.toThrow(`of bucket ${bucket} is invalid`);
     }
@@ -150,9 +153,9 @@ describe('restoreBackup', () => {
 
   it('reports the unknown buckets of a newer etcd', async () => {
     const body = whole.subarray(0, whole.length - 32);
-    const row = { key: bytes('a'), value: bytes('b') };
+    const entry = { key: bytes('a'), value: bytes('b') };
     const newer = join(dir, 'newer');
-    fs.writeFileSync(newer, await withRow(body, 'zones', row));
+    fs.writeFileSync(newer, await withEntry(body, 'zones', entry));
     const restored = await restoreTo(join(dir, 'older'), { file: newer, skipHashCheck: true });
     expect(restored.unknownBuckets).toEqual(['zones']);
   });
@@ -192,23 +195,23 @@ describe('importing an etcd data directory', () => {
 });
 
 /** Returns the bbolt database with one extra entry and without a digest. */
-async function withRow(
+async function withEntry(
   body: Buffer,
   bucket: string,
-  row: { key: Uint8Array; value: Uint8Array },
+  entry: { key: Uint8Array; value: Uint8Array },
 ): Promise<Buffer> {
   const opened = openBbolt(bufferSource(body));
   const buckets: BucketSource[] = [...new Set([...opened.bucketNames, bucket])]
     .sort()
     .map((name) => {
-      const rows = new Map(
-        [...(opened.rows(name) ?? []), ...(name === bucket ? [row] : [])].map((each) => [
+      const entries = new Map(
+        [...(opened.entries(name) ?? []), ...(name === bucket ? [entry] : [])].map((each) => [
           Buffer.from(each.key).toString('latin1'),
           each,
         ]),
       );
-      const sorted = [...rows.values()].sort((a, b) => Buffer.compare(a.key, b.key));
-      return { name, rows: () => sorted };
+      const sorted = [...entries.values()].sort((a, b) => Buffer.compare(a.key, b.key));
+      return { name, entries: () => sorted };
     });
   const chunks: Uint8Array[] = [];
   for await (const chunk of encodeFile(buckets, await planFile(buckets))) chunks.push(chunk);

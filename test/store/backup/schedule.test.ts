@@ -21,21 +21,21 @@ let clock: SteppedClock;
 let revision = 1;
 let failure: Error | undefined;
 const failures: unknown[] = [];
-let tables = memoryBackend();
+let backend = memoryBackend();
 
 async function takeSnapshot(): Promise<NodeSnapshot> {
   if (failure) throw failure;
   revision++;
   const kv = { createRevision: revision, modRevision: revision, version: 1, lease: 0n };
   const bytes = Buffer.from(`key-${revision}`);
-  await tables.commit([
+  await backend.commit([
     {
-      table: 'key',
+      bucket: 'key',
       key: encodeRevisionKey(revision, 0),
       value: encodeKeyValue({ ...kv, key: bytes, value: bytes }),
     },
   ]);
-  return writeBackup(tables.view());
+  return writeBackup(backend.view());
 }
 
 const schedule = (retention = 2): ScheduledSnapshots =>
@@ -72,7 +72,7 @@ beforeEach(() => {
   failure = undefined;
   failures.length = 0;
   revision = 1;
-  tables = memoryBackend();
+  backend = memoryBackend();
 });
 
 describe('scheduled snapshots', () => {

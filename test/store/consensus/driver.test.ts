@@ -6,12 +6,12 @@ import type { WalDisk, WalFile } from '../../../store/consensus/wal/disk.js';
 import { put, TestCluster } from './test-cluster.js';
 
 it('a failed background commit is fatal even if no further write arrives', async () => {
-  const tables = memoryBackend();
+  const backend = memoryBackend();
   const disk = { isFull: false };
-  const commit = tables.commit.bind(tables);
-  tables.commit = (writes) =>
+  const commit = backend.commit.bind(backend);
+  backend.commit = (writes) =>
     disk.isFull ? Promise.reject(new Error('no space')) : commit(writes);
-  const cluster = new TestCluster([1n], { createStorage: () => memoryBackendStorage(tables) });
+  const cluster = new TestCluster([1n], { createStorage: () => memoryBackendStorage(backend) });
   try {
     await cluster.startAll();
     const leader = await cluster.leader();

@@ -166,7 +166,7 @@ describe('a crash while a snapshot is installed', () => {
   };
   const points = [
     ['before anything is staged', 'stage', false],
-    ['while rows are staged', 'stage', true],
+    ['while entries are staged', 'stage', true],
     ['before it is finalized', 'seal', false],
     ['after it is finalized', 'seal', true],
     ['after the WAL records it', 'adopt', false],
@@ -209,40 +209,40 @@ describe('a crash while a snapshot is installed', () => {
 
 describe('the snapshot stream', () => {
   const chunksOf = async (): Promise<Uint8Array[]> => {
-    const tables = memoryBackend();
-    await tables.commit([
-      { table: 'key', key: bytes('a'), value: bytes('1'.repeat(100)) },
-      { table: 'key', key: bytes('b'), value: bytes('2'.repeat(100)) },
-      { table: 'meta', key: bytes('c'), value: bytes('') },
+    const backend = memoryBackend();
+    await backend.commit([
+      { bucket: 'key', key: bytes('a'), value: bytes('1'.repeat(100)) },
+      { bucket: 'key', key: bytes('b'), value: bytes('2'.repeat(100)) },
+      { bucket: 'meta', key: bytes('c'), value: bytes('') },
     ]);
     const chunks: Uint8Array[] = [];
-    for await (const chunk of snapshotChunks(tables.view(), 50)) chunks.push(chunk);
+    for await (const chunk of snapshotChunks(backend.view(), 50)) chunks.push(chunk);
     return chunks;
   };
-  const rowsOf = async (chunks: readonly Uint8Array[]): Promise<string[]> => {
-    const rows: string[] = [];
+  const entriesOf = async (chunks: readonly Uint8Array[]): Promise<string[]> => {
+    const entries: string[] = [];
 
     const stream = async function* (): AsyncGenerator<Uint8Array> {
       yield* chunks;
     };
     for await (const page of decodeSnapshotChunks(stream()))
-      for (const { table, key } of page) rows.push(`${table} ${Buffer.from(key).toString()}`);
-    return rows;
+      for (const { bucket, key } of page) entries.push(`${bucket} ${Buffer.from(key).toString()}`);
+    return entries;
   };
 
   it('round-trips the entries of every bucket', async () => {
     const chunks = await chunksOf();
     expect(chunks).toHaveLength(4);
-    expect(await rowsOf(chunks)).toEqual(['key a', 'key b', 'meta c']);
+    expect(await entriesOf(chunks)).toEqual(['key a', 'key b', 'meta c']);
   });
 
   it('is rejected if data is missing, corrupted or appended', async () => {
     const chunks = await chunksOf();
-    await expect(rowsOf(chunks.slice(0, -1))).rejects.toThrow(/truncated/);
-    await expect(rowsOf([...chunks.slice(1)])).rejects.toThrow(/wrong number of entries/);
-    await expect(rowsOf([...chunks, chunks[0]!])).rejects.toThrow(/after its trailer/);
+    await expect(entriesOf(chunks.slice(0, -1))).rejects.toThrow(/truncated/);
+    await expect(entriesOf([...chunks.slice(1)])).rejects.toThrow(/wrong number of entries/);
+    await expect(entriesOf([...chunks, chunks[0]!])).rejects.toThrow(/after its trailer/);
     const flipped = chunks.map((chunk) => Uint8Array.from(chunk));
     flipped[0]![50]! ^= 1;
-    await expect(rowsOf(flipped)).rejects.toThrow(/checksum/);
+    await expect(entriesOf(flipped)).rejects.toThrow(/checksum/);
   });
 });

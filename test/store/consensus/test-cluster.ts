@@ -55,7 +55,7 @@ export class TestCluster {
   }
 
   /** Starts a member, or restarts it if its data directory exists. */
-  async start(id: bigint, how: 'found' | 'join' = 'found'): Promise<TestMember> {
+  async start(id: bigint, how: 'bootstrap' | 'join' = 'bootstrap'): Promise<TestMember> {
     const dir = join(this.root, id.toString());
     const peers = new Peers({ listenUrls: ['http://127.0.0.1:0'], clock: systemClock });
     const network = { isCut: false };
@@ -64,7 +64,7 @@ export class TestCluster {
     const disk = nodeDisk(join(dir, 'wal'));
     const deps: ReplicaDeps = {
       disk: this.#options.wrapDisk?.(disk) ?? disk,
-      tables: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
+      backendStorage: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
       transport: this.#withActualUrls(cuttable(peers, network)),
       clock: systemClock,
       random: Math.random, // eslint-disable-line no-restricted-syntax -- the composition of a test
@@ -83,7 +83,7 @@ export class TestCluster {
       },
       how === 'join'
         ? { type: 'join', identity }
-        : { type: 'found', identity, voters: this.#voters, rows: this.#voters.map(rowOf) },
+        : { type: 'bootstrap', identity, voters: this.#voters, writes: this.#voters.map(writeOf) },
     );
     if (how === 'join') replica.setSeedMembers([...this.members.keys()].map(infoOf));
     await replica.start(
@@ -179,7 +179,7 @@ const infoOf = (id: bigint): MemberInfo => ({
   isLearner: false,
 });
 
-const rowOf = (id: bigint): BackendWrite => memberWrite(infoOf(id));
+const writeOf = (id: bigint): BackendWrite => memberWrite(infoOf(id));
 
 /** Wraps a transport so that the test can disconnect it. */
 function cuttable(inner: Transport, network: { readonly isCut: boolean }): Transport {

@@ -290,12 +290,12 @@ describe('a member without its data', () => {
     const { memberId } = nodes.member('c').header();
     for (const name of ['a', 'b']) {
       await nodes.stop(name);
-      const tables = await openLmdbBackend(join(nodes.root, name, 'member', 'snap'));
+      const backend = await openLmdbBackend(join(nodes.root, name, 'member', 'snap'));
       const [peerUrls, clientUrls] = [[nodes.urlOf('c')], []];
-      await tables.commit([
+      await backend.commit([
         memberWrite({ id: memberId, name: 'c', peerUrls, clientUrls, isLearner: false }),
       ]);
-      await tables.close();
+      await backend.close();
       await nodes.start(name, options);
     }
     await nodes.stop('c');

@@ -12,7 +12,7 @@ import {
 import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/operations.js';
 import { itSlow } from '../../support/slow.js';
 
-const row = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
+const keyValue = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
 
 describe('Member.reset', () => {
   const opened: Member[] = [];
@@ -37,7 +37,7 @@ describe('Member.reset', () => {
     const member = await open();
     await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
     await member.store.txn(txnOf([putOp('a', '2')]));
-    const revision = await member.reset([row('a'), row('c')]);
+    const revision = await member.reset([keyValue('a'), keyValue('c')]);
     const { kvs, ...rest } = await member.store.range(all);
     expect(rest).toMatchObject({ revision, count: 2 });
     expect(kvs.map(({ key, version }) => [Buffer.from(key).toString(), version])).toEqual([
@@ -49,7 +49,7 @@ describe('Member.reset', () => {
   it('does not rewrite keys that already have the seed value', async () => {
     const member = await open();
     const { revision: before } = await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
-    const revision = await member.reset([row('a', '1'), row('b', '2')]);
+    const revision = await member.reset([keyValue('a', '1'), keyValue('b', '2')]);
     const { kvs } = await member.store.range(all);
     expect(kvs.map(({ modRevision }) => modRevision)).toEqual([before, revision - 1]);
   });
@@ -57,16 +57,16 @@ describe('Member.reset', () => {
   itSlow(
     'accepts a seed of any size in memory, but applies the request limit on disk',
     async () => {
-      const rows = Array.from({ length: 40 }, (_, i) => ({
+      const kvs = Array.from({ length: 40 }, (_, i) => ({
         key: bytes(`k${i}`),
         value: Buffer.alloc(1 << 20, i),
       }));
       const member = await open();
       await member.store.txn(txnOf([putOp('a')]));
-      await member.reset(rows);
+      await member.reset(kvs);
       expect((await member.store.range({ ...all, countOnly: true })).count).toBe(40);
       const durable = await open(dir);
-      await expect(durable.reset(rows)).rejects.toMatchObject({ code: 'request-too-large' });
+      await expect(durable.reset(kvs)).rejects.toMatchObject({ code: 'request-too-large' });
     },
   );
 
@@ -84,7 +84,7 @@ describe('Member.reset', () => {
       }
     };
     const first = await fill();
-    await member.reset([row('a')]);
+    await member.reset([keyValue('a')]);
     expect(await member.maintenance.alarms()).toEqual([]);
     expect(await fill()).toBe(first);
   });
@@ -92,7 +92,7 @@ describe('Member.reset', () => {
   it('advances the revision and compacts all earlier ones, even on an empty store', async () => {
     const member = await open();
     const first = await member.reset();
-    const second = await member.reset([row('a')]);
+    const second = await member.reset([keyValue('a')]);
     expect(second).toBeGreaterThan(first);
     for (const revision of [first, second - 1])
       await expect(member.store.range({ ...all, revision })).rejects.toMatchObject({
@@ -111,7 +111,7 @@ describe('Member.reset', () => {
       const batch = (await watch.next()).value as WatchBatch;
       return batch.events.map(({ type, kv }) => `${type} ${Buffer.from(kv.key).toString()}`);
     };
-    await member.reset([row('changed', '2'), row('kept', '1'), row('new')]);
+    await member.reset([keyValue('changed', '2'), keyValue('kept', '1'), keyValue('new')]);
     expect(await next()).toEqual(['delete gone', 'put changed', 'put new']);
     await member.store.txn(txnOf([deleteOp('new')]));
     expect(await next()).toEqual(['delete new']);
@@ -121,7 +121,7 @@ describe('Member.reset', () => {
     const member = await open();
     const { revision: before } = await member.store.txn(txnOf([putOp('a', '1')]));
     const { signal } = new AbortController();
-    const revision = await member.reset([row('a')]);
+    const revision = await member.reset([keyValue('a')]);
     const late = member.store.watch({ ...all, startRevision: before + 1 }, signal);
     await expect(late[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: 'compacted' });
     const next = member.store.watch({ ...all, startRevision: revision + 1 }, signal);
@@ -133,7 +133,7 @@ describe('Member.reset', () => {
 
   it('supports HashKV at its revision and later', async () => {
     const member = await open();
-    const revision = await member.reset([row('a')]);
+    const revision = await member.reset([keyValue('a')]);
     const { hash } = await member.maintenance.hashKv(revision);
     await member.store.txn(txnOf([putOp('b', '1')]));
     expect(await member.maintenance.hashKv(revision)).toMatchObject({ hash });
@@ -144,7 +144,7 @@ describe('Member.reset', () => {
     const member = await open();
     const { id } = await member.store.grantLease(60);
     await member.store.txn(txnOf([putOp('a', '1', { lease: id })]));
-    await member.reset([row('a')]);
+    await member.reset([keyValue('a')]);
     expect(await member.store.leases()).toEqual([]);
     await expect(member.store.revokeLease(id)).rejects.toMatchObject({ code: 'lease-not-found' });
     expect((await member.store.range(range('a'))).kvs[0]?.lease).toBe(0n);
@@ -153,7 +153,7 @@ describe('Member.reset', () => {
   it('survives a restart', async () => {
     const member = await open(dir);
     await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
-    const revision = await member.reset([row('b')]);
+    const revision = await member.reset([keyValue('b')]);
     await member.close();
     const again = await open(dir);
     const { kvs, ...rest } = await again.store.range(all);

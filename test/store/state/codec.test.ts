@@ -54,15 +54,15 @@ describe('stored values', () => {
   });
 
   it('encode a negative lease ID as a ten-byte int64 varint', () => {
-    const row = { id: -1n, ttlSeconds: 60, remainingSeconds: 0 };
-    expect(hex(encodeLease(row))).toBe('08ffffffffffffffffff01' + '103c');
-    expect(decodeLease(encodeLease(row))).toEqual(row);
+    const entry = { id: -1n, ttlSeconds: 60, remainingSeconds: 0 };
+    expect(hex(encodeLease(entry))).toBe('08ffffffffffffffffff01' + '103c');
+    expect(decodeLease(encodeLease(entry))).toEqual(entry);
   });
 
   it('round-trip alarms with their member ID', () => {
     for (const alarm of ['nospace', 'corrupt'] as const) {
-      const row = { member: 0xfedc_ba98_7654_3210n, alarm };
-      expect(decodeAlarm(encodeAlarm(row))).toEqual(row);
+      const entry = { member: 0xfedc_ba98_7654_3210n, alarm };
+      expect(decodeAlarm(encodeAlarm(entry))).toEqual(entry);
     }
   });
 
@@ -99,9 +99,9 @@ describe('HashKV', () => {
   it('is the same before and after physical compaction, and on both backends', async () => {
     await withLmdb(async (open) => {
       const hashes = [];
-      for (const tables of [memoryBackend(), await open()]) {
+      for (const backend of [memoryBackend(), await open()]) {
         const clock = new SteppedClock();
-        const machine = openMachine(tables, { clock });
+        const machine = openMachine(backend, { clock });
         for (let i = 0; i < 50; i++)
           apply(machine, command(i % 7 === 3 ? deleteOp(`k${i % 5}`) : putOp(`k${i % 5}`, `${i}`)));
         apply(machine, { type: 'compact', revision: 30 });

@@ -105,12 +105,12 @@ describe('leases', () => {
   });
 
   it('can be loaded after a negative checkpoint, which earlier versions wrote to the log', async () => {
-    const tables = memoryBackend();
-    const machine = openMachine(tables);
+    const backend = memoryBackend();
+    const machine = openMachine(backend);
     grant(machine, 1n, 301);
     apply(machine, { type: 'lease-checkpoint', id: 1n, remainingSeconds: -99 });
     await machine.flush();
-    expect(openMachine(tables).leases.remaining(1n)?.ttlSeconds).toBe(1);
+    expect(openMachine(backend).leases.remaining(1n)?.ttlSeconds).toBe(1);
   });
 
   it('with a long TTL are checkpointed every five minutes, and renewal clears the checkpoint', () => {
@@ -132,15 +132,15 @@ describe('leases', () => {
   });
 
   it('recover their attached keys after a restart', async () => {
-    const tables = memoryBackend();
-    const machine = openMachine(tables);
+    const backend = memoryBackend();
+    const machine = openMachine(backend);
     grant(machine, 1n, 60);
     grant(machine, 2n, 60);
     apply(machine, command(putOp('b', '', { lease: 1n }), putOp('a', '', { lease: 1n })));
     apply(machine, command(putOp('moved', '', { lease: 1n })));
     apply(machine, command(putOp('moved', '', { lease: 2n })));
     await machine.flush();
-    const again = openMachine(tables);
+    const again = openMachine(backend);
     expect(again.leases.keysOf(1n)).toEqual(['a', 'b']);
     expect(again.leases.keysOf(2n)).toEqual(['moved']);
     apply(again, { type: 'lease-revoke', id: 1n });

@@ -202,14 +202,14 @@ describe('sortIncrementally', () => {
 
 describe('loading a large backend', () => {
   it('is spread over many event-loop iterations', async () => {
-    const tables = memoryBackend();
-    const { machine } = openSlow(tables);
+    const backend = memoryBackend();
+    const { machine } = openSlow(backend);
     apply(machine, { type: 'lease-grant', id: 5n, ttlSeconds: 60 });
     fill(machine);
     apply(machine, command(putOp('leased', '', { lease: 5n })));
     await machine.flush();
     let yieldCount = 0;
-    const loaded = await StateMachine.load(tables, {
+    const loaded = await StateMachine.load(backend, {
       clock: new SteppedClock(),
       quotaBytes: 0,
       sliceBudget: 100,
@@ -226,12 +226,12 @@ describe('loading a large backend', () => {
 
 describe('StateMachine.load', () => {
   it('rejects with "stopped" when aborted while reading the backend', async () => {
-    const tables = memoryBackend();
-    const { machine, turns } = openSlow(tables);
+    const backend = memoryBackend();
+    const { machine, turns } = openSlow(backend);
     fill(machine);
     await machine.flush();
     const stop = new AbortController();
-    const loading = StateMachine.load(tables, {
+    const loading = StateMachine.load(backend, {
       clock: new SteppedClock(),
       quotaBytes: 0,
       sliceBudget: 100,

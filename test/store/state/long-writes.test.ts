@@ -81,18 +81,18 @@ describe('an entry that writes many keys', () => {
   });
 
   it('is persisted atomically', async () => {
-    const tables = memoryBackend();
-    const { machine } = openSlow(tables);
+    const backend = memoryBackend();
+    const { machine } = openSlow(backend);
     fill(machine);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, [wipe]);
     for (let turn = 0; turn < 5; turn++) {
       steps.next();
       await machine.flush();
-      expect(openMachine(tables).reader.range(all)).toEqual(machine.reader.range(all));
+      expect(openMachine(backend).reader.range(all)).toEqual(machine.reader.range(all));
     }
     while (!steps.next().done);
     await machine.flush();
-    expect(openMachine(tables).reader.range(all)).toEqual(machine.reader.range(all));
+    expect(openMachine(backend).reader.range(all)).toEqual(machine.reader.range(all));
   });
 
   it('lets HashKV at an intermediate revision complete once the entry is persisted', async () => {
@@ -119,13 +119,13 @@ describe('an entry that writes many keys', () => {
   });
 
   itSlow('is read from the backend in several steps by a watch that starts before it', async () => {
-    const tables = memoryBackend();
-    const machine = openMachine(tables);
+    const backend = memoryBackend();
+    const machine = openMachine(backend);
     const many = Array.from({ length: 20_000 }, (_, index) => `k${10_000 + index}`);
     apply(machine, command(...many.map((key) => putOp(key))));
     apply(machine, command(putOp('after')));
     await machine.flush();
-    const watch = openMachine(tables).watch(
+    const watch = openMachine(backend).watch(
       { ...all, startRevision: 2 },
       new AbortController().signal,
     );

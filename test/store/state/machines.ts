@@ -13,10 +13,10 @@ import { SteppedClock } from '../../support/stepped-clock.js';
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 
 export function openMachine(
-  tables: Backend,
+  backend: Backend,
   options: Partial<StateMachineOptions> = {},
 ): StateMachine {
-  return StateMachine.open(tables, { clock: new SteppedClock(), quotaBytes: 2 ** 30, ...options });
+  return StateMachine.open(backend, { clock: new SteppedClock(), quotaBytes: 2 ** 30, ...options });
 }
 
 /** Applies the commands as the log's next entry. */
@@ -44,23 +44,23 @@ export async function withLmdb(
 }
 
 /** Records every backend commit, so that a test can rebuild the state after any of them. */
-export function recordCommits(tables: Backend): { tables: Backend; commits: BackendWrite[][] } {
+export function recordCommits(backend: Backend): { backend: Backend; commits: BackendWrite[][] } {
   const commits: BackendWrite[][] = [];
   const recording: Backend = {
-    volatile: tables.volatile,
-    get: (table, key) => tables.get(table, key),
-    scan: (table, start) => tables.scan(table, start),
+    volatile: backend.volatile,
+    get: (bucket, key) => backend.get(bucket, key),
+    scan: (bucket, start) => backend.scan(bucket, start),
     commit: (writes) => {
       commits.push([...writes]);
-      return tables.commit(writes);
+      return backend.commit(writes);
     },
-    view: () => tables.view(),
-    fileBytes: () => tables.fileBytes(),
-    bytesInUse: () => tables.bytesInUse(),
-    defragment: () => tables.defragment(),
-    close: () => tables.close(),
+    view: () => backend.view(),
+    fileBytes: () => backend.fileBytes(),
+    bytesInUse: () => backend.bytesInUse(),
+    defragment: () => backend.defragment(),
+    close: () => backend.close(),
   };
-  return { tables: recording, commits };
+  return { backend: recording, commits };
 }
 
 /** Advances the clock until all scheduled compactions have finished. */

@@ -12,14 +12,14 @@ const member = (id: bigint, overrides: Partial<MemberInfo> = {}): MemberInfo => 
   ...overrides,
 });
 
-async function membersWith(...rows: readonly BackendWrite[]): Promise<Members> {
-  const tables = memoryBackend();
-  await tables.commit(rows);
-  return new Members(tables);
+async function membersWith(...writes: readonly BackendWrite[]): Promise<Members> {
+  const backend = memoryBackend();
+  await backend.commit(writes);
+  return new Members(backend);
 }
 
-const text = ({ table, key, value }: BackendWrite): string =>
-  `${table} ${Buffer.from(key).toString()} ${value ? Buffer.from(value).toString() : '-'}`;
+const text = ({ bucket, key, value }: BackendWrite): string =>
+  `${bucket} ${Buffer.from(key).toString()} ${value ? Buffer.from(value).toString() : '-'}`;
 
 describe('the member list', () => {
   it('is stored byte for byte as etcd stores it', () => {

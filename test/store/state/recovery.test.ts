@@ -46,16 +46,16 @@ async function stateOf(machine: StateMachine) {
   };
 }
 
-async function replayAll(tables: Backend, commands: readonly Command[]) {
+async function replayAll(backend: Backend, commands: readonly Command[]) {
   const clock = new SteppedClock();
-  const machine = openMachine(tables, { clock });
+  const machine = openMachine(backend, { clock });
   for (const [i, each] of commands.entries()) machine.apply(i + 1, 1, [each]);
   await finishCompaction(machine, clock);
   const state = await stateOf(machine);
   return { machine, state };
 }
 
-const pace = { keysPerBatch: 2, rowsPerBatch: 2, pauseMs: 10 };
+const pace = { keysPerBatch: 2, revisionsPerBatch: 2, pauseMs: 10 };
 const steps = fc.array(step.map(commandOf), { minLength: 1, maxLength: 30 });
 const pauses = fc.array(fc.nat(200), { minLength: 30, maxLength: 30 });
 
@@ -63,11 +63,11 @@ describe('recovery', () => {
   it('from any commit yields the same keys, history, leases and hash', async () => {
     await fc.assert(
       fc.asyncProperty(steps, pauses, async (commands, waits) => {
-        const { tables, commits } = recordCommits(memoryBackend());
+        const { backend, commits } = recordCommits(memoryBackend());
         const clock = new SteppedClock();
         // Most commits are split into several backend commits.
         const flush = { intervalMs: 100, maxOps: 2_000, maxChunkOps: 2 };
-        const machine = openMachine(tables, { clock, compaction: pace, flush });
+        const machine = openMachine(backend, { clock, compaction: pace, flush });
         for (const [i, each] of commands.entries()) {
           machine.apply(i + 1, 1, [each]);
           await clock.settle(waits[i] ?? 0);

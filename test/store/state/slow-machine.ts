@@ -8,10 +8,10 @@ import { apply, command, openMachine } from './machines.js';
 import { Scheduler } from '../../../runtime/scheduler/scheduler.js';
 
 /** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
-export function openSlow(tables = memoryBackend()) {
+export function openSlow(backend = memoryBackend()) {
   const turns: (() => void)[] = [];
   const clock = new SteppedClock();
-  const machine = openMachine(tables, {
+  const machine = openMachine(backend, {
     clock,
     sliceBudget: 100,
     scheduler: new Scheduler((task) => turns.push(task)),

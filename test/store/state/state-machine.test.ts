@@ -51,7 +51,7 @@ const stateOf = (machine: ReturnType<typeof openMachine>) => ({
   ...plainRange(contents(machine)),
   applied: [machine.appliedIndex, machine.appliedTerm],
   compactRevision: machine.status().compactRevision,
-  alarms: machine.status().alarmRows,
+  alarms: machine.status().memberAlarms,
   leases: machine.leases.list(),
 });
 
@@ -106,9 +106,9 @@ describe('StateMachine', () => {
   });
 
   it('reaches the same state by replaying the log after a crash at any commit', async () => {
-    const { tables, commits } = recordCommits(memoryBackend());
+    const { backend, commits } = recordCommits(memoryBackend());
     const clock = new SteppedClock();
-    const machine = openMachine(tables, { clock });
+    const machine = openMachine(backend, { clock });
     for (const [i, commands] of history.entries()) {
       machine.apply(i + 1, 2, commands);
       if (i % 3 !== 1) await clock.settle(100);
@@ -160,8 +160,8 @@ describe('StateMachine', () => {
   });
 
   it('fails permanently after a failed commit', async () => {
-    const { tables } = recordCommits(memoryBackend());
-    const failing = { ...tables, commit: () => Promise.reject(new Error('disk full')) };
+    const { backend } = recordCommits(memoryBackend());
+    const failing = { ...backend, commit: () => Promise.reject(new Error('disk full')) };
     const machine = openMachine(failing);
     apply(machine, command(putOp('a', '1')));
     await expect(machine.flush()).rejects.toThrow('commit failed');
@@ -188,11 +188,11 @@ describe('StateMachine', () => {
   });
 
   it('does not read values for keys-only ranges and counts', async () => {
-    const { tables } = recordCommits(memoryBackend());
+    const { backend } = recordCommits(memoryBackend());
     let reads = 0;
     const counting = {
-      ...tables,
-      get: (...of: Parameters<typeof tables.get>) => (reads++, tables.get(...of)),
+      ...backend,
+      get: (...of: Parameters<typeof backend.get>) => (reads++, backend.get(...of)),
     };
     const machine = openMachine(counting, { recent: { maxRevisions: 0, maxBytes: 0 } });
     for (let i = 0; i < 10; i++) apply(machine, command(putOp(`k${i}`, 'v')));

@@ -163,8 +163,8 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
     it('admits Pods through every member, also while an old member is the leader', async () => {
       const flags = await clusterFlags();
       async function start(name, main) {
-        const home = join(directory, commit, `serve-${name}`);
-        members.set(name, await startServer(main, home, flags.get(name)));
+        const dataDir = join(directory, commit, `serve-${name}`);
+        members.set(name, await startServer(main, dataDir, flags.get(name)));
       }
       async function create(name, path, body) {
         const { code, text } = await members.get(name).api.post(`/api/v1/${path}`, body);

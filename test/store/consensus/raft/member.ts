@@ -11,7 +11,7 @@ import type {
   Message,
   RaftConfig,
   Ready,
-  SnapshotMark,
+  SnapshotMetadata,
   StableLog,
 } from '../../../../store/consensus/raft/message.js';
 
@@ -19,7 +19,7 @@ import type {
 export type State = readonly Entry[];
 
 export interface Checkpoint {
-  readonly mark: SnapshotMark;
+  readonly mark: SnapshotMetadata;
   readonly state: State;
 }
 
@@ -68,7 +68,7 @@ export class MemoryDisk implements StableLog {
     return entries;
   }
 
-  snapshot(): SnapshotMark {
+  snapshot(): SnapshotMetadata {
     return this.checkpoint.mark;
   }
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Entry, SnapshotMark } from '../../../../store/consensus/raft/message.js';
+import type { Entry, SnapshotMetadata } from '../../../../store/consensus/raft/message.js';
 import { nodeDisk } from '../../../../store/consensus/wal/disk.js';
 import {
   encodeFrame,
@@ -12,7 +12,7 @@ import {
 } from '../../../../store/consensus/wal/frame.js';
 import { Wal, type WalOptions } from '../../../../store/consensus/wal/wal.js';
 
-const start: SnapshotMark = { index: 0, term: 0, membership: { voters: [7n], learners: [] } };
+const start: SnapshotMetadata = { index: 0, term: 0, membership: { voters: [7n], learners: [] } };
 const options: WalOptions = {
   identity: { clusterId: 1n, memberId: 7n },
   start,

@@ -14,8 +14,8 @@ import {
 } from '../machines.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-const revisionsIn = (tables: Backend): string[] =>
-  [...tables.scan('key')].map(({ key }) => {
+const revisionsIn = (backend: Backend): string[] =>
+  [...backend.scan('key')].map(({ key }) => {
     const { main, sub, tombstone } = parseRevisionKey(key);
     return `${main}.${sub}${tombstone ? 't' : ''}`;
   });
@@ -23,8 +23,8 @@ const revisionsIn = (tables: Backend): string[] =>
 describe('compaction', () => {
   it('removes exactly the key versions that no retained revision needs', async () => {
     const clock = new SteppedClock();
-    const tables = memoryBackend();
-    const machine = openMachine(tables, { clock });
+    const backend = memoryBackend();
+    const machine = openMachine(backend, { clock });
     apply(machine, command(putOp('old', '1'))); // 2: superseded at 6
     apply(machine, command(putOp('gone', '1'))); // 3: deleted at 4
     apply(machine, command(deleteOp('gone'))); // 4
@@ -36,30 +36,30 @@ describe('compaction', () => {
     apply(machine, { type: 'compact', revision: 7 });
     await finishCompaction(machine, clock);
     await machine.flush();
-    expect(revisionsIn(tables)).toEqual(['5.0', '6.0', '7.0', '8.0', '9.0t']);
+    expect(revisionsIn(backend)).toEqual(['5.0', '6.0', '7.0', '8.0', '9.0t']);
   });
 
   it('keeps a tombstone at the compacted revision until the next compaction', async () => {
     const clock = new SteppedClock();
-    const tables = memoryBackend();
-    const machine = openMachine(tables, { clock });
+    const backend = memoryBackend();
+    const machine = openMachine(backend, { clock });
     apply(machine, command(putOp('a', '1')), command(deleteOp('a')), command(putOp('b', '1')));
     apply(machine, { type: 'compact', revision: 3 });
     await finishCompaction(machine, clock);
     await machine.flush();
-    expect(revisionsIn(tables)).toEqual(['3.0t', '4.0']);
+    expect(revisionsIn(backend)).toEqual(['3.0t', '4.0']);
     apply(machine, { type: 'compact', revision: 4 });
     await finishCompaction(machine, clock);
     await machine.flush();
-    expect(revisionsIn(tables)).toEqual(['4.0']);
+    expect(revisionsIn(backend)).toEqual(['4.0']);
     expect(machine.status().keys).toBe(1);
   });
 
   it("runs in small, paced batches, even within one key's history", async () => {
     const clock = new SteppedClock();
-    const tables = memoryBackend();
-    const pace = { keysPerBatch: 3, rowsPerBatch: 10, pauseMs: 10 };
-    const machine = openMachine(tables, { clock, compaction: pace });
+    const backend = memoryBackend();
+    const pace = { keysPerBatch: 3, revisionsPerBatch: 10, pauseMs: 10 };
+    const machine = openMachine(backend, { clock, compaction: pace });
     for (let i = 0; i < 95; i++) apply(machine, command(putOp('much', `${i}`)));
     apply(machine, command(deleteOp('much')), command(putOp('a', '1')));
     apply(machine, { type: 'compact', revision: machine.revision });
@@ -71,15 +71,15 @@ describe('compaction', () => {
     }
     expect(new Set(sizes.slice(0, 10)).size).toBe(10); // Each batch removed something.
     await machine.flush();
-    expect(revisionsIn(tables)).toEqual(['98.0']);
+    expect(revisionsIn(backend)).toEqual(['98.0']);
   });
 
   it('accepts another compaction while one is running', async () => {
     const clock = new SteppedClock();
-    const tables = memoryBackend();
-    const machine = openMachine(tables, {
+    const backend = memoryBackend();
+    const machine = openMachine(backend, {
       clock,
-      compaction: { keysPerBatch: 1, rowsPerBatch: 1, pauseMs: 10 },
+      compaction: { keysPerBatch: 1, revisionsPerBatch: 1, pauseMs: 10 },
     });
     for (let i = 0; i < 30; i++) apply(machine, command(putOp(`k${i % 3}`, `${i}`)));
     apply(machine, { type: 'compact', revision: 10 });
@@ -88,14 +88,14 @@ describe('compaction', () => {
     apply(machine, { type: 'compact', revision: 31 });
     await finishCompaction(machine, clock);
     await machine.flush();
-    expect(revisionsIn(tables)).toEqual(['29.0', '30.0', '31.0']);
+    expect(revisionsIn(backend)).toEqual(['29.0', '30.0', '31.0']);
   });
 
   it('resumes after a crash at any commit without the revision regressing (#17780)', async () => {
     const clock = new SteppedClock();
-    const { tables, commits } = recordCommits(memoryBackend());
-    const pace = { keysPerBatch: 1, rowsPerBatch: 2, pauseMs: 100 };
-    const machine = openMachine(tables, { clock, compaction: pace });
+    const { backend, commits } = recordCommits(memoryBackend());
+    const pace = { keysPerBatch: 1, revisionsPerBatch: 2, pauseMs: 100 };
+    const machine = openMachine(backend, { clock, compaction: pace });
     for (let i = 0; i < 12; i++) apply(machine, command(putOp(`k${i % 4}`, `${i}`)));
     // The newest entries are tombstones that are removed too, so only the compaction metadata
     // records the revision.
@@ -124,7 +124,7 @@ describe('compaction', () => {
       expect(plainRange(contents(again))).toEqual(before);
       await finishCompaction(again, clockAgain);
       await again.flush();
-      expect(revisionsIn(rest)).toEqual(revisionsIn(tables));
+      expect(revisionsIn(rest)).toEqual(revisionsIn(backend));
       await again.close();
     }
   });
@@ -136,14 +136,14 @@ describe('compaction', () => {
       apply(machine, { type: 'compact', revision: 21 });
       await machine.close(); // Before any batch has run.
       const clock = new SteppedClock();
-      const tables = await open();
-      const again = openMachine(tables, { clock });
+      const backend = await open();
+      const again = openMachine(backend, { clock });
       expect(() => again.reader.range({ key: Buffer.from('a'), revision: 20 })).toThrow(
         'compacted',
       );
       await finishCompaction(again, clock);
       await again.flush();
-      expect(revisionsIn(tables)).toEqual(['21.0']);
+      expect(revisionsIn(backend)).toEqual(['21.0']);
       await again.close();
     });
   });

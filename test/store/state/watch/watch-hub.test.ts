@@ -118,11 +118,11 @@ describe('a watch from history', () => {
   });
 
   it('finds history that was written before the process started', async () => {
-    const tables = memoryBackend();
-    const machine = openMachine(tables);
+    const backend = memoryBackend();
+    const machine = openMachine(backend);
     for (let i = 0; i < 5; i++) apply(machine, command(putOp('a', `${i}`), putOp('b', `${i}`)));
     await machine.flush();
-    const again = openMachine(tables);
+    const again = openMachine(backend);
     const query = { key: bytes('b'), startRevision: 3, prevKv: true };
     const watch = again.watch(query, new AbortController().signal);
     for (let revision = 3; revision <= 6; revision++) {

@@ -14,7 +14,7 @@ import type { Backend } from '../backend/backend.js';
  * @param member the `member` directory
  * @param database the LMDB file, which may be a symbolic link or read-only
  */
-export async function copyOwnTables(
+export async function copyOwnBackend(
   member: string,
   database: string,
   warn: (message: string) => void,

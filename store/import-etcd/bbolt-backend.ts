@@ -1,5 +1,5 @@
-// Tables whose `key` rows are read from a bbolt file on demand. Memory holds only their positions,
-// and the rows that were written later.
+// A backend whose `key` entries are read from a bbolt file on demand. Memory holds only their positions,
+// and the entries that were written later.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ByteSource } from '../backup/byte-source.js';
@@ -13,18 +13,18 @@ import {
   type BackendWrite,
 } from '../backend/backend.js';
 
-/** The first byte of a row in memory says whether a position or a value follows. */
-const rowType = { position: 0, value: 1 } as const;
+/** The first byte of an entry in memory says whether a position or a value follows. */
+const entryType = { position: 0, value: 1 } as const;
 const offsetBytes = 6;
 const lengthBytes = 4;
 
-export class FileTables implements Backend {
+export class BboltBackend implements Backend {
   readonly volatile = true;
-  /** The rows given to `addKeyRow` must be read through this source, which notes their positions. */
+  /** The entries given to `addKeyEntry` must be read through this source, which notes their positions. */
   readonly source: ByteSource;
   readonly #file: ByteSource;
   readonly #opened: fs.Stats;
-  readonly #rows = memoryBackend();
+  readonly #memory = memoryBackend();
   /** The file offset of each buffer that `source` returned. `openFile` never shares a buffer. */
   readonly #offsets = new WeakMap<ArrayBufferLike, number>();
   #isChecked = false;
@@ -42,38 +42,38 @@ export class FileTables implements Backend {
     };
   }
 
-  addKeyRow({ key, value }: BucketEntry): void {
+  addKeyEntry({ key, value }: BucketEntry): void {
     const start = this.#offsets.get(value.buffer);
-    assert(start !== undefined, 'the row was read from another source');
+    assert(start !== undefined, 'the entry was read from another source');
     const position = Buffer.allocUnsafe(1 + offsetBytes + lengthBytes);
-    position[0] = rowType.position;
+    position[0] = entryType.position;
     position.writeUIntLE(start + value.byteOffset, 1, offsetBytes);
     position.writeUInt32LE(value.length, 1 + offsetBytes);
-    // Tables in memory commit synchronously.
-    void this.#rows.commit([{ table: 'key', key, value: position }]);
+    // The memory backend commits synchronously.
+    void this.#memory.commit([{ bucket: 'key', key, value: position }]);
   }
 
-  get(table: BucketName, key: Uint8Array): Uint8Array | undefined {
-    const value = this.#rows.get(table, key);
-    return value && this.#resolve(table, value);
+  get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
+    const value = this.#memory.get(bucket, key);
+    return value && this.#resolve(bucket, value);
   }
 
-  *scan(table: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
-    for (const { key, value } of this.#rows.scan(table, start))
-      yield { key, value: this.#resolve(table, value) };
+  *scan(bucket: BucketName, start?: Uint8Array): Iterable<BucketEntry> {
+    for (const { key, value } of this.#memory.scan(bucket, start))
+      yield { key, value: this.#resolve(bucket, value) };
   }
 
   commit(writes: readonly BackendWrite[]): Promise<void> {
-    return this.#rows.commit(
+    return this.#memory.commit(
       writes.map((write) =>
-        write.table === 'key' && write.value !== undefined
-          ? { ...write, value: Buffer.concat([Uint8Array.of(rowType.value), write.value]) }
+        write.bucket === 'key' && write.value !== undefined
+          ? { ...write, value: Buffer.concat([Uint8Array.of(entryType.value), write.value]) }
           : write,
       ),
     );
   }
 
-  /** The keys do not change while they are served, so the tables are their own view. */
+  /** The keys do not change while they are served, so the backend is its own view. */
   view(): BackendView {
     return { get: this.get.bind(this), scan: this.scan.bind(this), close: () => undefined };
   }
@@ -95,9 +95,9 @@ export class FileTables implements Backend {
     return Promise.resolve();
   }
 
-  #resolve(table: BucketName, value: Uint8Array): Uint8Array {
-    if (table !== 'key') return value;
-    if (value[0] === rowType.value) return value.subarray(1);
+  #resolve(bucket: BucketName, value: Uint8Array): Uint8Array {
+    if (bucket !== 'key') return value;
+    if (value[0] === entryType.value) return value.subarray(1);
     this.#requireUnchanged();
     const position = Buffer.from(value.buffer, value.byteOffset + 1, value.length - 1);
     return this.#file.read(position.readUIntLE(0, offsetBytes), position.readUInt32LE(offsetBytes));
