@@ -24,8 +24,8 @@ export class ResetPoint {
   ): Promise<ResetPoint> {
     const everything = { key: new Uint8Array(1), end: new Uint8Array(1) };
     const { kvs } = await member.store.range(everything);
-    const kvs = kvs.map(({ key, value }) => ({ key, value }));
-    return new ResetPoint(member, caches, kvs);
+    const contents = kvs.map(({ key, value }) => ({ key, value }));
+    return new ResetPoint(member, caches, contents);
   }
 
   /** Resolves when all caches hold the restored state and only its CRDs are served. */
