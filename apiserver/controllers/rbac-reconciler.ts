@@ -72,7 +72,7 @@ async function mergeDefaults(found: KubeObject, desired: KubeObject): Promise<Ku
   const object = { ...found };
   const { aggregationRule } = desired;
   if (aggregationRule !== undefined) object['aggregationRule'] ??= aggregationRule;
-  else if (desired['rules'] !== undefined) {
+  else if (desired['rules'] !== undefined && !equalJson(found['rules'], desired['rules'])) {
     const currentRules = readRules(found);
     const absent: Json[] = [];
     for (const rule of asArray(desired['rules'])) {

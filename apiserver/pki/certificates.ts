@@ -10,7 +10,7 @@ import {
   sign,
   type KeyObject,
 } from 'node:crypto';
-import { isIP } from 'node:net';
+import { isIPv4 } from 'node:net';
 import {
   bitString,
   oid,
@@ -25,6 +25,7 @@ import {
   booleanTrue,
   type Der,
 } from './der-writer.js';
+import { isIpSan } from './serving-sans.js';
 
 /** A certificate and its private key, in PEM. */
 export interface KeyPair {
@@ -259,10 +260,10 @@ const extension = (type: string, value: Der, isCritical = false): Der =>
 
 /** Encodes a SAN as a dNSName or an iPAddress. */
 const generalName = (host: string): Der =>
-  isIP(host) === 0 ? implicit(2, Buffer.from(host)) : implicit(7, addressBytes(host));
+  isIpSan(host) ? implicit(7, addressBytes(host)) : implicit(2, Buffer.from(host));
 
 function addressBytes(address: string): Der {
-  if (isIP(address) === 4) return Uint8Array.from(address.split('.'), Number);
+  if (isIPv4(address)) return Uint8Array.from(address.split('.'), Number);
   // URL normalizes every IPv6 notation, including a dotted tail, but does not accept a zone.
   const plain = new URL(`http://[${address.replace(/%.*$/, '')}]`).hostname.slice(1, -1);
   const [head = [], tail = []] = plain.split('::').map((half) => half.split(':').filter(Boolean));

@@ -3,12 +3,12 @@
 // or lacks a required SAN.
 import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { dayMs } from '../../runtime/time-units.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
+import { isIpSan } from './serving-sans.js';
 import { loadOnDemand } from '../../runtime/file-descriptors.js';
 
 const loadCertificates = loadOnDemand(() => import('./certificates.js'));
@@ -175,9 +175,9 @@ function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
 export function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
   const certificate = new X509Certificate(pair.certificate);
   return hosts.every((host) =>
-    isIP(host) === 0
-      ? certificate.checkHost(host) !== undefined
-      : certificate.checkIP(host) !== undefined,
+    isIpSan(host)
+      ? certificate.checkIP(host) !== undefined
+      : certificate.checkHost(host) !== undefined,
   );
 }
 

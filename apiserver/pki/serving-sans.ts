@@ -1,6 +1,6 @@
 // Computes the SANs of the serving certificate: the names of the `kubernetes` Service, the host
 // name and the listen addresses.
-import { isIP } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 
 const serviceNames = [
@@ -36,6 +36,12 @@ const reachableAddresses = (): readonly string[] =>
     .flatMap((all) => all ?? [])
     .filter(({ internal, address }) => !internal && !/^(169\.254\.|fe80:)/i.test(address))
     .map(({ address }) => address);
+
+/**
+ * Tells an IP address from a DNS name. `isIP` would compile its pattern for IPv6, which takes
+ * several milliseconds of each start.
+ */
+export const isIpSan = (san: string): boolean => san.includes(':') || isIPv4(san);
 
 /** Returns true for a wildcard bind address, which cannot be a SAN. */
 export const isUnspecified = (address: string): boolean =>

@@ -18,6 +18,9 @@ const saveDelayMs = 1_000;
  * cost of the first write of each kind.
  */
 const extendDelayMs = 10_000;
+/** A server is idle if its event loop worked for less than this share of an interval. */
+const maxIdleUtilization = 0.2;
+const idleIntervalMs = 500;
 
 /** @param command Selects the cache file, because each command runs different code at startup. */
 export function loadBundle(command: string): Program | undefined {
@@ -45,7 +48,10 @@ export function loadBundle(command: string): Program | undefined {
   return program;
 }
 
-/** Saves after a delay or on exit, because test servers may never live as long as the delay. */
+/**
+ * Saves after a delay or on exit, because test servers may never live as long as the delay. Saving
+ * blocks the event loop, so a busy server waits until it is idle.
+ */
 function scheduleSave(save: () => void, delayMs: number): void {
   const saveOnce = (): void => {
     clearTimeout(timer);
@@ -56,6 +62,13 @@ function scheduleSave(save: () => void, delayMs: number): void {
       // An unwritable cache directory only makes the next startup slower.
     }
   };
-  const timer = setTimeout(saveOnce, delayMs).unref();
+  const saveIfIdle = (): void => {
+    const before = performance.eventLoopUtilization();
+    timer = setTimeout(() => {
+      if (performance.eventLoopUtilization(before).utilization < maxIdleUtilization) saveOnce();
+      else saveIfIdle();
+    }, idleIntervalMs).unref();
+  };
+  let timer = setTimeout(saveIfIdle, delayMs - idleIntervalMs).unref();
   process.on('exit', saveOnce);
 }
