@@ -162,6 +162,7 @@ export const mayImport = {
     'apiserver/webhook-client',
     'store/index',
   ],
+  // Controllers and simulated nodes reach the REST layer only through ControllerApi.
   'apiserver/controllers': [
     ...apiBase,
     'apiserver/cel',
@@ -172,7 +173,6 @@ export const mayImport = {
     'apiserver/auth',
     'apiserver/pki',
     'apiserver/admission',
-    'apiserver/rest',
     'apiserver/bootstrap',
     'store/index',
   ],
@@ -183,7 +183,6 @@ export const mayImport = {
     'apiserver/auth',
     'apiserver/pki',
     'apiserver/webhook-client',
-    'apiserver/rest',
     'apiserver/http',
     'apiserver/controllers/framework',
     'store/index',
@@ -192,12 +191,13 @@ export const mayImport = {
     'apiserver/bootstrap',
     ...apiBase,
     'apiserver/kinds',
-    'apiserver/rest',
-    'apiserver/storage',
+    'apiserver/rest/rest-request',
+    'apiserver/storage/cache/entry',
     'apiserver/admission',
     'apiserver/controllers',
     'apiserver/http/endpoints/version',
     'apiserver/flags/parser/suggest',
+    'store/index',
   ],
   // Browser code may import only the console's event types, its lessons and shell quoting.
   'console/ui': [

@@ -19,18 +19,17 @@ import type { Reply, RequestContext } from '../http/request-context.js';
 import { textReply } from '../http/response/util.js';
 import { compareVersions } from '../kinds/resource-registry.js';
 import { getObject, getString, getStrings, isSet } from '../kinds/validation/field-accessors.js';
-import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
-import type { WatchCache } from '../storage/cache/watch-cache-manager.js';
-import { startInformer } from '../storage/informer.js';
 import { createAggregatedClient } from './aggregated-client.js';
 import { ExtensionServer, type ExtensionServerDeps } from './extension-server.js';
 import type { Failure } from './resolve-service.js';
+import type { ControllerApi } from '../controllers/framework/controller-api.js';
+import { listerFor } from '../controllers/framework/listed-kinds.js';
 
 export interface AggregatorDeps extends Pick<
   ExtensionServerDeps,
   'services' | 'clientCertificate'
 > {
-  readonly deps: RestDeps;
+  readonly api: ControllerApi;
   readonly signal: AbortSignal;
   readonly frontProxy: FrontProxyOptions;
   readonly rejectsRedirects: boolean;
@@ -38,11 +37,6 @@ export interface AggregatorDeps extends Pick<
 
 export interface Availability extends Failure {
   readonly status: 'True' | 'False';
-}
-
-export function apiServiceCache(deps: RestDeps): WatchCache | undefined {
-  const resource = deps.resources.find('apiregistration.k8s.io', 'v1', 'apiservices');
-  return resource && cacheOf(deps, resource);
 }
 
 const groupVersionPath = /^\/apis\/([^/?]+)\/([^/?.]+)(?:[/?]|$)/;
@@ -64,18 +58,18 @@ export class Aggregator implements AggregatedApis {
 
   constructor(deps: AggregatorDeps) {
     this.#deps = deps;
-    const builtIn = deps.deps.resources.all().filter(({ isCustom }) => isCustom !== true);
+    const builtIn = deps.api.resources.all().filter(({ isCustom }) => isCustom !== true);
     this.#builtIn = new Set(builtIn.map(({ group, version }) => `${version}.${group}`));
   }
 
   /** Resolves when all APIServices are known. Their backends may not have been checked yet. */
   async start(): Promise<void> {
-    const { deps, signal } = this.#deps;
-    const addressSources = deps.resources
+    const { api, signal } = this.#deps;
+    const addressSources = api.resources
       .all()
       .filter(({ plural }) => ['services', 'endpoints', 'endpointslices'].includes(plural))
-      .map((resource) => deps.layout.path(resource));
-    const unobserve = deps.caches.observe((storagePath, path) => {
+      .map((resource) => api.storage.layout.path(resource));
+    const unobserve = api.observeKeys((storagePath, path) => {
       if (!addressSources.includes(storagePath)) return;
       for (const server of this.#servers.values())
         // The caches receive the change after this observer.
@@ -88,10 +82,8 @@ export class Aggregator implements AggregatedApis {
       unobserve();
       for (const server of this.#servers.values()) server.stop();
     });
-    await startInformer({
-      clock: deps.clock,
+    await listerFor(api, 'APIService').watch({
       signal,
-      cache: () => apiServiceCache(deps),
       onChange: ({ path, after }) => {
         this.#register(path, getObject(after?.read(), 'spec'));
       },
@@ -104,7 +96,7 @@ export class Aggregator implements AggregatedApis {
       server?.stop();
       if (this.#servers.delete(name)) this.#refresh();
     } else if (server === undefined) {
-      const deps = { ...this.#deps, clock: this.#deps.deps.clock, onChange: this.#refresh };
+      const deps = { ...this.#deps, clock: this.#deps.api.clock, onChange: this.#refresh };
       this.#servers.set(name, new ExtensionServer(spec, deps));
     } else server.update(spec);
   }

@@ -11,67 +11,50 @@ import type { Resource } from '../kinds/resource.js';
 import {
   getObject,
   getObjects,
-  getOrCreateObject,
   getInt,
   getString,
   getStringMap,
   getStrings,
 } from '../kinds/validation/field-accessors.js';
-import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
-import { startInformer } from '../storage/informer.js';
 import { runIncrementally, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { typeOf } from '../schema/compile-type.js';
 import type { ControllerContext } from './framework/types.js';
-import { controllerClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
-import { WorkQueue } from './framework/work-queue.js';
+import { controllerIdentity } from './framework/client.js';
+import type { ControllerApi } from './framework/controller-api.js';
+import { startReconciler } from './framework/reconcile/start-reconciler.js';
+import { update } from './framework/reconcile/writes.js';
 
 const maxCheckedKinds = 10;
 
-export async function startAdmissionPolicyStatus(context: ControllerContext): Promise<void> {
-  const { deps } = context;
-  const policies = deps.resources.find(
-    'admissionregistration.k8s.io',
-    'v1',
-    'validatingadmissionpolicies',
-  );
-  if (policies === undefined) return;
-  const client = controllerClient(deps, 'validatingadmissionpolicy-status-controller');
-  const check = async (name: string): Promise<void> => {
-    const policy = (await cacheOf(deps, policies).get(name, { type: 'fresh' }))?.read();
-    if (policy === undefined || isChecked(policy)) return;
-    const generation = policy.metadata.generation;
-    const expressionWarnings = await computeWarnings(deps, getObject(policy, 'spec') ?? {});
-    const updateStatus = (current: KubeObject): boolean => {
-      if (current.metadata.generation !== generation || isChecked(current)) return false;
-      const status = getOrCreateObject(current, 'status');
-      status['observedGeneration'] = generation ?? null;
-      status['typeChecking'] = expressionWarnings.length === 0 ? {} : { expressionWarnings };
-      return true;
-    };
-    await ignoreNotFoundOrConflict(
-      client.change(objectRef(policies, undefined, name), updateStatus, { subresource: 'status' }),
-    );
-  };
-  const queue = new WorkQueue(check, context, 1);
-  await startInformer({
-    ...context,
-    cache: () => cacheOf(deps, policies),
-    onChange: ({ path, after }) => {
-      if (after !== undefined) queue.add(path, path);
+export const startAdmissionPolicyStatus = (context: ControllerContext): Promise<void> =>
+  startReconciler(context, {
+    kind: 'ValidatingAdmissionPolicy',
+    identity: controllerIdentity('validatingadmissionpolicy-status-controller'),
+    filter: (entry) => !isChecked(entry.read()),
+    reconcile: async (policy) => {
+      const expressionWarnings = await computeWarnings(
+        context.api,
+        getObject(policy, 'spec') ?? {},
+      );
+      const status = {
+        ...getObject(policy, 'status'),
+        observedGeneration: policy.metadata.generation,
+        typeChecking: expressionWarnings.length === 0 ? {} : { expressionWarnings },
+      };
+      return { writes: [update({ ...policy, status }, { subresource: 'status' })] };
     },
-  }).synced;
-}
+  });
 
 const isChecked = ({ metadata, ...policy }: KubeObject): boolean =>
   (metadata.generation ?? 0) <= getInt(getObject(policy, 'status'), 'observedGeneration');
 
-async function computeWarnings(deps: RestDeps, spec: JsonObject): Promise<JsonObject[]> {
+async function computeWarnings(api: ControllerApi, spec: JsonObject): Promise<JsonObject[]> {
   const { apiVersion = '', kind = '' } = getStringMap(spec, 'paramKind');
   const { group, version } = parseApiVersion(apiVersion);
-  const params = typeOfKind(deps, deps.resources.findKind(group, version, kind));
+  const params = typeOfKind(api, api.resources.findKind(group, version, kind));
   const kinds: { readonly kind: string; readonly declared: CelDeclarations }[] = [];
-  for (const resource of matchedResources(deps, spec)) {
-    const object = typeOfKind(deps, resource);
+  for (const resource of matchedResources(api, spec)) {
+    const object = typeOfKind(api, resource);
     const variables = { object, oldObject: object, params };
     const expressions = compilePolicyVariables(getObjects(spec, 'variables'), true, { variables });
     kinds.push({
@@ -110,13 +93,13 @@ function compileErrors(expression: string, declared: CelDeclarations): string | 
   }
 }
 
-const typeOfKind = (deps: RestDeps, resource: Resource | undefined): Type =>
+const typeOfKind = (api: ControllerApi, resource: Resource | undefined): Type =>
   resource === undefined
     ? types.dyn
-    : declaredTypeToCel(typeOf(resource.schema, deps.types), resource.kind);
+    : declaredTypeToCel(typeOf(resource.schema, api.types), resource.kind);
 
 /** Returns the resources that the policy names explicitly. Wildcards are not type-checked. */
-function matchedResources({ resources }: RestDeps, spec: JsonObject): readonly Resource[] {
+function matchedResources({ resources }: ControllerApi, spec: JsonObject): readonly Resource[] {
   const found = new Set<Resource>();
   for (const rule of getObjects(spec, 'matchConstraints', 'resourceRules')) {
     const [groups, versions] = [getStrings(rule, 'apiGroups'), getStrings(rule, 'apiVersions')];

@@ -2,24 +2,21 @@
 // servers read the client CA bundle and the front proxy settings. Each server merges in its own
 // values. Expired and retired CA certificates are removed.
 import { X509Certificate } from 'node:crypto';
-import { cacheOf } from '../rest/rest-deps.js';
 import { getStringMap } from '../kinds/validation/field-accessors.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { pemBlocks } from '../apimachinery/pem.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { caCommonName, frontProxyCaName } from '../pki/pki.js';
-import { startInformer } from '../storage/informer.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
-import { loopbackClient, ignoreNotFoundOrConflict } from './framework/client.js';
-import { stopOnAbort } from './framework/leader-election.js';
-import { WorkQueue } from './framework/work-queue.js';
+import { loopbackIdentity } from './framework/client.js';
+import { update } from './framework/reconcile/writes.js';
+import { ensurePerNamespace } from './namespace/ensure-per-namespace.js';
 
 type Data = Readonly<Record<string, string>>;
 
 const configMapRef = { namespace: 'kube-system', name: 'extension-apiserver-authentication' };
-const path = `${configMapRef.namespace}/${configMapRef.name}`;
 
 export const buildAuthenticationConfigMap = (data: Data): KubeObject => ({
   kind: 'ConfigMap',
@@ -29,42 +26,22 @@ export const buildAuthenticationConfigMap = (data: Data): KubeObject => ({
 });
 
 export async function startClusterAuthenticationTrust(context: ControllerContext): Promise<void> {
-  const { deps, clock, signal, rootCa } = context;
-  const configMaps = deps.resources.find('', 'v1', 'configmaps');
-  if (rootCa === undefined || configMaps === undefined) return;
-  const client = loopbackClient(deps, 'kube-apiserver');
-  const reconcile = async (): Promise<void> => {
-    const found = await cacheOf(deps, configMaps).get(path, { type: 'any' });
-    if (found === undefined) {
-      await ignoreNotFoundOrConflict(
-        client.create(buildAuthenticationConfigMap(rootCa.authenticationInfo)),
-      );
-      return;
-    }
-    const map = found.read();
-    const merging = mergeAuthenticationInfo(
-      getStringMap(map, 'data'),
-      rootCa.authenticationInfo,
-      clock.now(),
-    );
-    const data = await runIncrementally(merging, signal);
-    // After a conflict, the other writer's change triggers another reconcile.
-    if (!equalJson(map['data'] ?? {}, data))
-      await ignoreNotFoundOrConflict(client.update({ ...map, data }));
-  };
-  const queue = new WorkQueue(reconcile, context);
-  const enqueue = (): void => {
-    queue.add(path, path);
-  };
-  stopOnAbort(signal, rootCa.onChange(enqueue));
-  await startInformer({
-    ...context,
-    cache: () => cacheOf(deps, configMaps),
-    onChange: (change) => {
-      if (change.path === path) enqueue();
+  const { clock, signal, rootCa } = context;
+  if (rootCa === undefined) return;
+  await ensurePerNamespace(context, {
+    kind: 'ConfigMap',
+    name: configMapRef.name,
+    onlyIn: configMapRef.namespace,
+    identity: loopbackIdentity('kube-apiserver'),
+    subscribe: (enqueueAll) => rootCa.onChange(enqueueAll),
+    build: () => buildAuthenticationConfigMap(rootCa.authenticationInfo),
+    correct: async (found) => {
+      const stored = getStringMap(found, 'data');
+      const merging = mergeAuthenticationInfo(stored, rootCa.authenticationInfo, clock.now());
+      const data = await runIncrementally(merging, signal);
+      return equalJson(found['data'] ?? {}, data) ? undefined : update({ ...found, data });
     },
-  }).synced;
-  enqueue();
+  });
 }
 
 const caBundleKeys = ['client-ca-file', 'requestheader-client-ca-file'];

@@ -4,13 +4,14 @@
 import { getObjects, getString } from '../kinds/validation/field-accessors.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import { parseTime } from '../apimachinery/time.js';
-import { cacheOf } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import { sleep } from '../../runtime/clock.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { anyVersion } from './framework/controller-api.js';
+import { resourceFor } from './framework/listed-kinds.js';
+import { runPeriodically } from './framework/periodic.js';
 
 export const eventCleanerName = 'event-cleaner';
 export const eventTtlMs = 3600 * 1000;
@@ -19,29 +20,19 @@ export const eventTtlMs = 3600 * 1000;
 export const eventScanIntervalMs = 5 * 60_000;
 
 export function startEventCleaner(context: ControllerContext): void {
-  if (context.eventTtlMs !== 0) void scanPeriodically(context);
-}
-
-async function scanPeriodically(context: ControllerContext): Promise<void> {
-  const { clock, signal, report } = context;
-  for (;;) {
-    await sleep(clock, eventScanIntervalMs, signal);
-    if (signal.aborted) return;
-    await deleteExpiredEvents(context).catch(report);
-  }
+  if (context.eventTtlMs !== 0)
+    runPeriodically(context, eventScanIntervalMs, () => deleteExpiredEvents(context));
 }
 
 async function deleteExpiredEvents(context: ControllerContext): Promise<void> {
-  const { deps, clock, signal, eventTtlMs: ttlMs = eventTtlMs } = context;
-  const events = deps.resources.find('', 'v1', 'events');
-  if (events === undefined) return;
-  const client = loopbackClient(deps, eventCleanerName);
-  const cache = cacheOf(deps, events);
-  await cache.ready({ type: 'any' });
-  const now = clock.now();
-  await inParallel(cache.all(), async (entry) => {
+  const { api, clock, signal, eventTtlMs: ttlMs = eventTtlMs } = context;
+  const events = resourceFor(api, 'Event');
+  const client = loopbackClient(api, eventCleanerName);
+  const entries = await api.lister(events).list(undefined, anyVersion);
+  const nowMs = clock.now();
+  await inParallel(entries, async (entry) => {
     await yieldBeforeItem(entry.sizeBytes);
-    if (signal.aborted || lastWriteTime(entry, now, now - ttlMs) >= now - ttlMs) return;
+    if (signal.aborted || lastWriteTime(entry, nowMs, nowMs - ttlMs) >= nowMs - ttlMs) return;
     const { namespace, name = '', uid, resourceVersion } = entry.read().metadata;
     const options = { preconditions: { uid, resourceVersion } };
     try {
@@ -60,14 +51,14 @@ const maxClockSkewMs = 60_000;
  * Returns the time of an Event's last write. A recent creationTimestamp avoids decoding the Event.
  * Client-supplied timestamps in the future are ignored.
  */
-function lastWriteTime(entry: StoredEntry, now: number, cutoff: number): number {
+function lastWriteTime(entry: StoredEntry, nowMs: number, cutoffMs: number): number {
   const created = parseTime(entry.metadata.creationTimestamp ?? '') ?? 0;
-  if (created >= cutoff) return created;
+  if (created >= cutoffMs) return created;
   const event = entry.read();
   const times = [
     ...getObjects(event, 'metadata', 'managedFields').map((owner) => getString(owner, 'time')),
     getString(event, 'lastTimestamp'),
     getString(event, 'series', 'lastObservedTime'),
   ].map((time) => parseTime(time) ?? 0);
-  return Math.max(created, ...times.filter((time) => time <= now + maxClockSkewMs));
+  return Math.max(created, ...times.filter((time) => time <= nowMs + maxClockSkewMs));
 }

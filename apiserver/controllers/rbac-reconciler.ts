@@ -3,11 +3,9 @@
 import { missingRules } from '../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../auth/authorization/rbac/policy-rule.js';
 import { rbacAutoUpdateAnnotation, defaultRbac } from '../bootstrap/default-rbac.js';
-import { seedMissing } from '../bootstrap/seed.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import { parseApiVersion, type Json, type KubeObject } from '../apimachinery/kube-object.js';
 import { apiServer } from '../apimachinery/user-info.js';
-import { cacheOf, pathOf } from '../rest/rest-deps.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { ControllerContext } from './framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from './framework/client.js';
@@ -17,6 +15,9 @@ import {
   kubeletRoleBinding,
   kubeletSubject,
 } from '../bootstrap/simulated-kubelet-binding.js';
+import { anyVersion } from './framework/controller-api.js';
+import { resourceFor } from './framework/listed-kinds.js';
+import { keyFor } from './framework/reconcile/objects.js';
 
 /**
  * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.
@@ -33,35 +34,34 @@ export function startRbacReconciler(context: ControllerContext): void {
  * Revokes the simulated kubelets' role if this server has no simulated nodes, and restores it if
  * another member has done so.
  */
-async function reconcileKubeletBinding({ deps }: ControllerContext): Promise<void> {
-  if (deps.simulation !== undefined) return seedMissing(deps, [kubeletRoleBinding]);
-  const resource = deps.resources.findKind('rbac.authorization.k8s.io', 'v1', 'ClusterRoleBinding');
-  if (resource === undefined) return;
-  const found = (await cacheOf(deps, resource).get(kubeletGroup, { type: 'fresh' }))?.read();
+async function reconcileKubeletBinding({ api }: ControllerContext): Promise<void> {
+  if (api.hasSimulatedNodes) return api.storage.seedMissing([kubeletRoleBinding]);
+  const resource = resourceFor(api, 'ClusterRoleBinding');
+  const found = (await api.lister(resource).get(kubeletGroup))?.read();
   if (found === undefined) return;
-  const client = loopbackClient(deps, 'rbac-defaults');
+  const client = loopbackClient(api, 'rbac-defaults');
   const subjects = asArray(found['subjects']).filter((each) => !equalJson(each, kubeletSubject));
   if (subjects.length > 0) await client.update({ ...found, subjects });
   else await client.delete(objectRef(resource, undefined, kubeletGroup));
 }
 
-async function reconcile({ deps }: ControllerContext, desired: KubeObject): Promise<void> {
+async function reconcile({ api }: ControllerContext, desired: KubeObject): Promise<void> {
   const { group, version } = parseApiVersion(desired.apiVersion);
-  const resource = deps.resources.findKind(group, version, desired.kind);
+  const resource = api.resources.findKind(group, version, desired.kind);
   if (resource === undefined) return;
   const { name = '', namespace } = desired.metadata;
-  const path = pathOf(resource, namespace, name);
-  const found = (await cacheOf(deps, resource).get(path, { type: 'any' }))?.read();
+
+  const found = (await api.lister(resource).get(keyFor(namespace, name), anyVersion))?.read();
   if (found === undefined || found.metadata.annotations?.[rbacAutoUpdateAnnotation] === 'false')
     return;
-  const client = loopbackClient(deps, 'rbac-defaults');
+  const client = loopbackClient(api, 'rbac-defaults');
   const ref = objectRef(resource, namespace, name);
   if (desired['roleRef'] !== undefined && !equalJson(found['roleRef'], desired['roleRef'])) {
     // roleRef is immutable, so the binding is recreated.
     await ignoreNotFoundOrConflict(
       client.delete(ref, { preconditions: { uid: found.metadata.uid ?? '' } }),
     );
-    await seedMissing(deps, [desired]);
+    await api.storage.seedMissing([desired]);
     return;
   }
   const updated = await mergeDefaults(found, desired);

@@ -3,7 +3,6 @@
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { asSeedTemplate } from '../bootstrap/seed.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { RestDeps } from '../rest/rest-deps.js';
 import { tokenControllerName, startTokenController } from './service-account/token-controller.js';
 import {
   buildAuthenticationConfigMap,
@@ -18,12 +17,7 @@ import { startCrdControllers } from './crd/crd-controllers.js';
 import { eventCleanerName, startEventCleaner } from './event-ttl.js';
 import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
 import { startGarbageCollector } from './garbage-collector/garbage-collector.js';
-import {
-  alwaysLeading,
-  fenceToCurrentTerm,
-  runWhileLeader,
-  type Leadership,
-} from './framework/leader-election.js';
+import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
 import {
   defaultServiceAccount,
   startDefaultServiceAccounts,
@@ -38,7 +32,7 @@ import { startAdmissionPolicyStatus } from './admission-policy-status.js';
 import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.js';
 import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.js';
 import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.js';
-import { startServiceAllocationRepair } from './service-allocation-repair.js';
+import { startServiceAllocationRepair } from './service-allocations.js';
 import { protectionControllers } from './pvc-pv-protection.js';
 import { startRbacReconciler } from './rbac-reconciler.js';
 import { startKubernetesService, startSystemNamespaces } from './system-objects.js';
@@ -47,6 +41,7 @@ import {
   storageVersionMigratorName,
   startStorageMigrations,
 } from './storage-version-migration/storage-migration.js';
+import type { ControllerApi } from './framework/controller-api.js';
 
 const inSystemNamespaces = (make: (namespace: string) => KubeObject): KubeObject[] =>
   systemNamespaces.map(({ metadata }) => make(metadata.name ?? ''));
@@ -98,8 +93,8 @@ const controllers: readonly Controller[] = [
   { name: eventCleanerName, start: startEventCleaner },
   {
     name: 'compactor',
-    start: ({ deps, clock, signal, compactEveryMs }) => {
-      startCompactor(deps.store, clock, signal, compactEveryMs);
+    start: ({ api, clock, signal, compactEveryMs }) => {
+      startCompactor(api.storage.store, clock, signal, compactEveryMs);
     },
   },
 ];
@@ -109,7 +104,7 @@ export const coreControllers = controllers.filter(({ isCore }) => isCore === tru
 export const optionalControllers = controllers.filter(({ isCore }) => isCore !== true);
 
 export interface ControllersOptions extends ControllerSettings {
-  readonly deps: RestDeps;
+  readonly api: ControllerApi;
   readonly signal: AbortSignal;
   readonly leadership?: Leadership;
   /**
@@ -125,8 +120,8 @@ export async function startControllers(
   options: ControllersOptions,
   selected: readonly Controller[] = optionalControllers,
 ): Promise<void> {
-  const { deps, signal, leadership = alwaysLeading, onError } = options;
-  const { clock } = deps;
+  const { api, signal, leadership = alwaysLeading, onError } = options;
+  const { clock } = api;
   const starting = selected.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
@@ -135,7 +130,7 @@ export async function startControllers(
     const begin = async (term: AbortSignal): Promise<void> =>
       start({
         ...options,
-        deps: fenceToCurrentTerm(deps, leadership),
+        api: api.fencedBy(leadership.fence()),
         clock,
         signal: term,
         report,

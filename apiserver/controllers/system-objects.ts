@@ -1,39 +1,27 @@
 // Recreates the `kubernetes` Service, its endpoints and the system namespaces if they are deleted,
 // at the same intervals as kube-apiserver.
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
-import { publishAddress } from '../bootstrap/kubernetes-service.js';
-import { seedMissing } from '../bootstrap/seed.js';
-import { sleep } from '../../runtime/clock.js';
 import type { ControllerContext } from './framework/types.js';
+import { runPeriodically } from './framework/periodic.js';
 
 const serviceIntervalMs = 10_000;
 const namespacesIntervalMs = 60_000;
 
+/** A failure means that the store is unavailable, which is logged elsewhere. */
+const retryAtNextInterval = (): void => undefined;
+
 /** Resolves when the address is published. */
 export async function startKubernetesService(context: ControllerContext): Promise<void> {
-  const { deps, address } = context;
+  const { api, address } = context;
   if (address === undefined) return;
-  await publishAddress(deps, address);
-  void repeat(context, serviceIntervalMs, () => publishAddress(deps, address));
+  const publish = (): Promise<void> => api.storage.publishAddress(address);
+  await publish();
+  runPeriodically(context, serviceIntervalMs, () => publish().catch(retryAtNextInterval));
 }
 
 /** Starts with a delay, because bootstrap has just created the namespaces. */
 export function startSystemNamespaces(context: ControllerContext): void {
-  void repeat(context, namespacesIntervalMs, () => seedMissing(context.deps, systemNamespaces));
-}
-
-async function repeat(
-  { clock, signal }: ControllerContext,
-  intervalMs: number,
-  work: () => Promise<void>,
-): Promise<void> {
-  for (;;) {
-    await sleep(clock, intervalMs, signal);
-    if (signal.aborted) return;
-    try {
-      await work();
-    } catch {
-      // The store is unavailable. The next interval retries.
-    }
-  }
+  runPeriodically(context, namespacesIntervalMs, () =>
+    context.api.storage.seedMissing(systemNamespaces).catch(retryAtNextInterval),
+  );
 }

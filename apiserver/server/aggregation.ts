@@ -9,6 +9,7 @@ import type { RestDeps } from '../rest/rest-deps.js';
 import { openFrontProxyCa } from './certs/front-proxy-ca.js';
 import type { ServerContext } from './server-context.js';
 import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
+import { createControllerApi } from './create-controller-api.js';
 
 export interface Aggregation {
   readonly aggregator: Aggregator;
@@ -28,7 +29,7 @@ export async function startAggregation(
   const { proxyClient } = credentials;
   const openCa = () => openFrontProxyCa(config, context, deps.layout.root, onCasChanged);
   const aggregator = new Aggregator({
-    deps,
+    api: createControllerApi(deps),
     signal: lifetime.signal,
     services: deps.proxy.services,
     frontProxy,

@@ -32,6 +32,7 @@ import { createWebhookClients, type WebhookClients } from './webhook-client-setu
 import type { ServerContext } from './server-context.js';
 import { createKeyToResource } from './serving/key-to-resource.js';
 import type { Authenticators } from './auth/authenticators.js';
+import { createSimulationHooks } from './create-controller-api.js';
 
 export interface AccessControl {
   readonly authenticator: Authenticator;
@@ -91,7 +92,7 @@ export function createApi(
     clock,
     random,
     newUid: randomUUID,
-    simulation: context.simulation,
+    simulation: context.simulation && createSimulationHooks(context.simulation),
     proxy: mayProxy(context)
       ? { kubeletAddressTypes: config.kubelet.addressTypes, services: webhookClients.services }
       : undefined,

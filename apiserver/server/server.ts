@@ -12,7 +12,7 @@ import {
   startControllers,
   type ControllersOptions,
 } from '../controllers/registry.js';
-import { serveCrds } from '../controllers/crd/crd-serving.js';
+import { serveCrds } from '../crd/crd-serving.js';
 import type { MemberLink } from '../../console/member-link.js';
 import type { RecorderSource } from '../../console/recorder.js';
 import type { Config } from '../flags/config.js';
@@ -67,6 +67,7 @@ import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
 import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
 import { createAuthenticators } from './auth/authenticators.js';
 import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
+import { createControllerApi } from './create-controller-api.js';
 
 export interface RunningServer extends TestSupport, ConsoleHost {
   readonly url: string;
@@ -344,7 +345,7 @@ function controllersOptions(
 ): ControllersOptions & Required<Pick<ControllersOptions, 'onError'>> {
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
   return {
-    deps,
+    api: createControllerApi(deps),
     signal: lifetime.signal,
     leadership,
     // Transient store errors are not logged, because the loss of quorum is already reported once.
@@ -355,7 +356,7 @@ function controllersOptions(
     compactEveryMs,
     eventTtlMs,
     ...settings,
-    signRequested: createCsrSigner(pki),
+    csrSigner: createCsrSigner(pki),
     // The `kubernetes` Service points to the leader, which is known to be up.
     address: serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port },
   };

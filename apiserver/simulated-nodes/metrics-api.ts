@@ -9,14 +9,12 @@ import type { SchemaNode } from '../apimachinery/schema-node.js';
 import { formatTime } from '../apimachinery/time.js';
 import type { Node, Observed, Pod } from '../controllers/framework/reconcile/objects.js';
 import type { Resource } from '../kinds/resource.js';
-import { cacheOf, objectTimeMs, type RestDeps } from '../rest/rest-deps.js';
 import { withRequestChanges, type RestReply, type RestRequest } from '../rest/rest-request.js';
-import { get } from '../rest/verbs/get.js';
-import { list } from '../rest/verbs/list.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ContainerUsage } from './kubelet/usage.js';
 import { isKubeletRunning } from './nodes.js';
 import type { SimulationSettings } from './settings.js';
+import { anyVersion, type ControllerApi } from '../controllers/framework/controller-api.js';
 
 const group = 'metrics.k8s.io';
 const version = 'v1beta1';
@@ -38,24 +36,24 @@ const kinds = [
   },
 ];
 
-function coreResource({ resources }: Pick<RestDeps, 'resources'>, plural: string): Resource {
+function coreResource({ resources }: Pick<ControllerApi, 'resources'>, plural: string): Resource {
   const resource = resources.find('', 'v1', plural);
   if (resource === undefined) throw new Error(`${plural} are not served`);
   return resource;
 }
 
 /** Adds the group to discovery and OpenAPI. Like custom resources, it has no protobuf encoding. */
-export function registerMetricsApi(deps: Pick<RestDeps, 'resources' | 'types'>): void {
+export function registerMetricsApi(api: Pick<ControllerApi, 'resources' | 'types'>): void {
   for (const { plural, kind, fields } of kinds) {
     const schema = `io.k8s.metrics.pkg.apis.metrics.${version}.${kind}`;
-    deps.types.put(schema, {
+    api.types.put(schema, {
       type: 'object',
       description: `The simulated CPU and memory use of one of the cluster's ${plural}.`,
       properties: { timestamp: stringSchema, window: stringSchema, ...fields },
       'x-kubernetes-group-version-kind': [{ group, version, kind }],
     });
     const path = `${group}/${plural}`;
-    deps.resources.put([
+    api.resources.put([
       {
         group,
         version,
@@ -65,7 +63,7 @@ export function registerMetricsApi(deps: Pick<RestDeps, 'resources' | 'types'>):
         listKind: `${kind}List`,
         shortNames: [],
         categories: [],
-        scope: coreResource(deps, plural).scope,
+        scope: coreResource(api, plural).scope,
         verbs: ['get', 'list'],
         schema,
         storage: { path, kubernetesPath: path, apiVersion, kind },
@@ -97,14 +95,15 @@ type Measure = (object: Pod & Node) => JsonObject | undefined;
 
 /** Returns a function from a Pod or a Node to its metrics. A stopped Node reports none. */
 async function createMeasure(
-  deps: RestDeps,
+  api: ControllerApi,
   plural: string,
   podUsage: SimulationSettings['podUsage'],
 ): Promise<Measure> {
-  const others = cacheOf(deps, coreResource(deps, plural === 'pods' ? 'nodes' : 'pods'));
-  await others.ready({ type: 'any' });
+  const others = await api
+    .lister(coreResource(api, plural === 'pods' ? 'nodes' : 'pods'))
+    .list(undefined, anyVersion);
   if (plural === 'pods') {
-    const nodes = others.all().map(({ bytes }) => parse(bytes));
+    const nodes = others.map(({ bytes }) => parse(bytes));
     const running = new Set(nodes.filter(isKubeletRunning).map(({ metadata }) => metadata.name));
     return (pod: Pod) => {
       const usage = running.has(pod.spec.nodeName ?? '') ? podUsage(pod) : [];
@@ -113,7 +112,7 @@ async function createMeasure(
     };
   }
   const usageByNode = new Map<string | undefined, ContainerUsage[]>();
-  for (const { bytes } of others.all()) {
+  for (const { bytes } of others) {
     await yieldBeforeItem(bytes.length);
     const pod: Pod = parse(bytes);
     const usage = usageByNode.get(pod.spec.nodeName) ?? [];
@@ -126,16 +125,20 @@ async function createMeasure(
       : undefined;
 }
 
+/** Serves a get or a list that has already been authorized. */
+export type ReadObjects = (request: RestRequest) => Promise<RestReply>;
+
 export async function readMetrics(
-  deps: RestDeps,
+  api: ControllerApi,
   request: RestRequest,
+  read: ReadObjects,
   podUsage: SimulationSettings['podUsage'],
 ): Promise<RestReply> {
   const { kind, plural } = request.resource;
-  const source = withRequestChanges(request, { resource: coreResource(deps, plural) });
-  const reply = await (request.verb === 'get' ? get : list)(deps, source);
-  const measure = await createMeasure(deps, plural, podUsage);
-  const timestamp = formatTime(objectTimeMs(deps));
+  const source = withRequestChanges(request, { resource: coreResource(api, plural) });
+  const reply = await read(source);
+  const measure = await createMeasure(api, plural, podUsage);
+  const timestamp = formatTime(api.objectTimeMs());
   const toEntry = (bytes: Uint8Array): { bytes: Uint8Array } | undefined => {
     const object = parse(bytes);
     const metrics = measure(object);

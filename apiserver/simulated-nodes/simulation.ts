@@ -3,31 +3,27 @@
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { formatTime } from '../apimachinery/time.js';
-import {
-  fenceToCurrentTerm,
-  runWhileLeader,
-  type Leadership,
-} from '../controllers/framework/leader-election.js';
+import { runWhileLeader, type Leadership } from '../controllers/framework/leader-election.js';
 import type { ClusterView } from '../controllers/framework/reconcile/object-cache.js';
-import { Runner, type RunnerDeps } from '../controllers/framework/reconcile/runner.js';
-import { catchUp } from '../controllers/framework/reconcile/shared-informers.js';
 import { SimulatedClock, type Timer } from '../controllers/framework/reconcile/simulated-clock.js';
-import type { SimulationHooks } from '../rest/rest-deps.js';
 import type { Clock } from '../../runtime/clock.js';
 import { podBehaviorAdmission } from './behaviors/admission.js';
 import { Controls } from './controls.js';
 import { connectToPod, type ExecScriptSource } from './kubelet/connect.js';
 import { podUsage } from './kubelet/usage.js';
-import { readMetrics, registerMetricsApi } from './metrics-api.js';
+import { readMetrics, registerMetricsApi, type ReadObjects } from './metrics-api.js';
 import { buildNode } from './nodes.js';
 import type { SimulatedController } from './registry.js';
 import type { SimulationSettings } from './settings.js';
 import { kubeletRoleBinding } from '../bootstrap/simulated-kubelet-binding.js';
+import { ControllerManager, type ControllerManagerDeps } from './controller-manager.js';
+import type { ControllerApi } from '../controllers/framework/controller-api.js';
+import type { RestReply, RestRequest } from '../rest/rest-request.js';
 
 export { parseRules } from './behaviors/parse.js';
 export { simulatedControllers } from './registry.js';
 
-export interface SimulationDeps extends Pick<RunnerDeps, 'deps' | 'signal' | 'report'> {
+export interface SimulationDeps extends Pick<ControllerManagerDeps, 'api' | 'signal' | 'report'> {
   readonly leadership: Leadership;
 }
 
@@ -38,7 +34,7 @@ export interface PendingWork {
   readonly timers: readonly Timer[];
 }
 
-export class Simulation implements SimulationHooks {
+export class Simulation {
   readonly settings: SimulationSettings;
   readonly clock: SimulatedClock;
   readonly admissionPlugins = [podBehaviorAdmission];
@@ -46,8 +42,8 @@ export class Simulation implements SimulationHooks {
   /** It is set while the test controls are on. */
   execScripts: ExecScriptSource | undefined;
   readonly #controllers: readonly SimulatedController[];
-  #deps: SimulationDeps | undefined;
-  #runner: Runner | undefined;
+  #api: ControllerApi | undefined;
+  #manager: ControllerManager | undefined;
   #started: Promise<unknown> = Promise.resolve();
   #pauses = 0;
   #isEnabled = true;
@@ -72,32 +68,31 @@ export class Simulation implements SimulationHooks {
     const now = formatTime(this.clock.now());
     return [
       kubeletRoleBinding,
-      ...Array.from({ length: this.settings.nodeCount }, (_, at) => buildNode(at + 1, now)),
+      ...Array.from({ length: this.settings.nodeCount }, (_, index) => buildNode(index + 1, now)),
       ...this.#controllers.flatMap(({ seeds = [] }) => seeds),
     ];
   }
 
   /** The observed objects. Undefined unless this server leads. */
   get cluster(): ClusterView | undefined {
-    return this.#runner?.cache;
+    return this.#manager?.cache;
   }
 
-  readonly connectToPod: SimulationHooks['connectToPod'] = (deps, request, pod) =>
-    connectToPod(
-      {
-        deps,
-        clock: this.clock,
-        behaviors: this.settings.behaviors,
-        podMemories: this.settings.podMemories,
-        cluster: this.cluster,
-        execScripts: this.execScripts,
-      },
-      request,
-      pod,
-    );
+  /** Answers a request for a Pod's log or exec. Resolves to undefined if its Node is not simulated. */
+  connectToPod(
+    api: ControllerApi,
+    request: RestRequest,
+    pod: KubeObject,
+  ): Promise<RestReply | undefined> {
+    const { clock, cluster, execScripts } = this;
+    const { behaviors, podMemories } = this.settings;
+    return connectToPod({ api, clock, cluster, execScripts, behaviors, podMemories }, request, pod);
+  }
 
-  readonly readMetrics: SimulationHooks['readMetrics'] = (deps, request) =>
-    readMetrics(deps, request, this.settings.podUsage);
+  /** Answers a get or a list in the group metrics.k8s.io. */
+  readMetrics(api: ControllerApi, request: RestRequest, read: ReadObjects): Promise<RestReply> {
+    return readMetrics(api, request, read, this.settings.podUsage);
+  }
 
   /** Returns the calls that change Pods and Nodes through `client`, and then await `idle`. */
   controls(client: LocalClient, idle: () => Promise<void>): Controls {
@@ -106,8 +101,8 @@ export class Simulation implements SimulationHooks {
   }
 
   start(deps: SimulationDeps): void {
-    const { deps: rest, signal, leadership, report } = deps;
-    this.#deps = deps;
+    const { api, signal, leadership, report } = deps;
+    this.#api = api;
     const isRunning = (): boolean => leadership.isLeader && this.#isEnabled && this.#pauses === 0;
     void runWhileLeader({
       leadership: {
@@ -116,7 +111,7 @@ export class Simulation implements SimulationHooks {
         },
         onChange: (listener) => leadership.onChange((this.#onPauseChange = listener)),
       },
-      clock: rest.clock,
+      clock: api.clock,
       signal,
       start: (term) => this.#startTerm(deps, term),
       onError: (error) => {
@@ -131,9 +126,9 @@ export class Simulation implements SimulationHooks {
     this.#onPauseChange();
   }
 
-  #startTerm({ deps, report, leadership }: SimulationDeps, term: AbortSignal): Promise<void> {
-    const runner = new Runner({
-      deps: fenceToCurrentTerm(deps, leadership),
+  #startTerm({ api, report, leadership }: SimulationDeps, term: AbortSignal): Promise<void> {
+    const manager = new ControllerManager({
+      api: api.fencedBy(leadership.fence()),
       clock: this.clock,
       signal: term,
       report: (...failure) => {
@@ -143,9 +138,9 @@ export class Simulation implements SimulationHooks {
         if (!term.aborted) void this.#whilePaused(() => Promise.resolve());
       },
     });
-    this.#runner = runner;
-    term.addEventListener('abort', () => (this.#runner = undefined));
-    const starting = runner.start(
+    this.#manager = manager;
+    term.addEventListener('abort', () => (this.#manager = undefined));
+    const starting = manager.start(
       this.#controllers.map(({ name, reconciler }) => [
         name,
         typeof reconciler === 'function' ? reconciler(this.settings) : reconciler,
@@ -157,11 +152,11 @@ export class Simulation implements SimulationHooks {
 
   /** Stops the controllers, waits for their requests, runs `work` and starts them from scratch. */
   async #whilePaused(work: () => Promise<void>): Promise<void> {
-    const runner = this.#runner;
+    const manager = this.#manager;
     this.#pauses += 1;
     this.#onPauseChange();
     try {
-      await runner?.idle();
+      await manager?.idle();
       await work();
     } finally {
       this.#pauses -= 1;
@@ -182,15 +177,15 @@ export class Simulation implements SimulationHooks {
   async idle(): Promise<void> {
     do {
       await this.#started;
-      await this.#runner?.idle();
-      if (this.#deps !== undefined) await catchUp(this.#deps.deps);
+      await this.#manager?.idle();
+      await this.#api?.catchUp();
     } while (this.pendingWork(0).busy.length > 0);
   }
 
   /** Returns the current work and the timers that are due within `withinMs`, except heartbeats. */
   pendingWork(withinMs: number): PendingWork {
     const timers = this.clock.timersUntil(this.clock.now() + withinMs);
-    return { busy: this.#runner?.busyControllers ?? [], timers };
+    return { busy: this.#manager?.busyControllers ?? [], timers };
   }
 
   /** Moves the clock from timer to timer. At each, `idle` waits for the controllers' work. */

@@ -13,14 +13,17 @@ export interface InformerEvent {
   readonly after: StoredEntry | undefined;
 }
 
-export interface InformerOptions {
-  /** Returns the kind's current cache, or undefined if the kind is no longer served. */
-  readonly cache: () => WatchCache | undefined;
-  readonly clock: Clock;
+export interface InformerHandlers {
   readonly signal: AbortSignal;
   readonly onChange: (change: InformerEvent) => void;
   /** Called when the cache is reset. Notifications then lag until it has been loaded again. */
   readonly onReset?: () => void;
+}
+
+export interface InformerOptions extends InformerHandlers {
+  /** Returns the kind's current cache, or undefined if the kind is no longer served. */
+  readonly cache: () => WatchCache | undefined;
+  readonly clock: Clock;
   /** The cost of `onChange` relative to reading the object. Defaults to 1. */
   readonly costFactor?: number;
 }
@@ -34,15 +37,13 @@ export interface Informer {
 
 const retryMs = 500;
 
-export function startInformer(request: InformerOptions): Informer {
-  let isSynced = (): void => undefined;
+export function startInformer(options: InformerOptions): Informer {
+  let onSynced = (): void => undefined;
   const synced = new Promise<void>((resolve) => {
-    isSynced = resolve;
+    onSynced = resolve;
   });
-  const onSynced = (): void => {
-    isSynced();
-  };
-  return { synced, ended: runInformer(request, onSynced).finally(isSynced) };
+  const withSafeHandler = { ...options, onChange: ignoreErrors(options.onChange) };
+  return { synced, ended: runInformer(withSafeHandler, onSynced).finally(onSynced) };
 }
 
 /** A value written directly to the store may be malformed, and must not block other objects. */
@@ -57,17 +58,16 @@ const ignoreErrors =
   };
 
 async function runInformer(options: InformerOptions, onSynced: () => void): Promise<void> {
-  const request = { ...options, onChange: ignoreErrors(options.onChange) };
-  const { clock, signal } = request;
-  let last: PreviousState = { known: new Map(), isComplete: true };
+  const { clock, signal } = options;
+  let previous: PreviousState = { known: new Map(), isComplete: true };
   while (!signal.aborted) {
-    const cache = request.cache();
+    const cache = options.cache();
     if (cache === undefined) {
-      for (const before of last.known.values()) notifyDeleted(request, before);
+      for (const before of previous.known.values()) notifyDeleted(options, before);
       return;
     }
     try {
-      last = await listAndWatch(request, cache, last, onSynced);
+      previous = await listAndWatch(options, cache, previous, onSynced);
     } catch {
       // The cache cannot be loaded, for example because the store has no leader.
       await sleep(clock, retryMs, signal);
@@ -84,40 +84,40 @@ interface PreviousState {
 
 /** Lists and watches until the cache is reset. */
 async function listAndWatch(
-  request: InformerOptions,
+  options: InformerOptions,
   cache: WatchCache,
-  last: PreviousState,
+  previous: PreviousState,
   onSynced: () => void,
 ): Promise<PreviousState> {
-  const { signal, onChange } = request;
+  const { signal, onChange } = options;
   const subscription = new Subscription();
-  let held: KnownEntries = new Map();
+  let atReset: KnownEntries = new Map();
   const end = (known: KnownEntries): void => {
-    held = known;
+    atReset = known;
     subscription.end();
-    request.onReset?.();
+    options.onReset?.();
   };
   const { entries, stop } = await cache.follow({ changed: onChange, lost: end });
-  const leave = (): void => {
+  const unsubscribe = (): void => {
     stop();
     subscription.end();
   };
-  if (signal.aborted) leave();
-  else signal.addEventListener('abort', leave, { once: true });
-  const isComplete = await resync(request, { cache, entries, last, subscription });
+  if (signal.aborted) unsubscribe();
+  else signal.addEventListener('abort', unsubscribe, { once: true });
+  const isComplete = await resync(options, { cache, entries, previous, subscription });
   if (isComplete) {
     onSynced();
     await subscription.ended;
   }
-  signal.removeEventListener('abort', leave);
+  signal.removeEventListener('abort', unsubscribe);
   return isComplete
-    ? { known: held, isComplete }
-    : { known: mergeKnown(last.known, held), isComplete };
+    ? { known: atReset, isComplete }
+    : { known: mergeKnown(previous.known, atReset), isComplete };
 }
 
 /** Signals the end of a subscription. An AbortSignal would capture a stack trace for every kind. */
 class Subscription {
-  isOver = false;
+  hasEnded = false;
   readonly ended: Promise<void>;
   #resolve: () => void = () => undefined;
 
@@ -128,15 +128,15 @@ class Subscription {
   }
 
   end(): void {
-    this.isOver = true;
+    this.hasEnded = true;
     this.#resolve();
   }
 }
 
-interface Comparison {
+interface ResyncContext {
   readonly cache: WatchCache;
   readonly entries: readonly StoredEntry[];
-  readonly last: PreviousState;
+  readonly previous: PreviousState;
   readonly subscription: Subscription;
 }
 
@@ -145,26 +145,26 @@ interface Comparison {
  * by the subscription. Returns false if it was interrupted.
  */
 async function resync(
-  request: InformerOptions,
-  { cache, entries, last: { known, isComplete }, subscription }: Comparison,
+  options: InformerOptions,
+  { cache, entries, previous: { known, isComplete }, subscription }: ResyncContext,
 ): Promise<boolean> {
-  const { costFactor = 1 } = request;
+  const { costFactor = 1 } = options;
   for (const before of known.values()) {
     await yieldBeforeItem();
-    if (subscription.isOver) return false;
-    if (cache.at(before.path) === undefined) notifyDeleted(request, before);
+    if (subscription.hasEnded) return false;
+    if (cache.at(before.path) === undefined) notifyDeleted(options, before);
   }
   for (const { path, sizeBytes } of entries) {
     await yieldBeforeItem(sizeBytes * costFactor);
-    if (subscription.isOver) return false;
+    if (subscription.hasEnded) return false;
     const after = cache.at(path);
     const before = known.get(path);
     if (after === undefined || (isComplete && before?.revision === after.revision)) continue;
     const isRecreated = before !== undefined && uidOf(before) !== uidOf(after);
-    if (isRecreated) notifyDeleted(request, before);
-    request.onChange({ path, before: isRecreated ? undefined : before, after });
+    if (isRecreated) notifyDeleted(options, before);
+    options.onChange({ path, before: isRecreated ? undefined : before, after });
   }
-  return !subscription.isOver;
+  return !subscription.hasEnded;
 }
 
 function uidOf(entry: StoredEntry): string | undefined {
@@ -180,9 +180,9 @@ const notifyDeleted = ({ onChange }: InformerOptions, before: StoredEntry): void
 };
 
 /** Merges the state before an interrupted resync with the cache's contents at the interruption. */
-function mergeKnown(delivered: KnownEntries, held: KnownEntries): KnownEntries {
+function mergeKnown(delivered: KnownEntries, atReset: KnownEntries): KnownEntries {
   const all = new Map<string, StoredEntry>();
-  for (const known of [delivered, held])
+  for (const known of [delivered, atReset])
     for (const entry of known.values()) all.set(entry.path, entry);
   return all;
 }

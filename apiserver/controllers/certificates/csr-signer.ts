@@ -2,20 +2,27 @@
 // gets the Failed condition. Equivalent to kube-controller-manager's CSR signing controller.
 import { X509Certificate } from 'node:crypto';
 import {
-  getOrCreateObject,
+  getObject,
   getInt,
   getString,
   getStrings,
 } from '../../kinds/validation/field-accessors.js';
-import { formatTime } from '../../apimachinery/time.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { parseCsr, type CertificateRequest } from '../../pki/csr.js';
+import type { CertificateRequest } from '../../pki/csr.js';
 import type { CertificateTemplate } from '../../pki/certificates.js';
 import { subjectNames } from '../../pki/subject-names.js';
 import type { ControllerContext } from '../framework/types.js';
-import { controllerClient } from '../framework/client.js';
-import { updateCsr, watchCsrs, hasCsrCondition, addCsrCondition } from './csr-helpers.js';
+import { controllerIdentity } from '../framework/client.js';
+import {
+  certificateControllerAccount,
+  hasCsrCondition,
+  parseX509Request,
+  withCsrCondition,
+} from './csr-helpers.js';
 import { validateCsrForSigner, signers } from './signers.js';
+import { startReconciler, type Listed } from '../framework/reconcile/start-reconciler.js';
+import { update } from '../framework/reconcile/writes.js';
+import type { CsrSigner } from '../../pki/pki.js';
 
 export const csrSignerName = 'certificatesigningrequest-signing-controller';
 
@@ -24,67 +31,60 @@ const yearSeconds = 365 * 24 * 3600;
 const backdateMs = 5 * 60 * 1000;
 
 export async function startCsrSigner(context: ControllerContext): Promise<void> {
-  const { deps, clock, signRequested } = context;
-  if (signRequested === undefined) return;
-  const client = controllerClient(deps, 'certificate-controller');
-  await watchCsrs(context, async (request) => {
-    const signerName = getString(request, 'spec', 'signerName');
-    const needsSigning =
-      Object.hasOwn(signers, signerName) &&
-      hasCsrCondition(request, 'Approved') &&
-      !hasCsrCondition(request, 'Failed') &&
-      getString(request, 'status', 'certificate') === '';
-    if (!needsSigning) return;
-    const x509Request = parseCsr(
-      Buffer.from(getString(request, 'spec', 'request'), 'base64').toString('latin1'),
-    );
-    const updateStatus = (change: (current: KubeObject) => void) =>
-      updateCsr(client, request, 'status', (current) => {
-        change(current);
-        return true;
-      });
-    const rejection =
-      x509Request === undefined
-        ? 'unable to parse the request'
-        : validateCsrForSigner(signerName, x509Request, getStrings(request, 'spec', 'usages'));
-    const certificate =
-      x509Request === undefined || rejection !== undefined
-        ? undefined
-        : await signRequested(buildCertificateTemplate(request, x509Request, clock.now()));
-    if (
-      x509Request !== undefined &&
-      certificate !== undefined &&
-      subjectMatchesRequest(certificate, x509Request)
-    ) {
-      await updateStatus((current) => {
-        getOrCreateObject(current, 'status')['certificate'] =
-          Buffer.from(certificate).toString('base64');
-      });
-      return;
-    }
-    const message = rejection ?? 'the subject is ambiguous';
-    await updateStatus((current) => {
-      addCsrCondition(
-        current,
-        { type: 'Failed', reason: 'SignerValidationFailure', message },
-        formatTime(clock.now()),
-      );
-    });
+  const { csrSigner } = context;
+  if (csrSigner === undefined) return;
+  await startReconciler(context, {
+    kind: 'CertificateSigningRequest',
+    identity: controllerIdentity(certificateControllerAccount),
+    concurrency: 8,
+    filter: (entry) => needsSigning(entry.read()),
+    reconcile: async (csr, time) => ({
+      writes: [update(await signOrFail(csr, csrSigner, time), { subresource: 'status' })],
+    }),
   });
 }
 
+const needsSigning = (csr: KubeObject): boolean =>
+  Object.hasOwn(signers, getString(csr, 'spec', 'signerName')) &&
+  hasCsrCondition(csr, 'Approved') &&
+  !hasCsrCondition(csr, 'Failed') &&
+  getString(csr, 'status', 'certificate') === '';
+
+/** Returns a copy of the CSR that has either a certificate or the Failed condition. */
+async function signOrFail(
+  csr: Listed,
+  sign: CsrSigner,
+  { now, nowMs }: { readonly now: string; readonly nowMs: number },
+): Promise<Listed> {
+  const fail = (message: string): Listed =>
+    withCsrCondition(csr, { type: 'Failed', reason: 'SignerValidationFailure', message }, now);
+  const x509Request = parseX509Request(csr);
+  if (x509Request === undefined) return fail('unable to parse the request');
+  const signerName = getString(csr, 'spec', 'signerName');
+  const rejection = validateCsrForSigner(
+    signerName,
+    x509Request,
+    getStrings(csr, 'spec', 'usages'),
+  );
+  if (rejection !== undefined) return fail(rejection);
+  const pem = await sign(buildCertificateTemplate(csr, x509Request, nowMs));
+  if (!subjectMatchesRequest(pem, x509Request)) return fail('the subject is ambiguous');
+  const certificate = Buffer.from(pem).toString('base64');
+  return { ...csr, status: { ...getObject(csr, 'status'), certificate } };
+}
+
 function buildCertificateTemplate(
-  request: KubeObject,
+  csr: KubeObject,
   x509Request: CertificateRequest,
   nowMs: number,
 ): CertificateTemplate {
-  const requestedSeconds = getInt(request, 'spec', 'expirationSeconds') || yearSeconds;
+  const requestedSeconds = getInt(csr, 'spec', 'expirationSeconds') || yearSeconds;
   const { subject, publicKey, subjectAltNames } = x509Request;
   return {
     subject,
     publicKey,
     subjectAltNames,
-    usages: getStrings(request, 'spec', 'usages'),
+    usages: getStrings(csr, 'spec', 'usages'),
     validity: {
       notBeforeMs: nowMs - backdateMs,
       notAfterMs: nowMs + Math.min(requestedSeconds, yearSeconds) * 1000,

@@ -13,17 +13,17 @@ import {
 } from '../../kinds/apiregistration/local-api-services.js';
 import { getObject } from '../../kinds/validation/field-accessors.js';
 import { parseCrd } from '../../crd/crd.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import {
   requireUnchanged,
   type WritePrecondition,
   type KeyCondition,
 } from '../../storage/preconditions.js';
-import { startInformer } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { listerFor } from '../framework/listed-kinds.js';
 
 interface CrdEntry {
   /** The CRD's revision. */
@@ -33,14 +33,14 @@ interface CrdEntry {
 }
 
 export class CrdApiServiceRegistrar {
-  readonly #deps: RestDeps;
+  readonly #api: ControllerApi;
   readonly #observed: ObservedCrds;
   readonly #queue: WorkQueue<GroupVersion>;
   /** Keyed by CRD name. */
   readonly #crds = new Map<string, CrdEntry>();
 
   constructor(context: ControllerContext, observed: ObservedCrds) {
-    this.#deps = context.deps;
+    this.#api = context.api;
     this.#observed = observed;
     const reconcile = async (served: GroupVersion): Promise<void> => {
       await observed.synced();
@@ -54,25 +54,20 @@ export class CrdApiServiceRegistrar {
   onCrdChange(name: string, object: KubeObject | undefined, revision = 0): void {
     const before = this.#crds.get(name)?.names ?? new Set();
     const served = object === undefined ? [] : servedGroupVersions(object);
-    const now = new Set(served.map(apiServiceName));
+    const after = new Set(served.map(apiServiceName));
     if (object === undefined) this.#crds.delete(name);
-    else this.#crds.set(name, { revision, names: now });
-    for (const one of now) if (!before.has(one)) this.#enqueue(one);
-    for (const one of before) if (!now.has(one)) this.#enqueue(one);
+    else this.#crds.set(name, { revision, names: after });
+    for (const service of after) if (!before.has(service)) this.#enqueue(service);
+    for (const service of before) if (!after.has(service)) this.#enqueue(service);
   }
 
   /**
    * Watches APIServices, to remove those orphaned while there was no leader and to recreate deleted
    * ones.
    */
-  #watchApiServices(context: ControllerContext): void {
-    const { resources } = this.#deps;
-    startInformer({
-      ...context,
-      cache: () => {
-        const resource = resources.find('apiregistration.k8s.io', 'v1', 'apiservices');
-        return resource && cacheOf(this.#deps, resource);
-      },
+  #watchApiServices({ api, signal }: ControllerContext): void {
+    listerFor(api, 'APIService').watch({
+      signal,
       onChange: ({ path, before, after }) => {
         if (before === undefined || after === undefined) this.#enqueue(path);
       },
@@ -90,9 +85,9 @@ export class CrdApiServiceRegistrar {
     const preconditions = (): readonly WritePrecondition[] => [
       this.#buildPrecondition(name, isNeeded),
     ];
-    const client = loopbackClient(this.#deps, 'crd-autoregister', preconditions);
+    const client = loopbackClient(this.#api, 'crd-autoregister', preconditions);
     if (isNeeded) {
-      await ensureApiService(client, customApiService(served, formatTime(this.#deps.clock.now())));
+      await ensureApiService(client, customApiService(served, formatTime(this.#api.clock.now())));
       return;
     }
     const service = { apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', name };
@@ -106,7 +101,10 @@ export class CrdApiServiceRegistrar {
   #findServingCrd(service: string): KeyCondition | undefined {
     for (const [name, { names, revision }] of this.#crds) {
       if (!names.has(service)) continue;
-      return { key: this.#deps.layout.key(this.#observed.resource, undefined, name), revision };
+      return {
+        key: this.#api.storage.layout.key(this.#observed.resource, undefined, name),
+        revision,
+      };
     }
     return undefined;
   }
@@ -118,7 +116,7 @@ export class CrdApiServiceRegistrar {
   #buildPrecondition(service: string, isNeeded: boolean): WritePrecondition {
     const crd = this.#findServingCrd(service);
     if (isNeeded !== (crd !== undefined)) throw notFound(this.#observed.resource, service);
-    return requireUnchanged(crd ?? noNewerCrds(this.#deps, this.#observed));
+    return requireUnchanged(crd ?? noNewerCrds(this.#api, this.#observed));
   }
 }
 

@@ -1,25 +1,22 @@
 // Starts the CRD controllers for naming and establishing, finalizing, and APIService registration,
 // all fed by one informer. They run only on the leader; every server serves CRDs itself.
-import { cacheOf } from '../../rest/rest-deps.js';
-import { startInformer } from '../../storage/informer.js';
 import { CrdApiServiceRegistrar } from './apiservice-registration.js';
 import { CrdFinalizer } from './finalizer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { CrdEstablisher } from './establishing.js';
-import { getCrdResource } from './crd-serving.js';
+import { resourceFor } from '../framework/listed-kinds.js';
 
 /** Resolves once every existing CRD has been delivered to the controllers. */
 export async function startCrdControllers(context: ControllerContext): Promise<void> {
-  const { deps } = context;
-  const crdResource = getCrdResource(deps);
+  const { api } = context;
+  const crdResource = resourceFor(api, 'CustomResourceDefinition');
   let revision = 0;
   const observed = { resource: crdResource, synced: () => synced, revision: () => revision };
   const establisher = new CrdEstablisher(context, observed);
   const finalizer = new CrdFinalizer(context, crdResource);
   const registrar = new CrdApiServiceRegistrar(context, observed);
-  const { synced } = startInformer({
-    ...context,
-    cache: () => cacheOf(deps, crdResource),
+  const { synced } = api.lister(crdResource).watch({
+    signal: context.signal,
     onChange: ({ path, after }) => {
       revision = Math.max(revision, after?.revision ?? 0);
       const object = after?.read();

@@ -20,7 +20,6 @@ import {
   type CrdNames,
 } from '../../crd/crd.js';
 import { getOrCreateObject, getString } from '../../kinds/validation/field-accessors.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
 import type { WritePrecondition } from '../../storage/preconditions.js';
 import { crdNamesToJson, computeAcceptedNames } from './naming.js';
 import type { ControllerContext } from '../framework/types.js';
@@ -32,6 +31,7 @@ import {
 } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
+import type { ControllerApi } from '../framework/controller-api.js';
 
 interface KnownCrd {
   readonly group: string;
@@ -40,7 +40,7 @@ interface KnownCrd {
 }
 
 export class CrdEstablisher {
-  readonly #deps: RestDeps;
+  readonly #api: ControllerApi;
   readonly #observed: ObservedCrds;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
@@ -50,10 +50,10 @@ export class CrdEstablisher {
   #preconditions: readonly WritePrecondition[] = [];
 
   constructor(context: ControllerContext, observed: ObservedCrds) {
-    const { deps } = context;
-    this.#deps = deps;
+    const { api } = context;
+    this.#api = api;
     this.#observed = observed;
-    this.#client = loopbackClient(deps, 'crd-names', () => this.#preconditions);
+    this.#client = loopbackClient(api, 'crd-names', () => this.#preconditions);
     const reconcile = async (group: string): Promise<void> => {
       await observed.synced();
       await this.#reconcileGroup(group);
@@ -101,7 +101,7 @@ export class CrdEstablisher {
   }
 
   async #reconcileCrd(name: string): Promise<void> {
-    const now = formatTime(this.#deps.clock.now());
+    const now = formatTime(this.#api.clock.now());
     const change = (object: KubeObject): boolean => {
       this.#preconditions = [this.#noNewerCrdPrecondition(name)];
       const crd = parseCrd(object);
@@ -138,7 +138,7 @@ export class CrdEstablisher {
    * accepting names.
    */
   #noNewerCrdPrecondition(name: string): WritePrecondition {
-    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#deps, this.#observed));
+    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#api, this.#observed));
   }
 }
 

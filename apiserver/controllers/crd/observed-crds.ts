@@ -1,7 +1,7 @@
 // The CRD state that the controllers have observed, on which their writes are conditional.
 import type { Resource } from '../../kinds/resource.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
 import type { RangeCondition } from '../../storage/preconditions.js';
+import type { ControllerApi } from '../framework/controller-api.js';
 
 export interface ObservedCrds {
   readonly resource: Resource;
@@ -16,6 +16,6 @@ export interface ObservedCrds {
 
 /** Returns the condition that no CRD has been written since the last one observed. */
 export const noNewerCrds = (
-  { layout }: RestDeps,
+  { storage }: ControllerApi,
   { resource, revision }: ObservedCrds,
-): RangeCondition => ({ prefix: layout.prefix(resource), revision: revision() });
+): RangeCondition => ({ prefix: storage.layout.prefix(resource), revision: revision() });

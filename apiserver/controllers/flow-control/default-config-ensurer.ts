@@ -2,7 +2,6 @@
 // startup and every minute. Deleted objects are recreated, and obsolete defaults are deleted. The
 // two mandatory objects of each kind are always reset; the suggested ones are reset unless their
 // autoupdate annotation is false.
-import { seed } from '../../bootstrap/seed.js';
 import {
   autoUpdateAnnotation,
   bootstrapFlowControlObjects,
@@ -14,54 +13,51 @@ import type { Resource } from '../../kinds/resource.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { sleep } from '../../../runtime/clock.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { resourceFor } from '../framework/listed-kinds.js';
 
-export const flowControlGroup = 'flowcontrol.apiserver.k8s.io';
 const manager = 'api-priority-and-fairness-config-producer-v1';
 const intervalMs = 60_000;
 
 /** Runs until aborted. Startup does not wait for it, because bootstrap writes the defaults. */
 export async function ensureDefaultFlowControl(context: ControllerContext): Promise<void> {
-  const queue = new WorkQueue(() => reconcileAll(context.deps), context, 1);
+  const queue = new WorkQueue(() => reconcileAll(context.api), context, 1);
   while (!context.signal.aborted) {
     queue.add('all', undefined);
     await sleep(context.clock, intervalMs, context.signal);
   }
 }
 
-async function reconcileAll(deps: RestDeps): Promise<void> {
-  const all = bootstrapFlowControlObjects(formatTime(deps.clock.now()));
-  for (const plural of ['prioritylevelconfigurations', 'flowschemas']) {
-    const resource = deps.resources.find(flowControlGroup, 'v1', plural);
-    if (resource === undefined) continue;
-    const cache = cacheOf(deps, resource);
-    await cache.ready({ type: 'fresh' });
+async function reconcileAll(api: ControllerApi): Promise<void> {
+  const defaults = bootstrapFlowControlObjects(formatTime(api.clock.now()));
+  for (const kind of ['PriorityLevelConfiguration', 'FlowSchema'] as const) {
+    const resource = resourceFor(api, kind);
     const desired = new Map(
-      all
-        .filter(({ kind }) => kind === resource.kind)
+      defaults
+        .filter((object) => object.kind === kind)
         .map((object) => [object.metadata.name ?? '', object]),
     );
-    for (const entry of cache.all()) {
+    for (const entry of await api.lister(resource).list()) {
       await yieldBeforeItem(entry.sizeBytes);
-      await reconcile(deps, resource, entry.read(), desired.get(entry.name));
+      await reconcile(api, resource, entry.read(), desired.get(entry.name));
       desired.delete(entry.name);
     }
-    if (desired.size > 0) await seed(deps, [...desired.values()]);
+    if (desired.size > 0) await api.storage.seedMissing([...desired.values()]);
   }
 }
 
 async function reconcile(
-  deps: RestDeps,
+  api: ControllerApi,
   resource: Resource,
   found: KubeObject,
   desired: KubeObject | undefined,
 ): Promise<void> {
-  const client = loopbackClient(deps, manager);
+  const client = loopbackClient(api, manager);
   const { name = '', uid = '', resourceVersion } = found.metadata;
   const annotatedAutoUpdate = parseAutoUpdate(found);
   if (desired === undefined) {

@@ -4,17 +4,17 @@
 import { ApiError, staleObject, type QualifiedResource } from '../../apimachinery/api-error.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
-import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import type { Codec } from '../../storage/codec.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../../storage/keys.js';
 import { sleep } from '../../../runtime/clock.js';
-import { prefixEnd, StoreError, type KeyValue } from '../../../store/index.js';
+import { prefixEnd, StoreError } from '../../../store/index.js';
 import type { ControllerContext } from './types.js';
 import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import type { ControllerApi } from './controller-api.js';
+import { keyFor } from './reconcile/objects.js';
 
 export interface RemainingObject {
   readonly resource: QualifiedResource;
@@ -30,16 +30,15 @@ const pageSize = 5_000;
 const maxErrorsPerResource = 100;
 
 export async function bulkDelete(
-  deps: RestDeps,
+  api: ControllerApi,
   client: LocalClient,
-  kinds: readonly Resource[],
+  resources: readonly Resource[],
   namespace?: string,
 ): Promise<RemainingObject[]> {
   const remaining: RemainingObject[] = [];
   const errorCounts = new Map<Resource, number>();
-  await inParallel(listObjectRefs(deps, kinds, namespace), async (ref) => {
-    const path = pathOf(ref.resource, ref.namespace, ref.name);
-    const entry = cacheOf(deps, ref.resource).at(path);
+  await inParallel(listObjectRefs(api, resources, namespace), async (ref) => {
+    const entry = api.lister(ref.resource).getCached(keyFor(ref.namespace, ref.name));
     await yieldBeforeItem(entry?.sizeBytes);
     const { resource } = ref;
     const finalizers = terminatingFinalizers(entry);
@@ -48,7 +47,7 @@ export async function bulkDelete(
       return;
     }
     if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
-    const survivor = await deleteOne(deps, client, ref);
+    const survivor = await deleteOne(api, client, ref);
     if (survivor === undefined) return;
     remaining.push(survivor);
     if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
@@ -102,7 +101,7 @@ const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
 
 /** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(
-  deps: RestDeps,
+  api: ControllerApi,
   client: LocalClient,
   ref: ObjectRef,
 ): Promise<RemainingObject | undefined> {
@@ -116,7 +115,7 @@ async function deleteOne(
       return { resource, finalizers: [], deletionError: error };
     if (code === 404) return undefined;
     // An undecodable value has no finalizers, and its key would block the namespace forever.
-    if (code === 500 && (await removeUnreadable(deps, ref))) return undefined;
+    if (code === 500 && (await removeUndecodable(api, ref))) return undefined;
     if (error instanceof ApiError && !affectsAllDeletions(error))
       return { resource, finalizers: [], deletionError: error };
     throw error;
@@ -137,15 +136,15 @@ const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
  * Deletes an undecodable value directly from the store. Returns false if it decodes, is absent or
  * was just rewritten.
  */
-async function removeUnreadable(
-  deps: RestDeps,
+async function removeUndecodable(
+  api: ControllerApi,
   { resource, namespace, name }: ObjectRef,
 ): Promise<boolean> {
-  const key = encodeKey(deps.layout.key(resource, namespace, name));
-  const [found] = (await mapStoreErrors(deps.store.range({ key }))).kvs;
-  if (found === undefined || isDecodable(cacheOf(deps, resource).kind.codec, found)) return false;
+  const key = encodeKey(api.storage.layout.key(resource, namespace, name));
+  const [found] = (await mapStoreErrors(api.storage.store.range({ key }))).kvs;
+  if (found === undefined || api.storage.isDecodable(resource, found)) return false;
   const { succeeded } = await mapStoreErrors(
-    deps.store.txn({
+    api.storage.store.txn({
       compare: [{ key, target: 'mod', result: 'equal', number: found.modRevision }],
       success: [{ type: 'delete', key }],
       failure: [],
@@ -154,36 +153,27 @@ async function removeUnreadable(
   return succeeded;
 }
 
-function isDecodable(codec: Codec, { value, modRevision }: KeyValue): boolean {
-  try {
-    codec.decode(value, modRevision);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 async function* listObjectRefs(
-  deps: RestDeps,
-  kinds: readonly Resource[],
+  api: ControllerApi,
+  resources: readonly Resource[],
   namespace: string | undefined,
 ): AsyncGenerator<ObjectRef> {
   // Most resources have no objects here, so all first pages are fetched concurrently.
-  const first = await Promise.all(
-    kinds.map((resource) => {
-      const prefix = deps.layout.prefix(resource, namespace);
-      return fetchKeyPage(deps, prefix, prefix);
+  const firstPages = await Promise.all(
+    resources.map((resource) => {
+      const prefix = api.storage.layout.prefix(resource, namespace);
+      return fetchKeyPage(api, prefix, prefix);
     }),
   );
-  for (const [index, resource] of kinds.entries()) {
-    const prefix = deps.layout.prefix(resource);
-    for (let page = first[index]; page !== undefined;) {
+  for (const [index, resource] of resources.entries()) {
+    const prefix = api.storage.layout.prefix(resource);
+    for (let page = firstPages[index]; page !== undefined;) {
       for (const key of page.keys) yield refAt(resource, key.slice(prefix.length));
       const { next } = page;
       page =
         next === undefined
           ? undefined
-          : await fetchKeyPage(deps, deps.layout.prefix(resource, namespace), next);
+          : await fetchKeyPage(api, api.storage.layout.prefix(resource, namespace), next);
     }
   }
 }
@@ -194,10 +184,10 @@ interface Page {
   readonly next: string | undefined;
 }
 
-async function fetchKeyPage(deps: RestDeps, prefix: string, from: string): Promise<Page> {
+async function fetchKeyPage(api: ControllerApi, prefix: string, from: string): Promise<Page> {
   const end = prefixEnd(encodeKey(prefix));
   const query = { key: encodeKey(from), end, keysOnly: true, limit: pageSize };
-  const { kvs, more } = await mapStoreErrors(deps.store.range(query));
+  const { kvs, more } = await mapStoreErrors(api.storage.store.range(query));
   const keys = kvs.map(({ key }) => decodeKey(key));
   return { keys, next: more ? `${keys.at(-1) ?? from}\0` : undefined };
 }

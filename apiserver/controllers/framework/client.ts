@@ -5,24 +5,23 @@ import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js
 import type { ChangeOptions, LocalClient } from '../../apimachinery/local-client-types.js';
 import { apiServer, authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { Resource } from '../../kinds/resource.js';
-import { localClient } from '../../rest/local-client.js';
-import type { RestRequest } from '../../rest/rest-request.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
 import {
   requireUnchanged,
   type Condition,
   type WritePrecondition,
 } from '../../storage/preconditions.js';
+import type { ClientOptions, ControllerApi } from './controller-api.js';
+import type { Identity } from './reconcile/reconciler.js';
 
 /**
  * Returns a client for a kube-controller-manager controller. It authenticates as the ServiceAccount
  * to which the default RBAC roles are bound.
  */
 export const controllerClient = (
-  deps: RestDeps,
+  api: ControllerApi,
   name: string,
-  preconditions?: RestRequest['preconditions'],
-): LocalClient => localClient(deps, controllerUser(name), { manager: name, preconditions });
+  preconditions?: ClientOptions['preconditions'],
+): LocalClient => api.client(controllerUser(name), { fieldManager: name, preconditions });
 
 export const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
@@ -33,10 +32,24 @@ export const controllerUser = (name: string): UserInfo => ({
 
 /** Returns a client with the API server's own identity, for its built-in controllers. */
 export const loopbackClient = (
-  deps: RestDeps,
+  api: ControllerApi,
   name: string,
-  preconditions?: RestRequest['preconditions'],
-): LocalClient => localClient(deps, apiServer, { manager: name, preconditions });
+  preconditions?: ClientOptions['preconditions'],
+): LocalClient => api.client(apiServer, { fieldManager: name, preconditions });
+
+/** Returns the identity of a reconciler whose field manager and Event source are `name`. */
+export const identityFor = (user: UserInfo, name: string): Identity => ({
+  user,
+  fieldManager: name,
+  source: { component: name },
+});
+
+/** The reconciler's counterpart of `controllerClient`. */
+export const controllerIdentity = (name: string): Identity =>
+  identityFor(controllerUser(name), name);
+
+/** The reconciler's counterpart of `loopbackClient`. */
+export const loopbackIdentity = (name: string): Identity => identityFor(apiServer, name);
 
 /** Identifies one object for a controller and its client. */
 export interface ObjectRef {
@@ -98,16 +111,16 @@ export async function updateIfUnchanged(
 export const isWebhookDenial = ({ message }: ApiError): boolean =>
   message.startsWith('admission webhook ');
 
-/**
- * Returns undefined instead of throwing on 404 NotFound or 409 Conflict, which mean that the object
- * was deleted, changed or replaced. Webhook denials are still thrown.
- */
-export async function ignoreNotFoundOrConflict<T>(call: Promise<T>): Promise<T | undefined> {
+/** Returns true if the object was deleted, changed or replaced since the caller read it. */
+export const isNotFoundOrConflict = (error: ApiError): boolean =>
+  (error.code === 404 || error.code === 409) && !isWebhookDenial(error);
+
+/** Returns undefined instead of throwing an error for which `isNotFoundOrConflict` holds. */
+export async function ignoreNotFoundOrConflict<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    return await call;
+    return await request;
   } catch (error) {
-    const isStale = error instanceof ApiError && (error.code === 404 || error.code === 409);
-    if (isStale && !isWebhookDenial(error)) return undefined;
+    if (error instanceof ApiError && isNotFoundOrConflict(error)) return undefined;
     throw error;
   }
 }

@@ -4,8 +4,7 @@
 import { setMaxListeners } from 'node:events';
 import { leaderTermKey, StoreError, type MemberApi, type Txn } from '../../../store/index.js';
 import type { Clock } from '../../../runtime/clock.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
-import { FencedStore, type Fence } from '../../storage/fence.js';
+import type { Fence } from '../../storage/fence.js';
 
 export interface Leadership {
   readonly isLeader: boolean;
@@ -16,16 +15,6 @@ export interface Leadership {
   onChange(listener: () => void): () => void;
   /** Returns the fence of the current term. Call it only while `isLeader` is true. */
   fence(): Fence;
-}
-
-/** Returns dependencies whose writes can be applied only in the current term of `leadership`. */
-export function fenceToCurrentTerm(deps: RestDeps, leadership: Leadership): RestDeps {
-  const fence = leadership.fence();
-  return {
-    ...deps,
-    store: new FencedStore(deps.store, fence),
-    objects: deps.objects.fencedBy(fence),
-  };
 }
 
 /** The leadership of a standalone server. */

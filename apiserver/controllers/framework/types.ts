@@ -2,9 +2,9 @@
 import type { ServerAddress } from '../../bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { CsrSigner } from '../../pki/pki.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { AggregatedApis } from './aggregated-apis.js';
+import type { ControllerApi } from './controller-api.js';
 
 export interface Controller {
   /** The name used in --controllers. */
@@ -24,7 +24,7 @@ export interface Controller {
 }
 
 export interface ControllerContext extends ControllerSettings {
-  readonly deps: RestDeps;
+  readonly api: ControllerApi;
   readonly clock: Clock;
   /** Aborts when the server stops or loses leadership. */
   readonly signal: AbortSignal;
@@ -39,7 +39,7 @@ export interface ControllerSettings {
   /** How long an Event is kept after its last write. 0 keeps Events forever. */
   readonly eventTtlMs?: number | undefined;
   /** Issues certificates for the built-in CSR signers. */
-  readonly signRequested?: CsrSigner | undefined;
+  readonly csrSigner?: CsrSigner | undefined;
   /** The endpoint of the `kubernetes` Service. */
   readonly address?: ServerAddress | undefined;
   /** The CA that verifies the server's certificate. If undefined, it is not published. */

@@ -14,7 +14,7 @@ const defaultConcurrency = 8;
 interface QueueContext extends Pick<ControllerContext, 'signal' | 'report'> {
   readonly clock: Pick<ControllerContext['clock'], 'after'>;
   /** Called whenever the last key has been processed. Retries may still be scheduled. */
-  readonly onIdle?: () => void;
+  readonly onIdle?: (() => void) | undefined;
   /** Waiting keys with a higher priority are processed first. Default: 0. */
   readonly priority?: (key: string) => number;
 }

@@ -5,9 +5,8 @@
 import type { KubeObject, ObjectMeta, OwnerReference } from '../../apimachinery/kube-object.js';
 import { parseApiVersion } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
-import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer, type InformerEvent } from '../../storage/informer.js';
+import type { InformerEvent } from '../../storage/informer.js';
 import { startAggregatedInformers } from './aggregated-informers.js';
 import { DependentClient, isAggregated } from './dependent-client.js';
 import {
@@ -32,6 +31,8 @@ import { WorkQueue } from '../framework/work-queue.js';
 import { inParallel, defaultConcurrency } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import { copyString } from '../../apimachinery/json/util.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { keyFor } from '../framework/reconcile/objects.js';
 
 const controllerName = 'generic-garbage-collector';
 
@@ -40,7 +41,7 @@ export const startGarbageCollector = (context: ControllerContext): Promise<void>
 
 class GarbageCollector {
   private readonly context: ControllerContext;
-  private readonly deps: RestDeps;
+  private readonly api: ControllerApi;
   private readonly client: DependentClient;
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
@@ -56,11 +57,11 @@ class GarbageCollector {
   private generation = 0;
 
   constructor(context: ControllerContext) {
-    const { deps, aggregatedApis, signal } = context;
+    const { api, aggregatedApis, signal } = context;
     this.context = context;
-    this.deps = deps;
+    this.api = api;
     this.client = new DependentClient(
-      controllerClient(deps, controllerName),
+      controllerClient(api, controllerName),
       aggregatedApis?.client(controllerUser(controllerName), signal),
     );
     this.queue = new WorkQueue((item) => this.reconcile(item), context, defaultConcurrency);
@@ -105,10 +106,10 @@ class GarbageCollector {
 
   /** Starts watching resources that are not watched yet. CRDs add resources at run time. */
   private async watchNewResources(): Promise<void> {
-    const { resources, layout } = this.deps;
+    const { resources, storage } = this.api;
     this.generation = resources.generation;
     for (const resource of resources.all()) {
-      const path = layout.path(resource);
+      const path = storage.layout.path(resource);
       if (!isDeletable(resource) || this.watchedPaths.has(path)) continue;
       if (this.context.signal.aborted) return;
       this.watchedPaths.add(path);
@@ -118,17 +119,17 @@ class GarbageCollector {
 
   /** Watches by storage path, because the resource that serves it may be replaced or removed. */
   private async watchPath(path: string): Promise<void> {
-    const { resources, layout } = this.deps;
+    const { resources, storage } = this.api;
     let served: Resource | undefined;
-    const { synced, ended } = startInformer({
-      ...this.context,
-      cache: () => {
-        const now = resources
-          .all()
-          .find((candidate) => isDeletable(candidate) && layout.path(candidate) === path);
-        served = now ?? served;
-        return now && cacheOf(this.deps, now);
-      },
+    const find = (): Resource | undefined => {
+      const current = resources
+        .all()
+        .find((resource) => isDeletable(resource) && storage.layout.path(resource) === path);
+      served = current ?? served;
+      return current;
+    };
+    const { synced, ended } = this.api.watchResource(find, {
+      signal: this.context.signal,
       onChange: (change) => {
         if (served !== undefined) this.onChange(served, change);
       },
@@ -138,7 +139,7 @@ class GarbageCollector {
   }
 
   private onChange(resource: Resource, { before, after }: InformerEvent): void {
-    if (this.deps.resources.generation !== this.generation) void this.watchNewResources();
+    if (this.api.resources.generation !== this.generation) void this.watchNewResources();
     if (after !== undefined) {
       this.onUpsert(resource, after, before);
       return;
@@ -361,13 +362,13 @@ class GarbageCollector {
   private cached(item: Dependent): StoredEntry | undefined {
     if (isAggregated(item)) return undefined;
     const { resource, namespace, name } = item;
-    return cacheOf(this.deps, resource).at(pathOf(resource, namespace, name));
+    return this.api.lister(resource).getCached(keyFor(namespace, name));
   }
 
   private toItem(resource: Resource, entry: StoredEntry): Dependent {
     const { namespace, name, path } = entry;
     return {
-      id: `${this.deps.layout.path(resource)}/${path}`,
+      id: `${this.api.storage.layout.path(resource)}/${path}`,
       ...objectRef(resource, namespace, name),
     };
   }
@@ -382,16 +383,16 @@ class GarbageCollector {
       this.context.aggregatedApis
         ?.resources()
         .find((each) => each.kind === kind && each.group === group && each.version === version) ??
-      this.deps.resources.findKind(group, version, kind);
+      this.api.resources.findKind(group, version, kind);
     // The existence of a kind without `get`, such as TokenReview, cannot be checked.
     if (resource?.verbs.includes('get') !== true) return undefined;
     const isNamespaced = resource.scope === 'Namespaced';
     if (isNamespaced && namespace === undefined) return undefined;
     const ownerNamespace = isNamespaced ? namespace : undefined;
     if ('isAggregated' in resource) return aggregatedItem(resource, ownerNamespace, name);
-    const path = pathOf(resource, ownerNamespace, name);
+    const path = keyFor(ownerNamespace, name);
     return {
-      id: `${this.deps.layout.path(resource)}/${path}`,
+      id: `${this.api.storage.layout.path(resource)}/${path}`,
       ...objectRef(resource, ownerNamespace, name),
     };
   }

@@ -1,7 +1,7 @@
 // Helpers for ownerReferences and the garbage collector's finalizers.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import type { Propagation } from '../../rest/delete-options.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
+import type { DeleteOptions } from '../../apimachinery/local-client-types.js';
 
 /** The finalizers for the Orphan and Foreground propagation policies. */
 export const orphanFinalizer = 'orphan';
@@ -27,7 +27,9 @@ export const isInForegroundDeletion = ({ metadata }: KubeObject): boolean =>
   metadata.deletionTimestamp !== undefined &&
   (metadata.finalizers ?? []).includes(foregroundFinalizer);
 
-export function propagationPolicyOf({ metadata }: KubeObject): Propagation {
+export function propagationPolicyOf({
+  metadata,
+}: KubeObject): NonNullable<DeleteOptions['propagationPolicy']> {
   const { finalizers = [] } = metadata;
   if (finalizers.includes(orphanFinalizer)) return 'Orphan';
   return finalizers.includes(foregroundFinalizer) ? 'Foreground' : 'Background';

@@ -1,75 +1,48 @@
-// A generic controller that maintains one object with a fixed name in every namespace. It
-// reconciles whenever a namespace or that object changes.
-import { ApiError } from '../../apimachinery/api-error.js';
-import type { LocalClient, ObjectLike } from '../../apimachinery/local-client-types.js';
-import { cacheOf } from '../../rest/rest-deps.js';
-import type { StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer } from '../../storage/informer.js';
+// Starts a reconciler that maintains one object with a fixed name in every namespace. It reconciles
+// whenever a namespace or that object changes.
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { namespaceOf, type StoredEntry } from '../../storage/cache/entry.js';
+import type { InformerEvent } from '../../storage/informer.js';
+import {
+  readListed,
+  startReconciler,
+  type Listed,
+  type ListerReconciler,
+} from '../framework/reconcile/start-reconciler.js';
+import { create, type Write } from '../framework/reconcile/writes.js';
 import type { ControllerContext } from '../framework/types.js';
-import { ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../framework/work-queue.js';
+import { anyVersion } from '../framework/controller-api.js';
 
-export interface PerNamespaceObject {
-  /** The object's resource, in core/v1. */
-  readonly plural: string;
+export interface PerNamespaceObject extends Pick<
+  ListerReconciler,
+  'kind' | 'identity' | 'subscribe'
+> {
   readonly name: string;
-  /** Creates the object if `found` is undefined, and otherwise corrects it. */
-  readonly reconcile: (namespace: string, found: StoredEntry | undefined) => Promise<unknown>;
+  /** Limits the object to one namespace. */
+  readonly onlyIn?: string;
+  /** Returns the object to create if it is missing. */
+  readonly build: (namespace: string) => KubeObject;
+  /** Returns the write that corrects an existing object, if it needs one. */
+  readonly correct?: (found: Listed) => Promise<Write | undefined> | Write | undefined;
 }
 
-/**
- * Starts the controller and resolves once its informers have synced. The returned function requeues
- * every namespace.
- */
-export async function ensurePerNamespace(
+export function ensurePerNamespace(
   context: ControllerContext,
-  { plural, name, reconcile }: PerNamespaceObject,
-): Promise<() => void> {
-  const { deps } = context;
-  const namespaces = deps.resources.find('', 'v1', 'namespaces');
-  const resource = deps.resources.find('', 'v1', plural);
-  if (namespaces === undefined || resource === undefined) return () => undefined;
-  const reconcileNamespace = async (namespace: string): Promise<void> => {
-    const namespaceEntry = await cacheOf(deps, namespaces).get(namespace, { type: 'any' });
-    if (namespaceEntry === undefined || namespaceEntry.fields['status.phase'] === 'Terminating')
-      return;
-    const found = await cacheOf(deps, resource).get(`${namespace}/${name}`, { type: 'any' });
-    await reconcile(namespace, found);
-  };
-  const queue = new WorkQueue(reconcileNamespace, context);
-  const namespaceInformer = startInformer({
-    ...context,
-    cache: () => cacheOf(deps, namespaces),
-    onChange: ({ path, after }) => {
-      if (after !== undefined) queue.add(path, path);
-    },
-  });
+  { kind, name, onlyIn, build, correct, ...options }: PerNamespaceObject,
+): Promise<void> {
   const suffix = `/${name}`;
-  const objectInformer = startInformer({
-    ...context,
-    cache: () => cacheOf(deps, resource),
-    onChange: ({ path }) => {
-      if (!path.endsWith(suffix)) return;
-      const namespace = path.slice(0, -suffix.length);
-      queue.add(namespace, namespace);
+  const isActive = (entry: StoredEntry): boolean => entry.fields['status.phase'] !== 'Terminating';
+  return startReconciler(context, {
+    ...options,
+    kind: 'Namespace',
+    concurrency: 8,
+    filter: (entry) => (onlyIn === undefined || entry.name === onlyIn) && isActive(entry),
+    watches: {
+      [kind]: ({ path }: InformerEvent) => (path.endsWith(suffix) ? [namespaceOf(path)] : []),
+    },
+    reconcile: async ({ metadata: { name: namespace } }, { cluster }) => {
+      const found = await cluster(kind).get(namespace + suffix, anyVersion);
+      return { writes: [found ? await correct?.(readListed(found)) : create(build(namespace))] };
     },
   });
-  await Promise.all([namespaceInformer.synced, objectInformer.synced]);
-  return () => {
-    for (const { name: namespace } of cacheOf(deps, namespaces).all())
-      queue.add(namespace, namespace);
-  };
 }
-
-/** Creates an object, ignoring the errors for an existing object and a terminating namespace. */
-export async function createIfMissing(client: LocalClient, object: ObjectLike): Promise<void> {
-  try {
-    await ignoreNotFoundOrConflict(client.create(object));
-  } catch (error) {
-    if (!isTerminating(error)) throw error;
-  }
-}
-
-const isTerminating = (error: unknown): boolean =>
-  error instanceof ApiError &&
-  error.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating') === true;

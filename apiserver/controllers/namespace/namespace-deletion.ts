@@ -4,10 +4,7 @@ import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachine
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import { namespaceFinalizers } from '../../rest/update-pipeline.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer } from '../../storage/informer.js';
 import { sleep } from '../../../runtime/clock.js';
 import { deleteAggregatedContent } from './aggregated-content.js';
 import { stopOnAbort } from '../framework/leader-election.js';
@@ -31,6 +28,9 @@ import {
   objectRef,
 } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { resourceFor } from '../framework/listed-kinds.js';
+import { getStrings } from '../../kinds/validation/field-accessors.js';
 
 const finalizer = 'kubernetes';
 const user = 'namespace-controller';
@@ -41,7 +41,7 @@ export const startNamespaceDeletion = (context: ControllerContext): Promise<void
 
 class NamespaceDeletionController {
   private readonly context: ControllerContext;
-  private readonly deps: RestDeps;
+  private readonly api: ControllerApi;
   private readonly queue: WorkQueue<string>;
   private readonly terminating = new Set<string>();
   /** The namespaces for which another pass is scheduled. */
@@ -50,18 +50,16 @@ class NamespaceDeletionController {
   private readonly namespaces: Resource;
 
   constructor(context: ControllerContext) {
-    const { deps } = context;
+    const { api } = context;
     this.context = context;
-    this.deps = deps;
-    this.client = controllerClient(deps, user);
+    this.api = api;
+    this.client = controllerClient(api, user);
     this.queue = new WorkQueue((name) => this.reconcile(name), context);
-    const namespaces = deps.resources.find('', 'v1', 'namespaces');
-    if (namespaces === undefined) throw new Error('namespaces are not served');
-    this.namespaces = namespaces;
+    this.namespaces = resourceFor(api, 'Namespace');
   }
 
   async start(): Promise<void> {
-    const unobserve = this.deps.caches.observe((_kind, path) => {
+    const unobserve = this.api.observeKeys((_kind, path) => {
       if (this.terminating.size === 0) return;
       const slash = path.indexOf('/');
       const namespace = path.slice(0, slash);
@@ -72,9 +70,8 @@ class NamespaceDeletionController {
       for (const name of this.terminating) this.queue.add(name, name);
     });
     if (unsubscribe) stopOnAbort(this.context.signal, unsubscribe);
-    await startInformer({
-      ...this.context,
-      cache: () => cacheOf(this.deps, this.namespaces),
+    await this.api.lister(this.namespaces).watch({
+      signal: this.context.signal,
       onChange: ({ path, after }) => {
         if (after === undefined) this.terminating.delete(path);
         else this.onNamespaceChange(after);
@@ -93,15 +90,15 @@ class NamespaceDeletionController {
   }
 
   private async reconcile(name: string): Promise<void> {
-    const { deps } = this;
-    const entry = await cacheOf(deps, this.namespaces).get(name, { type: 'fresh' });
+    const { api } = this;
+    const entry = await api.lister(this.namespaces).get(name);
     if (entry === undefined || !needsFinalizing(entry.parse())) return;
     // A backend that does not answer may still hold objects of this namespace.
     const unavailable = this.context.aggregatedApis?.unavailable() ?? [];
     const remaining = await this.deleteContent(entry, unavailable);
     const reportedVersion = await this.updateConditions(entry, remaining, unavailable);
     if (remaining.length === 0 && unavailable.length === 0) {
-      if (reportedVersion !== undefined) await this.release(name, reportedVersion);
+      if (reportedVersion !== undefined) await this.removeFinalizer(name, reportedVersion);
       return;
     }
     await delayNextPass(remaining, this.context);
@@ -116,17 +113,17 @@ class NamespaceDeletionController {
     entry: StoredEntry,
     unavailable: readonly string[],
   ): Promise<RemainingObject[]> {
-    const { deps } = this;
+    const { api } = this;
     const { name: namespace } = entry;
     const precondition = whileUnchanged(this.namespaces, namespace, entry);
-    const client = controllerClient(deps, user, () => [precondition]);
-    const kinds = await listNamespacedResources(deps);
+    const client = controllerClient(api, user, () => [precondition]);
+    const resources = await listNamespacedResources(api);
     const isPods = (resource: Resource): boolean =>
       resource.group === '' && resource.plural === 'pods';
-    const pods = await bulkDelete(deps, client, kinds.filter(isPods), namespace);
+    const pods = await bulkDelete(api, client, resources.filter(isPods), namespace);
     if (pods.some(({ deletionError }) => deletionError === undefined)) return pods;
-    const others = kinds.filter((resource) => !isPods(resource));
-    const local = await bulkDelete(deps, client, others, namespace);
+    const others = resources.filter((resource) => !isPods(resource));
+    const local = await bulkDelete(api, client, others, namespace);
     return [...pods, ...local, ...(await this.deleteAggregated(namespace, unavailable))];
   }
 
@@ -168,7 +165,7 @@ class NamespaceDeletionController {
       const conditions = deletionConditions(
         remaining,
         unavailable,
-        formatTime(this.deps.clock.now()),
+        formatTime(this.api.clock.now()),
       );
       const merged = mergeConditions(old, conditions);
       if (merged === undefined) return false;
@@ -178,12 +175,12 @@ class NamespaceDeletionController {
     return this.change(name, String(revision), updateConditions, 'status');
   }
 
-  private async release(name: string, resourceVersion: string): Promise<void> {
+  private async removeFinalizer(name: string, resourceVersion: string): Promise<void> {
     const removeFinalizer = (object: KubeObject): boolean => {
       const spec = isJsonObject(object['spec']) ? object['spec'] : {};
       const otherFinalizers = namespaceFinalizers(object).filter((other) => other !== finalizer);
-      // Safe because the finalizers were validated when the namespace was stored.
-      object['spec'] = { ...spec, finalizers: otherFinalizers as string[] };
+
+      object['spec'] = { ...spec, finalizers: otherFinalizers };
       return true;
     };
     await this.change(name, resourceVersion, removeFinalizer, 'finalize');
@@ -199,6 +196,9 @@ class NamespaceDeletionController {
     return updateIfUnchanged(this.client, ref, resourceVersion, change, { subresource });
   }
 }
+
+const namespaceFinalizers = (namespace: KubeObject): readonly string[] =>
+  getStrings(namespace, 'spec', 'finalizers');
 
 /** Returns true if the namespace is being deleted and still has this controller's finalizer. */
 const needsFinalizing = (namespace: KubeObject): boolean =>
@@ -232,12 +232,12 @@ function mergeConditions(
  */
 const errorUpdateIntervalMs = 30_000;
 
-function isEquivalent(before: JsonObject, now: JsonObject): boolean {
-  if (before['status'] !== now['status']) return false;
-  if (before['message'] === now['message']) return true;
+function isEquivalent(before: JsonObject, after: JsonObject): boolean {
+  if (before['status'] !== after['status']) return false;
+  if (before['message'] === after['message']) return true;
   return (
-    now['reason'] === contentDeletionFailedReason &&
-    timeOf(now) - timeOf(before) < errorUpdateIntervalMs
+    after['reason'] === contentDeletionFailedReason &&
+    timeOf(after) - timeOf(before) < errorUpdateIntervalMs
   );
 }
 

@@ -3,23 +3,22 @@
 import type { QualifiedResource } from '../../apimachinery/api-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { RemainingObject } from '../framework/bulk-delete.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { listerFor } from '../framework/listed-kinds.js';
 
 /** Returns the deletable namespaced resources, with one version of each. */
-export async function listNamespacedResources(deps: RestDeps): Promise<Resource[]> {
-  const { resources, layout } = deps;
+export async function listNamespacedResources(api: ControllerApi): Promise<Resource[]> {
   // Another server may already have served a new CRD and stored its objects, so sync CRDs first.
-  const crdResource = resources.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
-  if (crdResource !== undefined) await cacheOf(deps, crdResource).ready({ type: 'fresh' });
-  const kinds = new Map<string, Resource>();
-  for (const resource of resources.all()) {
+  await listerFor(api, 'CustomResourceDefinition').sync();
+  const byStoragePath = new Map<string, Resource>();
+  for (const resource of api.resources.all()) {
     if (resource.scope !== 'Namespaced' || resource.virtual || !resource.verbs.includes('delete'))
       continue;
-    const path = layout.path(resource);
-    if (!kinds.has(path)) kinds.set(path, resource);
+    const path = api.storage.layout.path(resource);
+    if (!byStoragePath.has(path)) byStoragePath.set(path, resource);
   }
-  return [...kinds.values()];
+  return [...byStoragePath.values()];
 }
 
 /** The condition reason when a deletion is rejected. */

@@ -3,41 +3,39 @@
 // root CA certificate publisher.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { controllerIdentity } from '../framework/client.js';
+import { update } from '../framework/reconcile/writes.js';
 import type { ControllerContext } from '../framework/types.js';
-import { controllerClient, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { stopOnAbort } from '../framework/leader-election.js';
-import { createIfMissing, ensurePerNamespace } from './ensure-per-namespace.js';
+import { ensurePerNamespace } from './ensure-per-namespace.js';
 
 const name = 'kube-root-ca.crt';
-const description = 'kubernetes.io/description';
-const purpose =
+const descriptionAnnotation = 'kubernetes.io/description';
+const description =
   'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.';
 
 export const buildRootCaConfigMap = (namespace: string, bundle: string): KubeObject => ({
   kind: 'ConfigMap',
   apiVersion: 'v1',
-  metadata: { name, namespace, annotations: { [description]: purpose } },
+  metadata: { name, namespace, annotations: { [descriptionAnnotation]: description } },
   data: { 'ca.crt': bundle },
 });
 
 export async function startRootCaPublisher(context: ControllerContext): Promise<void> {
-  const { deps, signal, rootCa } = context;
+  const { rootCa } = context;
   if (rootCa === undefined) return;
-  const client = controllerClient(deps, 'root-ca-cert-publisher');
-  const requeueAll = await ensurePerNamespace(context, {
-    plural: 'configmaps',
+  await ensurePerNamespace(context, {
+    kind: 'ConfigMap',
     name,
-    reconcile: async (namespace, found) => {
-      const desired = buildRootCaConfigMap(namespace, rootCa.bundle);
-      if (found === undefined) return createIfMissing(client, desired);
-      const map = found.read();
-      const isDescribed = (map.metadata.annotations?.[description] ?? '') !== '';
-      if (isDescribed && equalJson(map['data'] ?? null, desired['data'] ?? null)) return;
-      const annotations = { ...map.metadata.annotations, ...desired.metadata.annotations };
-      const updated = { ...map, metadata: { ...map.metadata, annotations }, data: desired['data'] };
-      // After a conflict, the other writer's change triggers another reconcile.
-      await ignoreNotFoundOrConflict(client.update(updated));
+    identity: controllerIdentity('root-ca-cert-publisher'),
+    subscribe: (enqueueAll) => rootCa.onChange(enqueueAll),
+    build: (namespace) => buildRootCaConfigMap(namespace, rootCa.bundle),
+    correct: (found) => {
+      const { metadata } = found;
+      const data = { 'ca.crt': rootCa.bundle };
+      const isDescribed = (metadata.annotations?.[descriptionAnnotation] ?? '') !== '';
+      if (isDescribed && equalJson(found['data'] ?? null, data)) return undefined;
+      const annotations = { ...metadata.annotations, [descriptionAnnotation]: description };
+      return update({ ...found, metadata: { ...metadata, annotations }, data });
     },
   });
-  stopOnAbort(signal, rootCa.onChange(requeueAll));
 }

@@ -9,10 +9,10 @@ import {
 } from '../../admission/plugins/resource-quota/evaluators.js';
 import { gracePeriodEndMs } from '../../admission/plugins/resource-quota/pod-usage.js';
 import { ObjectUsage, type Quota } from '../../admission/plugins/resource-quota/quota.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { listNamespacedResources } from '../namespace/remaining-content.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import { anyVersion, type ControllerApi } from '../framework/controller-api.js';
 
 export interface Usage {
   /** The usage of every resource that the quota limits. */
@@ -22,21 +22,19 @@ export interface Usage {
 }
 
 export async function computeNamespaceUsage(
-  deps: RestDeps,
+  api: ControllerApi,
   namespace: string,
   quota: Quota,
 ): Promise<Usage> {
   const used: UsageList = new Map(quota.specNames.map((name) => [name, countQuantity(0)]));
-  const nowMs = deps.clock.now();
+  const nowMs = api.clock.now();
   let untilMs = Infinity;
-  for (const resource of await listNamespacedResources(deps)) {
-    const measure = getQuotaEvaluator(resource);
-    if (measure === undefined || !quota.specNames.some(measure.tracks)) continue;
-    const cache = cacheOf(deps, resource);
-    await cache.ready({ type: 'any' });
-    for (const entry of cache.all(namespace)) {
-      await yieldBeforeItem(measure.changes ? entry.sizeBytes : 0);
-      const charge = objectUsage(entry, measure, quota, nowMs);
+  for (const resource of await listNamespacedResources(api)) {
+    const evaluator = getQuotaEvaluator(resource);
+    if (evaluator === undefined || !quota.specNames.some(evaluator.tracks)) continue;
+    for (const entry of await api.lister(resource).list(namespace, anyVersion)) {
+      await yieldBeforeItem(evaluator.changes ? entry.sizeBytes : 0);
+      const charge = objectUsage(entry, evaluator, quota, nowMs);
       if (charge.untilMs > nowMs) untilMs = Math.min(untilMs, charge.untilMs);
       for (const [name, quantity] of charge.used) {
         const sum = used.get(name);
@@ -55,7 +53,7 @@ const noUsage: Usage = { used: new Map(), untilMs: Infinity };
 
 function objectUsage(
   entry: StoredEntry,
-  measure: QuotaEvaluator,
+  evaluator: QuotaEvaluator,
   quota: Quota,
   nowMs: number,
 ): Usage {
@@ -65,7 +63,7 @@ function objectUsage(
   const object = tryDecode(entry);
   if (object === undefined) return noUsage;
   const untilMs = gracePeriodEndMs(object);
-  const usage = { used: new ObjectUsage(measure, object, nowMs).forQuota(quota), untilMs };
+  const usage = { used: new ObjectUsage(evaluator, object, nowMs).forQuota(quota), untilMs };
   if (isUnscoped && untilMs === Infinity) usageCache.set(entry, usage);
   return usage;
 }

@@ -6,12 +6,9 @@ import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import type { Resource } from '../../kinds/resource.js';
 import { getObject } from '../../kinds/validation/field-accessors.js';
-import { quotaLockKey } from '../../admission/plugins/resource-quota/usage-tracker.js';
 import type { UsageList } from '../../admission/plugins/resource-quota/evaluators.js';
 import { getQuota, type Quota } from '../../admission/plugins/resource-quota/quota.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { namespaceOf, type StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
 import {
   controllerClient,
@@ -22,14 +19,13 @@ import {
 import { stopOnAbort } from '../framework/leader-election.js';
 import { WorkQueue } from '../framework/work-queue.js';
 import { computeNamespaceUsage } from './namespace-usage.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { resourceFor } from '../framework/listed-kinds.js';
 
 export const quotaControllerName = 'resourcequota-controller';
 
-export async function startResourceQuotas(context: ControllerContext): Promise<void> {
-  const { deps } = context;
-  const quotas = deps.resources.find('', 'v1', 'resourcequotas');
-  if (quotas !== undefined) await new QuotaController(context, quotas).start();
-}
+export const startResourceQuotas = (context: ControllerContext): Promise<void> =>
+  new QuotaController(context).start();
 
 /** The minimum delay between a change and the recount. */
 const minRecountDelayMs = 1_000;
@@ -40,7 +36,7 @@ const maxAttempts = 5;
 
 class QuotaController {
   private readonly context: ControllerContext;
-  private readonly deps: RestDeps;
+  private readonly api: ControllerApi;
   private readonly quotas: Resource;
   private readonly client: LocalClient;
   private readonly queue: WorkQueue<string>;
@@ -52,17 +48,17 @@ class QuotaController {
   >();
   private lastCountDurationMs = 0;
 
-  constructor(context: ControllerContext, quotas: Resource) {
+  constructor(context: ControllerContext) {
     this.context = context;
-    this.deps = context.deps;
-    this.quotas = quotas;
-    this.client = controllerClient(context.deps, quotaControllerName);
+    this.api = context.api;
+    this.quotas = resourceFor(context.api, 'ResourceQuota');
+    this.client = controllerClient(context.api, quotaControllerName);
     this.queue = new WorkQueue((path) => this.reconcile(path), context, 1);
   }
 
   async start(): Promise<void> {
     const { signal } = this.context;
-    const unobserve = this.deps.caches.observe((_kind, path) => {
+    const unobserve = this.api.observeKeys((_kind, path) => {
       if (this.paths.size === 0) return;
       const namespace = namespaceOf(path);
       if (this.paths.has(namespace)) this.scheduleRecount(namespace, this.recountDelayMs);
@@ -71,9 +67,8 @@ class QuotaController {
       unobserve();
       for (const { cancel } of this.scheduledRecounts.values()) cancel();
     });
-    await startInformer({
-      ...this.context,
-      cache: () => cacheOf(this.deps, this.quotas),
+    await this.api.lister(this.quotas).watch({
+      signal: this.context.signal,
       onChange: ({ path, before, after }) => {
         this.trackQuota(path, after);
         if (after !== undefined && (before === undefined || !getQuota(after).isCounted))
@@ -114,13 +109,15 @@ class QuotaController {
    */
   private async reconcile(path: string): Promise<void> {
     if (await this.count(path)) return;
-    const lockKey = quotaLockKey(this.deps, this.quotas, namespaceOf(path)) ?? path;
     // The lock blocks writers on this server, but not those on other servers.
-    const isCounted = await this.deps.objects.withLock(async (lock) => {
-      await lock.acquire(lockKey);
-      for (let tries = 0; tries < maxAttempts; tries++) if (await this.count(path)) return true;
-      return false;
-    });
+    const isCounted = await this.api.storage.withQuotaLock(
+      this.quotas,
+      namespaceOf(path),
+      async () => {
+        for (let tries = 0; tries < maxAttempts; tries++) if (await this.count(path)) return true;
+        return false;
+      },
+    );
     if (!isCounted) await this.enforce(path);
   }
 
@@ -131,11 +128,11 @@ class QuotaController {
   private async count(path: string): Promise<boolean> {
     const { clock } = this.context;
     const namespace = namespaceOf(path);
-    const entry = await cacheOf(this.deps, this.quotas).get(path, { type: 'fresh' });
+    const entry = await this.api.lister(this.quotas).get(path);
     if (entry === undefined) return true;
     const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs } = await computeNamespaceUsage(this.deps, namespace, quota);
+    const { used, untilMs } = await computeNamespaceUsage(this.api, namespace, quota);
     this.lastCountDurationMs = clock.now() - fromMs;
     if (untilMs < Infinity) this.scheduleRecount(namespace, untilMs - fromMs + 1);
     if (quota.isCounted && isUsageUnchanged(quota, used)) return true;
@@ -151,7 +148,7 @@ class QuotaController {
    */
   private async enforce(path: string): Promise<void> {
     const ref = objectRef(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
-    const status = loopbackClient(this.deps, quotaControllerName).subresource(ref, 'status');
+    const status = loopbackClient(this.api, quotaControllerName).subresource(ref, 'status');
     const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
     await ignoreNotFoundOrConflict(status.patch(limits, { type: 'json' }));
   }

@@ -1,9 +1,9 @@
 // Creates the `default` ServiceAccount in each namespace. Pods use it unless they name another.
 // Equivalent to kube-controller-manager's serviceaccount-controller.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { controllerIdentity } from '../framework/client.js';
 import type { ControllerContext } from '../framework/types.js';
-import { controllerClient } from '../framework/client.js';
-import { createIfMissing, ensurePerNamespace } from '../namespace/ensure-per-namespace.js';
+import { ensurePerNamespace } from '../namespace/ensure-per-namespace.js';
 
 const name = 'default';
 
@@ -13,13 +13,10 @@ export const defaultServiceAccount = (namespace: string): KubeObject => ({
   metadata: { name, namespace },
 });
 
-export async function startDefaultServiceAccounts(context: ControllerContext): Promise<void> {
-  const client = controllerClient(context.deps, 'service-account-controller');
-  await ensurePerNamespace(context, {
-    plural: 'serviceaccounts',
+export const startDefaultServiceAccounts = (context: ControllerContext): Promise<void> =>
+  ensurePerNamespace(context, {
+    kind: 'ServiceAccount',
     name,
-    reconcile: async (namespace, found) => {
-      if (found === undefined) await createIfMissing(client, defaultServiceAccount(namespace));
-    },
+    identity: controllerIdentity('service-account-controller'),
+    build: defaultServiceAccount,
   });
-}

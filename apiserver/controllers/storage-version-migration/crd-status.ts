@@ -68,15 +68,15 @@ interface StatusUpdate {
 
 /** Applies a status update, conditional on the resourceVersion that it was computed from. */
 async function applyStatus(
-  { deps, clock }: ControllerContext,
+  { api, clock }: ControllerContext,
   resource: string,
   buildUpdate: (crd: KubeObject) => StatusUpdate,
 ): Promise<void> {
   const isBuiltIn = ({ plural, group, isCustom }: Resource): boolean =>
     isCustom !== true && `${plural}.${group}` === resource;
   // A CRD named like a built-in resource has its own objects, which this migration does not cover.
-  if (!resource.includes('.') || deps.resources.all().some(isBuiltIn)) return;
-  const client = loopbackClient(deps, managerName);
+  if (!resource.includes('.') || api.resources.all().some(isBuiltIn)) return;
+  const client = loopbackClient(api, managerName);
   const ref = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',

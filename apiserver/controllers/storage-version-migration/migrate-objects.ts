@@ -7,11 +7,11 @@ import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { parseTime } from '../../apimachinery/time.js';
 import type { Resource, Verb } from '../../kinds/resource.js';
 import { getObject, getString } from '../../kinds/validation/field-accessors.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { ControllerContext } from '../framework/types.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
+import type { ControllerApi } from '../framework/controller-api.js';
 
 /** A permanent error, which marks the migration as failed. */
 export class MigrationFailure extends Error {}
@@ -33,12 +33,12 @@ export interface StartingVersion {
 
 /** Returns the resourceVersion up to which objects are migrated. */
 export async function startingVersion(
-  { deps, clock }: ControllerContext,
+  { api, clock }: ControllerContext,
   migration: KubeObject,
 ): Promise<StartingVersion> {
   const recorded = getString(migration, 'status', 'resourceVersion');
   if (recorded !== '') return { resourceVersion: recorded, isNew: false };
-  const served = findMigratedResource(deps, migration);
+  const served = findMigratedResource(api, migration);
   if (served === undefined) {
     const sinceMs = clock.now() - (parseTime(migration.metadata.creationTimestamp ?? '') ?? 0);
     if (sinceMs < discoveryTimeoutMs)
@@ -52,9 +52,8 @@ export async function startingVersion(
       `resource ${JSON.stringify(name)} does not support discovery operations: [${needed}]`,
     );
   }
-  const cache = cacheOf(deps, served);
-  await cache.ready({ type: 'fresh' });
-  return { resourceVersion: String(cache.revision), isNew: true };
+
+  return { resourceVersion: String(await api.lister(served).sync()), isNew: true };
 }
 
 /**
@@ -62,18 +61,17 @@ export async function startingVersion(
  * @throws MigrationFailure on a permanent error. After any other error, a retry resumes the work.
  */
 export async function migrateObjects(
-  { deps, signal }: ControllerContext,
+  { api, signal }: ControllerContext,
   client: LocalClient,
   migration: KubeObject,
   isActive: () => boolean,
 ): Promise<void> {
-  const served = findMigratedResource(deps, migration);
+  const served = findMigratedResource(api, migration);
   if (served === undefined)
     throw new MigrationFailure(unhandled('the resource is no longer served'));
   const upTo = Number(getString(migration, 'status', 'resourceVersion'));
-  const cache = cacheOf(deps, served);
-  await cache.ready({ type: 'at-least', revision: upTo });
-  const older = cache.all().filter(({ revision }) => revision <= upTo);
+  const entries = await api.lister(served).list(undefined, { type: 'at-least', revision: upTo });
+  const older = entries.filter(({ revision }) => revision <= upTo);
   const migrate = async (entry: StoredEntry): Promise<void> => {
     if (signal.aborted || !isActive()) return;
     // Yields before every object, however small, so that other requests are served.
@@ -89,7 +87,7 @@ export async function migrateObjects(
  * converting objects twice.
  */
 function findMigratedResource(
-  { resources }: RestDeps,
+  { resources }: ControllerApi,
   migration: KubeObject,
 ): Resource | undefined {
   const resource = getObject(migration, 'spec', 'resource');

@@ -10,9 +10,8 @@ import {
   isConditionTrue,
   migratedResource,
 } from '../../kinds/storagemigration/storage-version-migration.js';
-import { cacheOf } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer, type InformerEvent } from '../../storage/informer.js';
+import type { InformerEvent } from '../../storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
@@ -26,17 +25,16 @@ export const storageVersionMigratorName = 'storage-version-migrator-controller';
 const maxConcurrency = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {
-  const { deps } = context;
-  const migrationResource = deps.resources.find(
+  const { api } = context;
+  const migrationResource = api.resources.find(
     'storagemigration.k8s.io',
     'v1beta1',
     'storageversionmigrations',
   );
   if (migrationResource === undefined) return;
   const migrations = new StorageMigrations(context, migrationResource);
-  await startInformer({
-    ...context,
-    cache: () => cacheOf(deps, migrationResource),
+  await api.lister(migrationResource).watch({
+    signal: context.signal,
     onChange: (change) => {
       migrations.onChange(change);
     },
@@ -58,7 +56,7 @@ class StorageMigrations {
   constructor(context: ControllerContext, migrationResource: Resource) {
     this.#context = context;
     this.#migrationResource = migrationResource;
-    this.#client = loopbackClient(context.deps, storageVersionMigratorName);
+    this.#client = loopbackClient(context.api, storageVersionMigratorName);
     this.#queue = new WorkQueue((resource) => this.#advance(resource), context, maxConcurrency);
   }
 
@@ -79,7 +77,7 @@ class StorageMigrations {
    */
   async #advance(resource: string): Promise<void> {
     // Reads fresh state. Finishing a migration twice would wrongly cover objects stored since.
-    await cacheOf(this.#context.deps, this.#migrationResource).ready({ type: 'fresh' });
+    await this.#context.api.lister(this.#migrationResource).sync();
     const pending = [...(this.#pending.get(resource)?.values() ?? [])].map((entry) => entry.read());
     for (const migration of pending) if (isDone(migration)) await this.#finish(resource, migration);
     const waiting = pending.filter((migration) => !isDone(migration));
@@ -147,9 +145,9 @@ class StorageMigrations {
     change: (status: ReturnType<typeof getOrCreateObject>) => void,
   ): Promise<void> {
     const ref = objectRef(this.#migrationResource, undefined, name);
-    const changeIfSameUid = (now: KubeObject): boolean => {
-      if (now.metadata.uid !== uid) return false;
-      change(getOrCreateObject(now, 'status'));
+    const changeIfSameUid = (current: KubeObject): boolean => {
+      if (current.metadata.uid !== uid) return false;
+      change(getOrCreateObject(current, 'status'));
       return true;
     };
     await ignoreNotFoundOrConflict(

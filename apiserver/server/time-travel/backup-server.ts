@@ -2,7 +2,7 @@
 // controllers and keeps its certificates in memory. It opens no outgoing connections.
 import { Authenticator } from '../../auth/authentication/authenticator.js';
 import { ServiceAccountTokens } from '../../auth/authentication/service-account/token-authenticator.js';
-import { serveCrds } from '../../controllers/crd/crd-serving.js';
+import { serveCrds } from '../../crd/crd-serving.js';
 import { alwaysLeading } from '../../controllers/framework/leader-election.js';
 import { parseFlags, type Config } from '../../flags/config.js';
 import { servingSans } from '../../pki/serving-sans.js';

@@ -9,7 +9,7 @@ import { StoreError, type KeyValueStore } from '../../../store/index.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { FixedRevisionStore } from './fixed-revision-store.js';
 import { setMaxListeners } from 'node:events';
-import { serveCrds } from '../../controllers/crd/crd-serving.js';
+import { serveCrds } from '../../crd/crd-serving.js';
 import type { Config } from '../../flags/config.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import { createApi, type AccessControl } from '../create-api.js';

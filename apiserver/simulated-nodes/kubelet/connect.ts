@@ -2,11 +2,12 @@
 import { badRequest, internalError, serviceUnavailable } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Node, Pod } from '../../controllers/framework/reconcile/objects.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { RestReply, RestRequest, ScriptedCommand } from '../../rest/rest-request.js';
 import { isKubeletRunning, isSimulatedNode } from '../nodes.js';
 import { openLog, type LogDeps } from './logs.js';
 import { containerStatusOf } from './pod-status.js';
+import type { ControllerApi } from '../../controllers/framework/controller-api.js';
+import { listerFor } from '../../controllers/framework/listed-kinds.js';
 
 export interface ExecTarget {
   readonly namespace: string;
@@ -22,20 +23,19 @@ export interface ExecScriptSource {
 }
 
 interface ConnectDeps extends Omit<LogDeps, 'pods'> {
-  readonly deps: RestDeps;
+  readonly api: ControllerApi;
   readonly execScripts: ExecScriptSource | undefined;
 }
 
 export async function connectToPod(
-  { deps: rest, execScripts, ...deps }: ConnectDeps,
+  { api, execScripts, ...deps }: ConnectDeps,
   { resource, subresource = '', query }: RestRequest,
   object: KubeObject,
 ): Promise<RestReply | undefined> {
   // Safe because only Pods reach this function.
   const pod = object as Pod;
   const { nodeName = '' } = pod.spec;
-  const nodes = rest.resources.find('', 'v1', 'nodes');
-  const entry = nodes && (await cacheOf(rest, nodes).get(nodeName, { type: 'fresh' }));
+  const entry = await listerFor(api, 'Node').get(nodeName);
   // Safe because the cache holds Nodes.
   const node = entry?.read() as Node | undefined;
   if (!isSimulatedNode(node)) return undefined;
@@ -56,5 +56,5 @@ export async function connectToPod(
     if (command !== undefined) return { type: 'exec', command };
     throw badRequest(noScript);
   }
-  return { type: 'text', start: openLog(pod, query, { ...deps, pods: cacheOf(rest, resource) }) };
+  return { type: 'text', start: openLog(pod, query, { ...deps, pods: api.lister(resource) }) };
 }

@@ -4,12 +4,12 @@ import { formatMicroTime } from '../../apimachinery/time.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
 import { keyOf, type Pod } from '../../controllers/framework/reconcile/objects.js';
 import type { TextSink } from '../../rest/rest-request.js';
-import type { WatchCache } from '../../storage/cache/watch-cache.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { planPod, type BehaviorSources } from '../behaviors/plan.js';
 import type { ContainerStatus, Terminated } from './container-status.js';
 import { containerStatusOf } from './pod-status.js';
 import { recallTime, timeOf, type PodMemory } from './sync-context.js';
+import type { Lister } from '../../controllers/framework/controller-api.js';
 
 export interface LogDeps {
   readonly behaviors: BehaviorSources;
@@ -17,7 +17,7 @@ export interface LogDeps {
   /** Undefined unless this server leads. */
   readonly cluster: ClusterView | undefined;
   readonly clock: Clock;
-  readonly pods: WatchCache;
+  readonly pods: Lister;
 }
 
 /** One run of a container. It has no `finishedAt` while it lasts. */
@@ -122,7 +122,7 @@ function onRunEnd(
   };
   const check = (): void => {
     // Safe because the cache holds Pods.
-    const current = pods.at(path)?.read() as Pod | undefined;
+    const current = pods.getCached(path)?.read() as Pod | undefined;
     const status = current && containerStatusOf(current, name);
     if (status?.state?.running === undefined || status.containerID !== run.containerID) end();
   };

@@ -4,13 +4,14 @@ import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { publishAddress } from '../../../apiserver/bootstrap/kubernetes-service.js';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
 import { RestFixture } from '../../support/rest-fixture.js';
+import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
 
 let fixture: RestFixture;
 beforeEach(async () => {
   fixture = new RestFixture();
   await fixture.deps.caches.start(fixture.signal);
   await bootstrap(fixture.deps);
-  await startControllers({ deps: fixture.deps, signal: fixture.signal });
+  await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
 });
 afterEach(() => fixture.close());
 

@@ -6,6 +6,7 @@ import type { KeyValueStore } from '../../../store/index.js';
 import { withStoreLatency } from '../../support/store-latency.js';
 import { CrdFixture, crd, crdResource } from './crd-fixture.js';
 import { defaultConcurrency } from '../../../runtime/in-parallel.js';
+import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
 
 const maps = { resource: 'configmaps', namespace: 'full' };
 const count = 130;
@@ -39,7 +40,7 @@ const instrumentStore = (store: KeyValueStore): KeyValueStore => {
 
 beforeEach(async () => {
   fixture = await new CrdFixture(undefined, instrumentStore).open();
-  await startControllers({ deps: fixture.deps, signal: fixture.signal });
+  await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
   const body = { metadata: { name: 'full' }, spec: { finalizers: ['kubernetes'] } };
   await fixture.create({ resource: 'namespaces', body });
 });

@@ -2,10 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import { get, request } from 'node:https';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import {
-  updateCsr,
-  addCsrCondition,
-} from '../../../apiserver/controllers/certificates/csr-helpers.js';
+import { withCsrCondition } from '../../../apiserver/controllers/certificates/csr-helpers.js';
+import { sendWrite, update } from '../../../apiserver/controllers/framework/reconcile/writes.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { tagged, utf8String } from '../../../apiserver/pki/der-writer.js';
 import { parseCsr } from '../../../apiserver/pki/csr.js';
@@ -241,13 +239,15 @@ describe('privilege escalation through a CSR', () => {
     await cluster.client().delete(reviewed);
     const other = await createCsr('eve', 'example.com/own', request, ['client auth']);
     const approved = { type: 'Approved', reason: 'Test', message: 'so be it' };
-    const approve = (now: KubeObject): boolean => {
-      addCsrCondition(now, approved, '2026-01-01T00:00:00Z');
-      return true;
+    const approve = (csr) => {
+      const write = update(withCsrCondition(csr, approved, '2026-01-01T00:00:00Z'), {
+        subresource: 'approval',
+      });
+      return sendWrite(cluster.client(), write, new Map());
     };
-    await updateCsr(cluster.client(), reviewed, 'approval', approve);
+    await expect(approve(reviewed)).rejects.toMatchObject({ code: 409 });
     expect(await cluster.client().get(other)).toEqual(other);
-    await updateCsr(cluster.client(), other, 'approval', approve);
+    await approve(other);
     expect(await cluster.client().get(other)).toMatchObject({ status: { conditions: [approved] } });
   });
 

@@ -2,8 +2,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { coreControllers, startControllers } from '../../../apiserver/controllers/registry.js';
-import { serveCrds } from '../../../apiserver/controllers/crd/crd-serving.js';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
 import { RestFixture, type TestResponse, type TestRequest } from '../../support/rest-fixture.js';
+import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
 
 export const crdResource = {
   group: 'apiextensions.k8s.io',
@@ -52,7 +53,10 @@ export class CrdFixture extends RestFixture {
   override async open(): Promise<this> {
     await super.open();
     await serveCrds(this.deps, this.signal);
-    await startControllers({ deps: this.deps, signal: this.signal }, coreControllers);
+    await startControllers(
+      { api: createControllerApi(this.deps), signal: this.signal },
+      coreControllers,
+    );
     return this;
   }
 

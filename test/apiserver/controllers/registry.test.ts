@@ -4,6 +4,7 @@ import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { coreControllers, startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
+import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
 
 const maps = { resource: 'configmaps' };
 
@@ -12,7 +13,7 @@ beforeEach(async () => {
   fixture = new RestFixture();
   await fixture.deps.caches.start(fixture.signal);
   await bootstrap(fixture.deps);
-  await startControllers({ deps: fixture.deps, signal: fixture.signal });
+  await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
 });
 afterEach(() => fixture.close());
 
@@ -55,7 +56,7 @@ describe('system objects', () => {
   it('are recreated after deletion', async () => {
     const address = { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 };
     await startControllers(
-      { deps: fixture.deps, signal: fixture.signal, address },
+      { api: createControllerApi(fixture.deps), signal: fixture.signal, address },
       coreControllers,
     );
     for (const target of systemObjects) {

@@ -6,6 +6,7 @@ import { startInformer } from '../../../apiserver/storage/informer.js';
 import type { Op } from '../../../store/index.js';
 import { StoreOutage } from '../../support/interrupted-store.js';
 import { CrdFixture, crd, crdResource } from '../controllers/crd-fixture.js';
+import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
 
 let fixture: CrdFixture;
 let interruption: StoreOutage;
@@ -72,7 +73,7 @@ describe('an informer', () => {
   });
 
   it('skips a stored value that is not an object, as do all controllers', async () => {
-    await startControllers({ deps: fixture.deps, signal: fixture.signal });
+    await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
     const events = recordEvents();
     for (const [index, value] of ['garbage', '[]', '', '"ownerReferences"'].entries()) {
       const key = keyOf(`bad${index}`);
@@ -88,7 +89,7 @@ describe('an informer', () => {
     'continues past an object that a controller cannot process, written %s startup',
     async (when) => {
       const start = (): Promise<void> =>
-        startControllers({ deps: fixture.deps, signal: fixture.signal });
+        startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
       if (when === 'after') await start();
       const events = recordEvents();
       const value = Buffer.from('{"metadata":{"ownerReferences":1}}');

@@ -1,5 +1,5 @@
-// The contract of a reconciler: a pure function from the observed objects and the time to writes,
-// Events and a requeue time. runner.ts runs it.
+// The contract of a reconciler: a function from the observed objects and the time to writes, Events
+// and a requeue time. runner.ts runs it.
 import type { ApiError } from '../../../apimachinery/api-error.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
 import type { Event } from './events.js';
@@ -9,10 +9,10 @@ import type { Write } from './writes.js';
 
 export { normalEvent, warningEvent, type Event } from './events.js';
 
-export interface ReconcileContext {
+export interface ReconcileContext<View = ClusterView> {
   /** Includes the results of all earlier writes for the same key. */
-  readonly cluster: ClusterView;
-  /** The simulated time, in milliseconds since the Unix epoch. */
+  readonly cluster: View;
+  /** In milliseconds since the Unix epoch. For simulated controllers, it is the simulated time. */
   readonly nowMs: number;
   /** `nowMs` as an API timestamp, which has whole seconds. */
   readonly now: string;
@@ -27,7 +27,7 @@ export interface Result {
   readonly writes?: readonly (Write | undefined)[] | undefined;
   /** Recorded if all writes succeed. */
   readonly events?: readonly Event[] | undefined;
-  /** The simulated time at which to reconcile again. It replaces the key's earlier timer. */
+  /** The time at which to reconcile again. It replaces the key's earlier timer. */
   readonly requeueAtMs?: number | undefined;
   /** Continues after the writes, with the error that stopped them, if any. */
   readonly andThen?: ((error: ApiError | undefined) => Result) | undefined;
@@ -51,21 +51,27 @@ export interface Watch {
   ) => Iterable<string>;
 }
 
-export interface Reconciler {
+/** The part of a reconciler that a Runner needs. `View` is its means of reading objects. */
+export interface KeyReconciler<View> {
   /** A string names a ServiceAccount in kube-system, which is then also the source of Events. */
-  readonly identity: string | ((key: string, cluster: ClusterView) => Identity);
+  readonly identity: string | Identity | ((key: string, cluster: View) => Identity);
   /** The source of Events, if it differs from the ServiceAccount's name. */
   readonly component?: string;
-  readonly watches: readonly Watch[];
-  readonly reconcile: (key: string, context: ReconcileContext) => Result;
+  readonly reconcile: (key: string, context: ReconcileContext<View>) => Result | Promise<Result>;
   /** The number of keys that are reconciled concurrently. Default: 32. */
   readonly concurrency?: number;
   /** Queued keys with a higher priority are reconciled first. Default: 0. */
-  readonly priority?: (key: string, cluster: ClusterView) => number;
-  /** Marks periodic upkeep. Its timers ignore advances of the clock and do not count as work. */
-  readonly isHeartbeat?: boolean;
+  readonly priority?: (key: string, cluster: View) => number;
   /** Reconciles a key again at once, even after a pass that read many objects. */
   readonly isUnthrottled?: boolean;
+}
+
+/** A simulated controller. It reads parsed objects from memory, and is a pure function. */
+export interface Reconciler extends KeyReconciler<ClusterView> {
+  readonly watches: readonly Watch[];
+  readonly reconcile: (key: string, context: ReconcileContext) => Result;
+  /** Marks periodic upkeep. Its timers ignore advances of the clock and do not count as work. */
+  readonly isHeartbeat?: boolean;
 }
 
 export function watchChanges<K extends Kind>(

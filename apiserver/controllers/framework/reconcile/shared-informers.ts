@@ -3,14 +3,13 @@ import { parseTrustedJson } from '../../../apimachinery/json/json.js';
 import { textWithoutManagedFields } from '../../../apimachinery/json/metadata-offsets.js';
 import { parseApiVersion, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { getObject } from '../../../kinds/validation/field-accessors.js';
-import { cacheOf, type RestDeps } from '../../../rest/rest-deps.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
-import { startInformer } from '../../../storage/informer.js';
 import type { ObjectCache } from './object-cache.js';
 import { apiVersions, isKind, type Kind, type Observed } from './objects.js';
+import type { ControllerApi } from '../controller-api.js';
 
 export interface SharedInformersOptions {
-  readonly deps: RestDeps;
+  readonly api: ControllerApi;
   readonly cache: ObjectCache;
   readonly signal: AbortSignal;
   readonly onChange: (kind: Kind, before?: Observed, after?: Observed) => void;
@@ -22,13 +21,11 @@ export const observedKinds: readonly Kind[] = Object.keys(apiVersions).filter(is
 
 /** Resolves when the cache holds everything that was written before the call. */
 export async function startSharedInformers(options: SharedInformersOptions): Promise<void> {
-  const { deps, cache, signal, onChange, onStale } = options;
+  const { api, cache, signal, onChange, onStale } = options;
   const informers = observedKinds.map((kind) => {
     const { group, version } = parseApiVersion(apiVersions[kind]);
-    const resource = deps.resources.findKind(group, version, kind);
-    return startInformer({
-      cache: () => resource && cacheOf(deps, resource),
-      clock: deps.clock,
+    const resource = api.resources.findKind(group, version, kind);
+    return api.watchResource(() => resource, {
       signal,
       onReset: onStale,
       onChange: ({ path, after: entry }) => {
@@ -38,12 +35,7 @@ export async function startSharedInformers(options: SharedInformersOptions): Pro
     });
   });
   await Promise.all(informers.map(({ synced }) => synced));
-  await catchUp(deps);
-}
-
-/** Resolves when the informers have delivered every write that the store has acknowledged. */
-export async function catchUp({ store, caches }: RestDeps): Promise<void> {
-  await caches.dispatched(store.currentRevision ?? (await caches.storeRevision()));
+  await api.catchUp();
 }
 
 function parse(kind: Kind, entry: StoredEntry): Observed {

@@ -6,6 +6,7 @@ import type { DeleteOptions, LocalClient } from '../../../apimachinery/local-cli
 import { getObject, semanticDeepEqual } from '../../../kinds/validation/field-accessors.js';
 import type { Observed, Pod } from './objects.js';
 import type { Event } from './events.js';
+import type { ClientOptions } from '../controller-api.js';
 
 export interface WriteEvents {
   /** Receives the object with its stored metadata, which includes a generated name. */
@@ -16,9 +17,14 @@ export interface WriteEvents {
 
 type DeleteSettings = Pick<DeleteOptions, 'gracePeriodSeconds' | 'propagationPolicy'>;
 
-export type Write = WriteEvents & { readonly subresource?: string } & (
+interface WriteOptions extends WriteEvents, Pick<ClientOptions, 'preconditions'> {
+  readonly subresource?: string;
+}
+
+export type Write = WriteOptions &
+  (
     | { readonly verb: 'create'; readonly object: KubeObject }
-    | { readonly verb: 'update'; readonly object: Observed }
+    | { readonly verb: 'update'; readonly object: Observed; readonly omitsSpec?: true }
     | { readonly verb: 'patch'; readonly object: Observed; readonly patch: JsonObject }
     | { readonly verb: 'delete'; readonly object: Observed; readonly options: DeleteSettings }
     | { readonly verb: 'scale'; readonly object: Observed; readonly replicas: number }
@@ -32,11 +38,26 @@ export const create = (object: KubeObject, events?: WriteEvents): Write => ({
 });
 
 /** `object` is a modified copy of an observed object. */
-export const update = (object: Observed & JsonObject, events?: WriteEvents): Write => ({
+export const update = (object: Observed & JsonObject, options?: WriteOptions): Write => ({
   verb: 'update',
   object,
-  ...events,
+  ...options,
 });
+
+/** Updates a subresource with a copy that `mutate` has changed, unless it returns false. */
+export function updateCopy<T extends Observed & JsonObject>(
+  object: T,
+  subresource: string,
+  mutate: (copy: T) => boolean,
+): Write | undefined {
+  const copy = structuredClone(object);
+  return mutate(copy) ? update(copy, { subresource }) : undefined;
+}
+
+export function removeFinalizer(object: Observed & JsonObject, finalizer: string): Write {
+  const finalizers = (object.metadata.finalizers ?? []).filter((other) => other !== finalizer);
+  return update({ ...object, metadata: { ...object.metadata, finalizers } });
+}
 
 /** Replaces the status. Returns undefined if it is unchanged. */
 export function updateStatus<T extends Observed & { status: JsonObject }>(
@@ -45,7 +66,14 @@ export function updateStatus<T extends Observed & { status: JsonObject }>(
   events?: WriteEvents,
 ): Write | undefined {
   if (isSameStatus(getObject(object, 'status') ?? {}, status)) return undefined;
-  return { verb: 'update', subresource: 'status', object: { ...object, status }, ...events };
+  // A status update ignores the spec, so leaving it out saves copying and decoding it.
+  return {
+    verb: 'update',
+    subresource: 'status',
+    omitsSpec: true,
+    object: { ...object, status },
+    ...events,
+  };
 }
 
 /** The API server omits most counters that are zero. */
@@ -53,11 +81,12 @@ const isSameStatus = (old: JsonObject, next: JsonObject): boolean =>
   Object.keys({ ...old, ...next }).every((key) => semanticDeepEqual(old[key] ?? 0, next[key] ?? 0));
 
 /** Sends a strategic merge patch. It applies to any version of the object with this UID. */
-export const patch = (
-  object: Observed,
-  body: JsonObject,
-  options?: WriteEvents & { readonly subresource?: string },
-): Write => ({ verb: 'patch', object, patch: body, ...options });
+export const patch = (object: Observed, body: JsonObject, options?: WriteOptions): Write => ({
+  verb: 'patch',
+  object,
+  patch: body,
+  ...options,
+});
 
 /** Deletes the object with this UID. It is not an error if the object is already gone. */
 export const remove = (
@@ -98,11 +127,9 @@ export async function sendWrite(
     case 'update': {
       const resourceVersion = versions.get(uid) ?? object.metadata.resourceVersion;
       const metadata = { ...object.metadata, resourceVersion };
-      // A status update ignores the spec, so leaving it out saves copying and decoding it.
-      const body =
-        subresource === 'status'
-          ? { apiVersion, kind, status: getObject(object, 'status') }
-          : object;
+      const body = write.omitsSpec
+        ? { apiVersion, kind, status: getObject(object, 'status') }
+        : object;
       const updated = await client.update({ ...body, metadata }, { subresource, signal });
       versions.set(uid, updated.metadata.resourceVersion);
       return updated;

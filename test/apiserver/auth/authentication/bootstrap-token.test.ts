@@ -4,6 +4,7 @@ import { BootstrapTokenAuthenticator } from '../../../../apiserver/auth/authenti
 import { createEntryGetter } from '../../../../apiserver/admission/listers.js';
 import { startControllers } from '../../../../apiserver/controllers/registry.js';
 import { RestFixture } from '../../../support/rest-fixture.js';
+import { createControllerApi } from '../../../../apiserver/server/create-controller-api.js';
 
 let fixture: RestFixture;
 let tokens: BootstrapTokenAuthenticator;
@@ -56,7 +57,7 @@ it('rejects a wrong secret, a disabled usage, invalid groups and an unknown toke
 });
 
 it('rejects an expired token and deletes its Secret', async () => {
-  await startControllers({ deps: fixture.deps, signal: fixture.signal });
+  await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
   const expiration = new Date(fixture.clock.now() + 60_000).toISOString().replace(/\.\d+/, '');
   await createToken('aaaaaa', { expiration });
   await createToken('bbbbbb');

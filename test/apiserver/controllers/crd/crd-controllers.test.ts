@@ -164,7 +164,7 @@ describe('a CRD', () => {
     resources.remove('example.com', 'widgets');
     types.delete('com.example.v1.Widget');
     const { serveCrds: serveDefinitions } =
-      await import('../../../../apiserver/controllers/crd/crd-serving.js');
+      await import('../../../../apiserver/crd/crd-serving.js');
     await serveDefinitions(fixture.deps, fixture.signal);
     expect((await fixture.create(fixture.widget('a', { size: 1 }))).metadata.uid).toBeDefined();
   });

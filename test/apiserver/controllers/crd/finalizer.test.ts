@@ -6,6 +6,7 @@ import { prefixEnd } from '../../../../store/index.js';
 import { itSlow } from '../../../support/slow.js';
 import { withStoreLatency } from '../../../support/store-latency.js';
 import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
+import { createControllerApi } from '../../../../apiserver/server/create-controller-api.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {
@@ -95,7 +96,10 @@ describe('two overlapping leaders', () => {
       await Promise.all([create('widgets'), create('wardens')]);
       // This leader sees the CRDs in name order; the other one sees them in creation order.
       const term = new AbortController();
-      await startControllers({ deps: fixture.deps, signal: term.signal }, coreControllers);
+      await startControllers(
+        { api: createControllerApi(fixture.deps), signal: term.signal },
+        coreControllers,
+      );
       const states = () => Promise.all(names.map((name) => fixture.crd(name)));
       await fixture.until(async () =>
         (await states()).every((state) => conditionOf(state, 'Established') !== undefined),

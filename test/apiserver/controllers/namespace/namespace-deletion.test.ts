@@ -13,6 +13,7 @@ import { RestFixture, type TestRequest } from '../../../support/rest-fixture.js'
 import { withStoreLatency } from '../../../support/store-latency.js';
 import { startWebhook, type WebhookServer } from '../../../support/webhook-server.js';
 import { crd, CrdFixture, crdResource } from '../crd-fixture.js';
+import { createControllerApi } from '../../../../apiserver/server/create-controller-api.js';
 
 // Creates that race with namespace deletion must not leave objects in the deleted namespace.
 describe('namespace race', () => {
@@ -26,7 +27,7 @@ describe('namespace race', () => {
     fixture = new RestFixture(undefined, decorate);
     await fixture.deps.caches.start(fixture.signal);
     await bootstrap(fixture.deps);
-    await startControllers({ deps: fixture.deps, signal: fixture.signal });
+    await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
   }
 
   const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -106,7 +107,7 @@ describe('deletion after a reset', () => {
       },
     })).open();
     await bootstrap(fixture.deps);
-    await startControllers({ deps: fixture.deps, signal: fixture.signal });
+    await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
   });
   afterEach(() => fixture.close());
 

@@ -7,6 +7,7 @@ import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachine
 import { itSlow } from '../../../../support/slow.js';
 import { withStoreLatency } from '../../../../support/store-latency.js';
 import { RestFixture } from '../../../../support/rest-fixture.js';
+import { createControllerApi } from '../../../../../apiserver/server/create-controller-api.js';
 
 const services = { resource: 'services' };
 
@@ -89,7 +90,10 @@ describe('cluster IPs and node ports', () => {
   });
 
   it('stay allocated if the IPAddress is deleted', async () => {
-    await startControllers({ deps: fixture.deps, signal: fixture.signal }, coreControllers);
+    await startControllers(
+      { api: createControllerApi(fixture.deps), signal: fixture.signal },
+      coreControllers,
+    );
     const addresses = { resource: 'ipaddresses', group: 'networking.k8s.io' };
     const held = ipOf(await createService('one'));
     const { uid } = (await fixture.get({ ...addresses, name: held })).metadata;
@@ -118,7 +122,10 @@ describe('cluster IPs and node ports', () => {
       key: Buffer.from(key),
     }));
     await fixture.store.txn({ compare: [], success, failure: [] });
-    await startControllers({ deps: fixture.deps, signal: fixture.signal }, coreControllers);
+    await startControllers(
+      { api: createControllerApi(fixture.deps), signal: fixture.signal },
+      coreControllers,
+    );
     const refused = async (spec: object): Promise<string> => {
       const body = { metadata: { name: 'two' }, spec: { ports: [{ port: 80 }], ...spec } };
       return (await fixture.refusal('create', { ...services, body })).message;
@@ -133,7 +140,10 @@ describe('cluster IPs and node ports', () => {
   it('do not leak if the Service is deleted while its IPAddress is being repaired', async () => {
     await fixture.close();
     fixture = await new RestFixture(undefined, withStoreLatency).open();
-    await startControllers({ deps: fixture.deps, signal: fixture.signal }, coreControllers);
+    await startControllers(
+      { api: createControllerApi(fixture.deps), signal: fixture.signal },
+      coreControllers,
+    );
     const addresses = { resource: 'ipaddresses', group: 'networking.k8s.io' };
     const made = await Promise.all(Array.from({ length: 20 }, (_, at) => createService(`s${at}`)));
     await Promise.all(

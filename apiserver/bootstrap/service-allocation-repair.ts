@@ -1,48 +1,38 @@
-// Restores missing cluster IP and node port allocations of Services, like kube-apiserver's repair
-// loops. A client can delete an IPAddress, and another Service could then get the same IP. Each
-// leadership term starts with a full scan, because deletions are missed while there is no leader
-// and kube-apiserver records node ports in a different format.
+// Writes the missing cluster IP and node port allocations of Services directly to the store.
+// controllers/service-allocations.ts decides when.
 import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { ipAddressKeyPrefix, nodePortKeyPrefix } from '../kinds/core/service/allocation.js';
 import type { Resource } from '../kinds/resource.js';
-import { getObject, getString } from '../kinds/validation/field-accessors.js';
+import { getObject } from '../kinds/validation/field-accessors.js';
 import { cacheOf, listKeySuffixes, storageTarget, type RestDeps } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { HeldClaim } from '../storage/preconditions.js';
-import { startInformer } from '../storage/informer.js';
 import { portsInBitmap } from '../storage/node-port-bitmap.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
-import type { ControllerContext } from './framework/types.js';
-import { WorkQueue } from './framework/work-queue.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 
-/** Resolves when every Service's allocations exist. */
-export async function startServiceAllocationRepair(context: ControllerContext): Promise<void> {
-  const { deps } = context;
-  const services = deps.resources.find('', 'v1', 'services');
-  const addresses = deps.resources.find('networking.k8s.io', 'v1', 'ipaddresses');
-  if (services === undefined || addresses === undefined) return;
-  const restore = (path: string): Promise<void> => restoreAllocations(deps, services, path);
-  const queue = new WorkQueue(restore, context);
-  await startInformer({
-    ...context,
-    cache: () => cacheOf(deps, addresses),
-    onChange: ({ before, after }) => {
-      if (before === undefined || after !== undefined) return;
-      const parent = getObject(getObject(before.parse(), 'spec'), 'parentRef');
-      if (getString(parent, 'resource') !== 'services') return;
-      const path = `${getString(parent, 'namespace')}/${getString(parent, 'name')}`;
-      queue.add(path, path);
-    },
-  }).synced;
-  await inParallel(servicesMissingAllocations(deps, services), restore);
-  if (deps.layout.layout === 'kubernetes') await releaseStalePorts(deps, services);
+export interface ServiceAllocationRepair {
+  /** Restores the allocations of the Service at `namespace/name`. */
+  readonly repairOne: (path: string) => Promise<void>;
+  readonly repairAll: () => Promise<void>;
+}
+
+export function createServiceAllocationRepair(
+  deps: RestDeps,
+  services: Resource,
+): ServiceAllocationRepair {
+  const repairOne = (path: string): Promise<void> => restoreAllocations(deps, services, path);
+  const repairAll = async (): Promise<void> => {
+    await inParallel(servicesMissingAllocations(deps, services), repairOne);
+    if (deps.layout.layout === 'kubernetes') await releaseStalePorts(deps, services);
+  };
+  return { repairOne, repairAll };
 }
 
 /**

@@ -1,24 +1,37 @@
 // Watches CRDs and keeps the resource registry, type registry and watch caches in sync with the
 // established ones. A resource is registered synchronously with the cache update, so a client that
 // sees `Established` finds it served. Runs on every server.
-import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { parseCrd, type ParsedCrd } from '../../crd/crd.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { parseCrd, type ParsedCrd } from './crd.js';
 import {
   buildCrdResources,
   buildStoredCrdResources,
   type CrdResources,
-} from '../../crd/served-resources.js';
-import type { CrdState, Resource } from '../../kinds/resource.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
-import type { StoredEntry } from '../../storage/cache/entry.js';
-import { startInformer } from '../../storage/informer.js';
+} from './served-resources.js';
+import type { CrdState, Resource } from '../kinds/resource.js';
+import type { StoredEntry } from '../storage/cache/entry.js';
+import { startInformer } from '../storage/informer.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
+import type { TypeRegistry } from '../schema/type-registry.js';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
+import type { WebhookConverter } from '../webhook-client/conversion-review.js';
+import type { Clock } from '../../runtime/clock.js';
+
+interface CrdServerDeps {
+  readonly resources: ResourceRegistry;
+  readonly types: TypeRegistry;
+  readonly caches: WatchCacheManager;
+  readonly clock: Clock;
+  readonly convertByWebhook: WebhookConverter;
+  readonly skipsConversionWebhooks?: boolean;
+}
 
 /** Resolves when every established CRD is served. */
-export const serveCrds = (deps: RestDeps, signal: AbortSignal): Promise<void> =>
+export const serveCrds = (deps: CrdServerDeps, signal: AbortSignal): Promise<void> =>
   new CrdServer(deps, getCrdResource(deps), signal).start();
 
-export function getCrdResource({ resources }: RestDeps): Resource {
+function getCrdResource({ resources }: CrdServerDeps): Resource {
   const crdResource = resources.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
   if (crdResource === undefined) throw new Error('customresourcedefinitions are not served');
   return crdResource;
@@ -38,7 +51,7 @@ interface ServedCrd {
 }
 
 class CrdServer {
-  readonly #deps: RestDeps;
+  readonly #deps: CrdServerDeps;
   readonly #crdResource: Resource;
   readonly #signal: AbortSignal;
   readonly #served = new Map<string, ServedCrd>();
@@ -46,7 +59,7 @@ class CrdServer {
   /** The built-in group versions, which a CRD must not shadow. */
   readonly #builtIn: ReadonlySet<string>;
 
-  constructor(deps: RestDeps, crdResource: Resource, signal: AbortSignal) {
+  constructor(deps: CrdServerDeps, crdResource: Resource, signal: AbortSignal) {
     this.#deps = deps;
     this.#crdResource = crdResource;
     this.#signal = signal;
@@ -58,7 +71,7 @@ class CrdServer {
   /** Starts watching. Resolves once all existing CRDs have been processed. */
   start(): Promise<void> {
     return startInformer({
-      cache: () => cacheOf(this.#deps, this.#crdResource),
+      cache: () => this.#deps.caches.for(this.#crdResource),
       clock: this.#deps.clock,
       signal: this.#signal,
       costFactor: crdWorkFactor,

@@ -1,0 +1,176 @@
+// Implements ControllerApi. Controllers and simulated nodes reach the REST layer and the watch
+// caches only through this file.
+import { AdmissionChain } from '../admission/chain.js';
+import { quotaLockKey } from '../admission/plugins/resource-quota/usage-tracker.js';
+import type { LocalClient } from '../apimachinery/local-client-types.js';
+import { apiServer, type UserInfo } from '../apimachinery/user-info.js';
+import { publishAddress } from '../bootstrap/kubernetes-service.js';
+import { seedMissing } from '../bootstrap/seed.js';
+import { createServiceAllocationRepair } from '../bootstrap/service-allocation-repair.js';
+import type {
+  ClientOptions,
+  ControllerApi,
+  DirectStorage,
+  Lister,
+} from '../controllers/framework/controller-api.js';
+import { parseCrd } from '../crd/crd.js';
+import { buildCrdResources } from '../crd/served-resources.js';
+import { ResourceRegistry } from '../kinds/resource-registry.js';
+import type { Resource } from '../kinds/resource.js';
+import { localClient } from '../rest/local-client.js';
+import { cacheOf, objectTimeMs, type RestDeps, type SimulationHooks } from '../rest/rest-deps.js';
+import { get } from '../rest/verbs/get.js';
+import { list } from '../rest/verbs/list.js';
+import type { Simulation } from '../simulated-nodes/simulation.js';
+import type { StoredEntry } from '../storage/cache/entry.js';
+import type { ReadVersion } from '../storage/cache/read-version.js';
+import { FencedStore } from '../storage/fence.js';
+import { startInformer, type Informer, type InformerHandlers } from '../storage/informer.js';
+import type { CacheListener } from '../storage/cache/watch-cache.js';
+
+export function createControllerApi(deps: RestDeps): ControllerApi {
+  const { clock, store, caches } = deps;
+  return {
+    clock,
+    resources: deps.resources,
+    types: deps.types,
+    authorizer: deps.authorizer,
+    accountTokens: deps.accountTokens,
+    trace: caches.trace,
+    hasSimulatedNodes: deps.simulation !== undefined,
+    storage: createDirectStorage(deps),
+    client: (user, options) => createClient(deps, user, options),
+    lister: (resource) => new CacheLister(deps, resource),
+    watchResource: (find, handlers) => watchResource(deps, find, handlers),
+    observeKeys: (observer) => caches.observe(observer),
+    catchUp: async () => caches.dispatched(store.currentRevision ?? (await caches.storeRevision())),
+    objectTimeMs: () => objectTimeMs(deps),
+    fencedBy: (fence) =>
+      createControllerApi({
+        ...deps,
+        store: new FencedStore(store, fence),
+        objects: deps.objects.fencedBy(fence),
+      }),
+  };
+}
+
+/** Returns the functions through which the REST layer calls simulated nodes. */
+export const createSimulationHooks = (simulation: Simulation): SimulationHooks => ({
+  clock: simulation.clock,
+  connectToPod: (deps, request, pod) =>
+    simulation.connectToPod(createControllerApi(deps), request, pod),
+  readMetrics: (deps, request) =>
+    simulation.readMetrics(createControllerApi(deps), request, async (source) =>
+      source.verb === 'get' ? get(deps, source) : list(deps, source),
+    ),
+});
+
+const createClient = (
+  deps: RestDeps,
+  user: UserInfo,
+  { fieldManager, preconditions, returnsOnlyMetadata = false }: ClientOptions,
+): LocalClient =>
+  localClient(deps, user, { manager: fieldManager, preconditions, returnsOnlyMetadata });
+
+function watchResource(
+  deps: RestDeps,
+  find: () => Resource | undefined,
+  handlers: InformerHandlers,
+): Informer {
+  const cache = () => {
+    const resource = find();
+    return resource && cacheOf(deps, resource);
+  };
+  return startInformer({ ...handlers, clock: deps.clock, cache });
+}
+
+const fresh: ReadVersion = { type: 'fresh' };
+
+class CacheLister implements Lister {
+  readonly #deps: RestDeps;
+  readonly #resource: Resource;
+
+  constructor(deps: RestDeps, resource: Resource) {
+    this.#deps = deps;
+    this.#resource = resource;
+  }
+
+  get #cache() {
+    return cacheOf(this.#deps, this.#resource);
+  }
+
+  get(key: string, version = fresh): Promise<StoredEntry | undefined> {
+    return this.#cache.get(key, version);
+  }
+
+  async list(namespace?: string, version = fresh): Promise<StoredEntry[]> {
+    const cache = this.#cache;
+    await cache.ready(version);
+    return cache.all(namespace);
+  }
+
+  getCached(key: string): StoredEntry | undefined {
+    return this.#cache.at(key);
+  }
+
+  listCached(namespace?: string): StoredEntry[] {
+    return this.#cache.all(namespace);
+  }
+
+  async sync(): Promise<number> {
+    const cache = this.#cache;
+    await cache.ready(fresh);
+    return cache.revision;
+  }
+
+  watch(handlers: InformerHandlers): Informer {
+    return watchResource(this.#deps, () => this.#resource, handlers);
+  }
+
+  follow(listener: CacheListener): ReturnType<Lister['follow']> {
+    return this.#cache.follow(listener);
+  }
+}
+
+function createDirectStorage(deps: RestDeps): DirectStorage {
+  const { resources, types, convertByWebhook } = deps;
+  /** A built-in resource can shadow a custom resource, which is then not served. */
+  const findServed = ({ group, version, plural }: Resource): Resource | undefined => {
+    const resource = resources.find(group, version, plural);
+    return resource?.isCustom === true ? resource : undefined;
+  };
+  return {
+    store: deps.store,
+    layout: deps.layout,
+    serviceAllocationRepair: (services) => createServiceAllocationRepair(deps, services),
+    seedMissing: (objects) => seedMissing(deps, objects),
+    publishAddress: (address) => publishAddress(deps, address),
+    isDecodable: (resource, { value, modRevision }) => {
+      try {
+        cacheOf(deps, resource).kind.codec.decode(value, modRevision);
+        return true;
+      } catch {
+        return false;
+      }
+    },
+    withQuotaLock: (quotas, namespace, work) =>
+      deps.objects.withLock(async (lock) => {
+        await lock.acquire(quotaLockKey(deps, quotas, namespace) ?? namespace);
+        return work();
+      }),
+    storedResourceOf: (crd) => {
+      const options = { types, convertByWebhook, definition: () => undefined };
+      const { stored } = buildCrdResources(parseCrd(crd), options);
+      if (stored === undefined) return undefined;
+      const served = findServed(stored);
+      // Evicts any cache of the temporary resource, so that it is never used for a served one.
+      if (served === undefined) deps.caches.remove(stored);
+      return served ?? stored;
+    },
+    clientWithoutAdmission: (stored, options) => {
+      const withStored = findServed(stored) ? resources : new ResourceRegistry([stored]);
+      const admission = new AdmissionChain([]);
+      return createClient({ ...deps, resources: withStored, admission }, apiServer, options);
+    },
+  };
+}
