@@ -1,5 +1,6 @@
 // The registry of all controllers. To add one, add an entry here. Controllers run only on the
 // elected leader, and restart from scratch in each leadership term.
+import { setMaxListeners } from 'node:events';
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { asSeedTemplate } from '../bootstrap/seed.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -122,6 +123,8 @@ export async function startControllers(
 ): Promise<void> {
   const { api, signal, leadership = alwaysLeading, onError } = options;
   const { clock } = api;
+  // Each controller adds a listener.
+  setMaxListeners(0, signal);
   const starting = selected.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
