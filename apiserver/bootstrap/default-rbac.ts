@@ -28,7 +28,12 @@ const apiVersion = `${apiGroup}/v1`;
 export const rbacAutoUpdateAnnotation = 'rbac.authorization.kubernetes.io/autoupdate';
 const aggregateLabel = (to: string): string => `rbac.authorization.k8s.io/aggregate-to-${to}`;
 
-export function defaultRbac(): KubeObject[] {
+let sharedDefaults: readonly KubeObject[] | undefined;
+
+/** The default roles and bindings. All callers share them, so they must not be modified. */
+export const defaultRbac = (): readonly KubeObject[] => (sharedDefaults ??= readDefaultRbac());
+
+function readDefaultRbac(): KubeObject[] {
   const file = packagePath('manifests/bootstrap/rbac.json');
   // Safe because the file ships with this package.
   const table = JSON.parse(readFileSync(file, 'utf8')) as RbacTable;

@@ -7,11 +7,10 @@ import { join } from 'node:path';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupRejectedError } from '../backup/errors.js';
-import { readEtcdMember, type EtcdMember } from './etcd-member.js';
+import type { EtcdMember } from './etcd-member.js';
 import type { ImportBucketsResult } from '../backup/import-buckets.js';
 import { syncTree } from '../backup/atomic-directory.js';
 import { syncPath } from '../../runtime/sync-path.js';
-import { populateMemberDir } from '../backup/restore.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
@@ -35,6 +34,9 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   }
   const database = join(member, 'snap', 'db');
   if (!isBbolt(database)) return undefined;
+  // Every start calls this function, and few of them need these modules.
+  const { readEtcdMember } = await import('./etcd-member.js');
+  const { populateMemberDir } = await import('../backup/restore.js');
   requireUnused(database);
   fs.rmSync(next, { recursive: true, force: true });
   const source = openFile(database);
