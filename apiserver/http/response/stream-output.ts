@@ -3,6 +3,7 @@
 import type { Stop } from '../../storage/cache/watch-cache-types.js';
 import type { RequestContext, Output } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
+import { tryWriteChunk } from './http1-chunk.js';
 import { waitForDrain } from './util.js';
 
 export interface OutputLimits {
@@ -25,8 +26,8 @@ export class StreamOutput implements Output {
   /** Data that is queued until the client has read the previous pieces. */
   #queue: Uint8Array[] = [];
   /**
-   * Consecutive small writes, which a microtask sends as one chunk or HTTP/2 frame. A timer would
-   * be too late: see "Events before the response" in docs/architecture.md.
+   * Consecutive small writes, which are sent as one chunk or HTTP/2 frame at the end of the task. A
+   * later task would be too late: see "Events before the response" in docs/architecture.md.
    */
   #batch: Uint8Array[] = [];
   #batchBytes = 0;
@@ -43,7 +44,7 @@ export class StreamOutput implements Output {
     if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
     if (bytes.length > pieceBytes) this.#send(bytes);
     else {
-      if (this.#batch.push(bytes) === 1) void Promise.resolve().then(this.#flushBatch);
+      if (this.#batch.push(bytes) === 1) process.nextTick(this.#flushBatch);
       this.#batchBytes += bytes.length;
     }
     return (
@@ -52,12 +53,14 @@ export class StreamOutput implements Output {
   }
 
   readonly #flushBatch = (): void => {
-    const [first] = this.#batch;
+    const batch = this.#batch;
+    const [first] = batch;
     if (first === undefined) return;
-    const bytes = this.#batch.length === 1 ? first : Buffer.concat(this.#batch);
     this.#batch = [];
     this.#batchBytes = 0;
-    if (!this.#isClosed) this.#send(bytes);
+    if (this.#isClosed) return;
+    if (this.#queue.length === 0 && tryWriteChunk(this.#response, batch)) return;
+    this.#send(batch.length === 1 ? first : Buffer.concat(batch));
   };
 
   #send(bytes: Uint8Array): void {
