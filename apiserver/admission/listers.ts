@@ -61,7 +61,7 @@ export function snapshotCache(
   return cache.ready({ type: 'any' })?.then(takeSnapshot) ?? takeSnapshot();
 }
 
-export const cacheKeyPrefix = ({ kind }: WatchCache, namespace: string | undefined): string =>
+const cacheKeyPrefix = ({ kind }: WatchCache, namespace: string | undefined): string =>
   kind.prefix + (namespace === undefined ? '' : `${namespace}/`);
 
 /**

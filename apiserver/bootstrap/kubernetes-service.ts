@@ -1,10 +1,11 @@
 // Maintains the `kubernetes` Service, through which in-cluster clients reach the API server. The
 // leader publishes its own address.
+import { ApiError } from '../apimachinery/api-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
-import { storageTarget, type RestDeps } from '../rest/rest-deps.js';
+import type { RestDeps } from '../rest/rest-deps.js';
 import { seedMissing } from './seed.js';
 
 export interface ServerAddress {
@@ -44,16 +45,17 @@ async function refresh(deps: RestDeps, desired: KubeObject): Promise<void> {
   const resource = deps.resources.findKind(group, 'v1', desired.kind);
   if (resource === undefined) return;
   const { metadata, ...content } = desired;
-  const target = storageTarget(deps, resource, metadata.namespace, metadata.name ?? '');
-  await deps.objects.update(
-    target,
-    (current) => {
-      if (current === undefined) return { type: 'unchanged', object: desired };
+  const storage = deps.storage.for(resource);
+  const location = storage.locate(metadata.namespace, metadata.name ?? '');
+  try {
+    await storage.guaranteedUpdate(location, { isDryRun: false }, (current) => {
       const object = { ...current.object, ...content };
-      return equalJson(object, current.object) ? { type: 'unchanged' } : { type: 'put', object };
-    },
-    { dryRun: false },
-  );
+      if (equalJson(object, current.object)) return { type: 'unchanged', preconditions: [] };
+      return { type: 'put', object, preconditions: [] };
+    });
+  } catch (error) {
+    if (!(error instanceof ApiError && error.reason === 'NotFound')) throw error;
+  }
 }
 
 const labels = { component: 'apiserver', provider: 'kubernetes' };

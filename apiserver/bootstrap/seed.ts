@@ -5,7 +5,7 @@ import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
-import { storageTarget, type RestDeps } from '../rest/rest-deps.js';
+import type { RestDeps } from '../rest/rest-deps.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import type { Compare, Op } from '../../store/index.js';
@@ -66,24 +66,24 @@ function createOp(deps: RestDeps, object: KubeObject, now: string): Op | undefin
   const resource = deps.resources.findKind(group, version, object.kind);
   if (resource === undefined) return undefined;
   const { name = '', namespace } = object.metadata;
-  const target = storageTarget(deps, resource, namespace, name);
+  const storage = deps.storage.for(resource);
   const uid = deps.newUid();
-  const key = encodeKey(target.key);
+  const key = encodeKey(storage.locate(namespace, name).key);
   const compare: Compare[] = [{ key, target: 'create', result: 'equal', number: 0 }];
   const template = serializedTemplates.get(object);
   if (template !== undefined) {
     const text =
       template ||
       decodeKey(
-        target.codec.encode(withServerMetadata(object, resource, uidPlaceholder, nowPlaceholder)),
+        storage.codec.encode(withServerMetadata(object, resource, uidPlaceholder, nowPlaceholder)),
       );
     serializedTemplates.set(object, text);
     const value = encodeKey(text.replace(uidPlaceholder, uid).replaceAll(nowPlaceholder, now));
     return { type: 'txn', txn: { compare, success: [{ type: 'put', key, value }], failure: [] } };
   }
   const created = withServerMetadata(object, resource, uid, now);
-  const success: Op[] = [{ type: 'put', key, value: target.codec.encode(created) }];
-  for (const allocation of target.claims?.(created) ?? []) {
+  const success: Op[] = [{ type: 'put', key, value: storage.codec.encode(created) }];
+  for (const allocation of storage.allocationsOf(created)) {
     const allocationKey = encodeKey(allocation.key);
     compare.push({ key: allocationKey, target: 'create', result: 'equal', number: 0 });
     const allocationValue = encodeUtf8(stringifyJson(allocation.value));

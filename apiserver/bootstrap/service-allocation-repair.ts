@@ -4,13 +4,14 @@ import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
-import { ipAddressKeyPrefix, nodePortKeyPrefix } from '../kinds/core/service/allocation.js';
+import { ipAddressKeyPrefix } from '../kinds/core/service/allocation.js';
 import type { Resource } from '../kinds/resource.js';
 import { getObject } from '../kinds/validation/field-accessors.js';
-import { cacheOf, listKeySuffixes, storageTarget, type RestDeps } from '../rest/rest-deps.js';
+import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { HeldClaim } from '../storage/preconditions.js';
-import { portsInBitmap } from '../storage/node-port-bitmap.js';
+import { listKeySuffixes } from '../storage/allocations.js';
+import type { Allocation } from '../storage/storage-types.js';
+import { nodePortKeyPrefix, portsInBitmap } from '../storage/node-port-bitmap.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import { prefixEnd, type Op } from '../../store/index.js';
@@ -103,7 +104,7 @@ async function restoreAllocations(deps: RestDeps, services: Resource, path: stri
 /**
  * Writes an allocation unless it exists, so that another Service's allocation is not overwritten.
  */
-function putIfAbsent(deps: RestDeps, allocation: HeldClaim): Op {
+function putIfAbsent(deps: RestDeps, allocation: Allocation): Op {
   const key = encodeKey(allocation.key);
   const value = encodeUtf8(stringifyJson(withNewIdentity(deps, allocation.value)));
   const isAbsent = { key, target: 'create', result: 'equal', number: 0 } as const;
@@ -125,10 +126,9 @@ function getAllocations(
   deps: RestDeps,
   services: Resource,
   entry: StoredEntry,
-): readonly HeldClaim[] {
-  const { claims } = storageTarget(deps, services, entry.namespace, entry.name);
+): readonly Allocation[] {
   try {
-    return claims?.(entry.parse()) ?? [];
+    return deps.storage.for(services).allocationsOf(entry.parse());
   } catch {
     // The stored value is not a valid Service; it was written directly to the store.
     return [];

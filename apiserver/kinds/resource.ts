@@ -10,6 +10,7 @@ import type {
   KubeObject,
 } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
+import type { Allocation } from '../storage/storage-types.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
@@ -198,18 +199,6 @@ export interface Resource {
   readonly virtual: boolean;
 }
 
-/**
- * An exclusive allocation, such as a cluster IP or node port. It is a store key that is written and
- * deleted in the same transaction as the object that owns it.
- */
-export interface Allocation {
-  /** The store key relative to the registry root, with a leading slash. */
-  readonly key: string;
-  readonly value: JsonObject;
-  /** The error to return if the client requested this value and another object owns it. */
-  readonly conflictError: FieldError;
-}
-
 export interface StrategyContext {
   /** The current time in RFC 3339 format, with second precision. */
   readonly now: string;
@@ -225,12 +214,12 @@ export interface StrategyContext {
     readonly groups: readonly string[];
     readonly extra: Readonly<Record<string, readonly string[]>>;
   };
-  /** Returns the names (last key segments) of the current allocations under a key prefix. */
-  readonly listAllocated: (keyPrefix: string) => Promise<ReadonlySet<string>>;
 }
 
 /** The context of `Strategy.allocate`. */
-export interface AllocationContext extends StrategyContext {
+export interface AllocationContext extends Pick<StrategyContext, 'random'> {
+  /** Returns the names (last key segments) of the current allocations under a key prefix. */
+  readonly listAllocated: (keyPrefix: string) => Promise<ReadonlySet<string>>;
   /** Lists the current objects of a cluster-scoped resource. */
   readonly stored: (group: string, plural: string) => Promise<readonly StoredEntry[]>;
   /** Preconditions that must still hold at commit for the allocation to be valid. */
@@ -265,6 +254,7 @@ export interface Strategy {
     old: KubeObject | undefined,
     context: AllocationContext,
   ) => Promise<FieldError[]>;
+  /** Returns the cluster IPs and node ports that the object holds. */
   readonly allocations?: (object: KubeObject) => readonly Allocation[];
   /** Validates the object on create and on every update. */
   readonly validate?: (object: KubeObject) => FieldError[];

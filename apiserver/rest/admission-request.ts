@@ -3,9 +3,9 @@ import type { AdmissionRequest, Operation } from '../admission/chain.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
-import type { WritePrecondition } from '../storage/preconditions.js';
+import type { WritePrecondition } from '../storage/index.js';
 import { toAdmissionOptions } from './query-options.js';
-import type { WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import type { RestRequest } from './rest-request.js';
 
 /**

@@ -1,7 +1,7 @@
 // Makes a custom resource write conditional on the CRD that validated it and chose its storage
 // version. Otherwise a late write could reintroduce a version that was already migrated away from.
 import type { Resource } from '../kinds/resource.js';
-import { requireUnchanged, type WritePrecondition } from '../storage/preconditions.js';
+import { requireUnchanged, type WritePrecondition } from '../storage/index.js';
 import type { RestDeps } from './rest-deps.js';
 
 /** The CRD changed during the request. RestHandler restarts the request. */

@@ -6,7 +6,7 @@ import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { readObjectInSteps } from '../schema/read-object.js';
 import { ownKind } from './read-body.js';
-import type { WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 
 /** Validates an update against `old` and, only if that fails, against its normalized form. */

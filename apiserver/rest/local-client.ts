@@ -37,7 +37,7 @@ import {
   yieldToEventLoop,
   yieldBeforeItem,
 } from '../../runtime/scheduler/yield.js';
-import type { LockHandle } from '../storage/key-locks.js';
+import type { LockHandle } from '../storage/index.js';
 import { changedObject } from './change-callback.js';
 import {
   resolveCollectionTarget,
@@ -46,10 +46,10 @@ import {
 } from './local-client-target.js';
 import { iterateWatch, parseStoredObject } from './local-watch.js';
 import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
-import { storageTarget, type RestDeps } from './rest-deps.js';
+import type { RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
 import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
-import { mediaTypes, type PatchType } from './verbs/patch.js';
+import { mediaTypes, type PatchType } from './verbs/patch-body.js';
 
 export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */
@@ -168,13 +168,14 @@ class Client implements LocalClient {
     const location = this.#objectTarget(ref, options);
     // The scale subresource reads and writes a Scale. The others take the whole object.
     const target = location.subresource === 'scale' ? location : this.#objectTarget(ref);
-    const { key } = storageTarget(this.#deps, target.resource, target.namespace, target.name ?? '');
-    return this.#deps.objects.withLock(async (turn) => {
-      await turn.acquireIfContended(key);
+    const { storage } = this.#deps;
+    const { key } = storage.for(target.resource).locate(target.namespace, target.name ?? '');
+    return storage.withLock(async (lock) => {
+      await lock.acquireIfContended(key);
       for (let tries = 1; ; tries++) {
         const entry = entryOf('get', await this.#request('get', target, { options: { signal } }));
         const object = await parseEntry<Stored<T>>(entry);
-        const returned = await this.#awaitCallback(change(object), turn);
+        const returned = await this.#awaitCallback(change(object), lock);
         if (returned === false) return object;
         const value = copyAsJson(
           changedObject(object, returned, () => parseStoredObject<T>(entry)),
@@ -192,7 +193,7 @@ class Client implements LocalClient {
           const isConflict = error instanceof ApiError && error.reason === 'Conflict';
           if (!isConflict || tries >= maxAttempts) throw error;
         }
-        await turn.acquire(key);
+        await lock.acquire(key);
       }
     });
   }
@@ -200,10 +201,10 @@ class Client implements LocalClient {
   /**
    * Releases the lock after a timeout, because the callback may await a write to the same object.
    */
-  async #awaitCallback(changing: unknown, turn: LockHandle): Promise<unknown> {
+  async #awaitCallback(changing: unknown, lock: LockHandle): Promise<unknown> {
     if (!isThenable(changing)) return changing;
     const cancel = this.#deps.clock.after(maxLockHoldMs, () => {
-      turn.release();
+      lock.release();
     });
     try {
       return await changing;

@@ -5,7 +5,7 @@ import { decodeUtf8 } from '../../runtime/utf8.js';
 import { ApiError, type Status } from '../apimachinery/api-error.js';
 import { parseTrustedJson } from '../apimachinery/json/json.js';
 import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
-import type { Stop, WatchFrameEvent, WatchSink } from '../storage/cache/watch-cache-types.js';
+import type { Stop, WatchFrameEvent, WatchSink } from '../storage/index.js';
 
 /** Parses a serialized object into a copy that the caller owns. */
 export const parseStoredObject = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>

@@ -4,7 +4,7 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.js';
 import { typeOf } from '../schema/compile-type.js';
-import type { WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import { fieldsIgnoredByStatus } from './status-fields.js';
 
 export function recordWrite(

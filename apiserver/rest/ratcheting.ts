@@ -8,7 +8,7 @@ import {
   ratchetsForKind,
   type Ratchet,
 } from '../kinds/validation/ratcheting.js';
-import type { WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 
 /** Validates an object. It is called on the old object only if the update has errors. */

@@ -1,7 +1,7 @@
 // Dispatches a verb on a resource or subresource to its handler.
 import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.js';
 import type { Resource, Verb } from '../kinds/resource.js';
-import { toApiError } from '../storage/store-errors.js';
+import { toApiError } from '../storage/index.js';
 import { handleConvertedRead } from './conversion/convert-reads.js';
 import { CrdChangedError } from './crd-precondition.js';
 import { create } from './verbs/create.js';
@@ -29,43 +29,43 @@ const isRead = ({ verb, subresource, resource }: RestRequest): boolean =>
     (subresource === 'status' && resource.subresources['status'] !== undefined));
 
 export class RestHandler implements Rest {
-  private readonly deps: RestDeps;
+  readonly #deps: RestDeps;
 
   constructor(deps: RestDeps) {
-    this.deps = deps;
+    this.#deps = deps;
   }
 
   async handle(request: RestRequest): Promise<RestReply> {
-    const { findConversionWarning, readObservers, writeObservers } = this.deps;
+    const { findConversionWarning, readObservers, writeObservers } = this.#deps;
     const { converter } = request.resource;
     try {
       if (findConversionWarning && converter && converter.stored !== request.resource) {
         const warning = await findConversionWarning(converter.client);
         if (warning !== undefined) request.warn(warning);
       }
-      const reply = this.dispatch(request);
+      const reply = this.#dispatch(request);
       const observers = readVerbs.has(request.verb) ? readObservers : writeObservers;
       if (observers !== undefined && observers.size > 0)
         for (const observer of observers) observer(request, reply);
       return await reply;
     } catch (error) {
       const { group, version, plural } = request.resource;
-      const now = this.deps.resources.find(group, version, plural);
+      const now = this.#deps.resources.find(group, version, plural);
       // Retry for as long as the CRD keeps changing and the request has not timed out.
       if (error instanceof CrdChangedError && now !== undefined && !request.signal.aborted)
         return this.handle(withRequestChanges(request, { resource: now }));
-      const isGone = error instanceof CrdChangedError || this.isGone(request.resource);
+      const isGone = error instanceof CrdChangedError || this.#isGone(request.resource);
       throw isGone ? noSuchResource() : toApiError(error);
     }
   }
 
   /** A CRD and its types may be deleted while a request is in flight. */
-  private isGone({ isCustom, schema }: Resource): boolean {
-    return isCustom === true && !this.deps.types.has(schema);
+  #isGone({ isCustom, schema }: Resource): boolean {
+    return isCustom === true && !this.#deps.types.has(schema);
   }
 
-  private dispatch(request: RestRequest): Promise<RestReply> {
-    const { deps } = this;
+  #dispatch(request: RestRequest): Promise<RestReply> {
+    const deps = this.#deps;
     const { converter, deprecationWarning } = request.resource;
     if (deprecationWarning !== undefined) request.warn(deprecationWarning);
     const isConverted = isRead(request) && request.isAsStored !== true;

@@ -3,9 +3,8 @@
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject } from '../apimachinery/kube-object.js';
-import type { ListedEntry, ListPage, PreparedWatch } from '../storage/cache/watch-cache-types.js';
+import type { ListPage, ListedEntry, PreparedWatch, WritePrecondition } from '../storage/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
-import type { WritePrecondition } from '../storage/preconditions.js';
 
 export interface RestRequest {
   readonly verb: Verb;

@@ -17,10 +17,10 @@ import { typeOf } from '../schema/compile-type.js';
 import { fillZeros } from '../schema/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
-import { wipeMetadata } from './verbs/create.js';
+import { wipeMetadata } from './create-pipeline.js';
 import { ownKind, readBody, ensureNamespaceMatches } from './read-body.js';
 import type { RestRequest, RestReply } from './rest-request.js';
-import { cacheOf, type RestDeps } from './rest-deps.js';
+import type { RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
 
 type ReviewHandler = (
@@ -83,9 +83,7 @@ async function noComponents(
   { verb, resource, name = '' }: RestRequest,
 ): Promise<RestReply> {
   if (verb === 'get') throw notFound(resource, name);
-  const cache = cacheOf(deps, resource);
-  await cache.ready({ type: 'any' });
-  return { type: 'list', page: { revision: cache.revision, entries: [] } };
+  return { type: 'list', page: await deps.storage.for(resource).emptyList({ type: 'any' }) };
 }
 
 function userJson({ name, uid, groups, extra }: UserInfo): JsonObject {

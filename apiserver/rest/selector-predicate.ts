@@ -4,8 +4,7 @@ import { badRequest } from '../apimachinery/api-error.js';
 import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
 import { parseLabelSelector } from '../apimachinery/selectors/label-selector.js';
 import type { Resource } from '../kinds/resource.js';
-import type { CacheEntry } from '../storage/cache/watch-cache-types.js';
-import type { WatchFilter } from '../storage/cache/cache-watcher.js';
+import type { CacheEntry, WatchFilter } from '../storage/index.js';
 
 export interface Selection extends WatchFilter {
   /** True if the selectors contradict each other or the URL, so that nothing matches. */

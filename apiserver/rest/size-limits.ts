@@ -2,9 +2,7 @@
 // fields is rejected early, because every pass over it would block the event loop.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { maxObjectBytes } from '../storage/object-store.js';
-import { toApiError } from '../storage/store-errors.js';
-import { StoreError } from '../../store/index.js';
+import { maxObjectBytes, objectTooLarge } from '../storage/index.js';
 
 const maxFields = 50_000;
 /** A stored object, with its managedFields, has no more fields than this for a patch to delete. */
@@ -23,8 +21,7 @@ const quote = 0x22;
 export function rejectOversizedObject(object: Json, bytes: number): void {
   if (bytes <= maxObjectBytes) return;
   const text = stringifyJson(object);
-  if (text.length > maxObjectBytes && hasMore(text, ',', maxFields))
-    throw toApiError(new StoreError('request-too-large'));
+  if (text.length > maxObjectBytes && hasMore(text, ',', maxFields)) throw objectTooLarge();
 }
 
 /**
@@ -58,8 +55,7 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
     const isFree = byte === comma && isAfterNull && ++nulls <= maxNulls;
     const isMark =
       (byte === comma && !isFree) || byte === lineEnd || byte === bracket || byte === brace;
-    if (isMark && ++fields > maxFields && size > maxObjectBytes)
-      throw toApiError(new StoreError('request-too-large'));
+    if (isMark && ++fields > maxFields && size > maxObjectBytes) throw objectTooLarge();
   }
 }
 

@@ -9,7 +9,7 @@ import type { JsonObject, KubeObject, ObjectMeta } from '../apimachinery/kube-ob
 import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.js';
 import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import { guardedBy, type Outcome, type StoredObject } from '../storage/object-store.js';
+import type { Outcome, StoredObject } from '../storage/index.js';
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { WriteAdmissionRequest } from './admission-request.js';
 import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';
@@ -17,7 +17,7 @@ import { recordWrite } from './managed-fields.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
-import type { WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import { restoreStatusZeros } from './status-zeros.js';
 import {
   addPreconditions,
@@ -68,6 +68,7 @@ export const mainRules: UpdateRules = {
 interface UpdateAttempt extends WriteAttempt {
   readonly old: KubeObject;
   readonly rules: UpdateRules;
+  /** The resourceVersion in the body. */
   readonly sentVersion: string | undefined;
   view: AdmissionView | undefined;
   /** Created when the first error is found. */
@@ -75,32 +76,22 @@ interface UpdateAttempt extends WriteAttempt {
 }
 
 const stages: readonly Stage<UpdateAttempt>[] = [
-  ({ write, object, old, rules }) => {
-    resetProtectedFields(write, object, old, rules);
-    return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
-  },
-  ({ write, object, old, rules: { ownership } }) =>
-    ownership === 'none' || write.resource.converter === undefined
-      ? undefined
-      : updateOtherVersionManagers(write, old, object, ownership),
+  recordManagedFields,
+  convertManagedFields,
   addPreconditions,
   runMutatingAdmission,
-  prepare,
+  setServerFields,
   validateStructure,
   validateKind,
   validateRules,
   rejectIfInvalid,
-  (attempt) => {
-    if (attempt.rules.isMain) emitWarnings(attempt);
-  },
-  ({ write, object, old, admission }) =>
-    withResourceVersion(object, old.metadata.resourceVersion, () =>
-      write.deps.admission.validate(admission),
-    ),
-  (attempt) => (attempt.rules.isMain ? allocate(attempt) : undefined),
+  emitWarningsIfMain,
+  runValidatingAdmission,
+  allocateIfMain,
 ];
 
-export function updateObject(
+/** Runs the stages, which modify `object`, and decides what becomes of the stored object. */
+export function prepareUpdate(
   write: WriteContext,
   current: StoredObject,
   object: KubeObject,
@@ -108,15 +99,14 @@ export function updateObject(
 ): MaybePromise<Outcome> {
   const old = current.object;
   write.yielder.expect(current.sizeBytes);
-  checkPreconditions(write, object, old);
+  checkUidAndVersion(write, object, old);
   const sentVersion = object.metadata.resourceVersion;
   carryMetadata(object, old);
-  const admission = new WriteAdmissionRequest(write, object, old);
-  const attempt = {
+  const attempt: UpdateAttempt = {
     write,
     object,
     old,
-    admission,
+    admission: new WriteAdmissionRequest(write, object, old),
     structuralErrors: [],
     errors: [],
     rules,
@@ -124,31 +114,65 @@ export function updateObject(
     view: undefined,
     ratcheting: undefined,
   };
-  return andThen(write.yielder.runStages(stages, attempt), () =>
-    guardedBy(admission.preconditions, outcomeOf(object, old)),
-  );
+  const pending = write.yielder.runStages(stages, attempt);
+  return pending === undefined ? outcomeOf(attempt) : pending.then(() => outcomeOf(attempt));
+}
+
+function recordManagedFields({
+  write,
+  object,
+  old,
+  rules,
+}: UpdateAttempt): Incremental<void> | undefined {
+  // Fields that the endpoint ignores must not get a new owner.
+  resetProtectedFields(write, object, old, rules);
+  return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
+}
+
+/** Updates the managers that wrote in another version, which only a webhook can convert to. */
+function convertManagedFields({ write, object, old, rules }: UpdateAttempt): MaybePromise<void> {
+  if (rules.ownership === 'none' || write.resource.converter === undefined) return undefined;
+  return updateOtherVersionManagers(write, old, object, rules.ownership);
 }
 
 function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
   const { write, object, old, rules, admission, sentVersion } = attempt;
   attempt.view = rules.viewOf?.(object, old);
   if (attempt.view !== undefined) Object.assign(admission, attempt.view.request);
-  return withResourceVersion(object, sentVersion, () => write.deps.admission.mutate(admission));
+  if (sentVersion !== undefined) object.metadata.resourceVersion = sentVersion;
+  return removeVersionAfter(object.metadata, write.deps.admission.mutate(admission));
 }
 
-/** Sets resourceVersion while admission runs. The stored object must not contain it. */
-function withResourceVersion(
-  { metadata }: KubeObject,
-  version: string | undefined,
-  admit: () => MaybePromise<void>,
+function runValidatingAdmission({
+  write,
+  object,
+  old,
+  admission,
+}: UpdateAttempt): MaybePromise<void> {
+  const { resourceVersion } = old.metadata;
+  if (resourceVersion !== undefined) object.metadata.resourceVersion = resourceVersion;
+  return removeVersionAfter(object.metadata, write.deps.admission.validate(admission));
+}
+
+/** Admission sees a resourceVersion, but the stored object must not contain one. */
+function removeVersionAfter(
+  metadata: ObjectMeta,
+  admitted: MaybePromise<void>,
 ): MaybePromise<void> {
-  if (version !== undefined) metadata.resourceVersion = version;
-  return andThen(admit(), () => {
+  return andThen(admitted, () => {
     delete metadata.resourceVersion;
   });
 }
 
-function prepare({ write, object, old, rules, view }: UpdateAttempt): void {
+function emitWarningsIfMain(attempt: UpdateAttempt): void {
+  if (attempt.rules.isMain) emitWarnings(attempt);
+}
+
+function allocateIfMain(attempt: UpdateAttempt): MaybePromise<void> {
+  return attempt.rules.isMain ? allocate(attempt) : undefined;
+}
+
+function setServerFields({ write, object, old, rules, view }: UpdateAttempt): void {
   view?.applyMutations();
   // Reset again, because webhooks that mutate the spec are also called for /status.
   resetProtectedFields(write, object, old, rules);
@@ -225,10 +249,10 @@ function keepStatus(next: KubeObject, old: KubeObject): void {
 /**
  * An update that changes only managedFields timestamps is a no-op and keeps its resourceVersion.
  */
-function outcomeOf(next: KubeObject, old: KubeObject): Outcome {
-  if (isReadyForRemoval(next)) return { type: 'delete', object: next };
-  if (restoreTimestampsIfNoOp(old, next)) return { type: 'unchanged' };
-  return { type: 'put', object: next };
+function outcomeOf({ object, old, admission: { preconditions } }: UpdateAttempt): Outcome {
+  if (isReadyForRemoval(object)) return { type: 'delete', object, preconditions };
+  if (restoreTimestampsIfNoOp(old, object)) return { type: 'unchanged', preconditions };
+  return { type: 'put', object, preconditions };
 }
 
 /** Returns true if the object is terminating, with no grace period and no finalizers left. */
@@ -247,7 +271,7 @@ export function namespaceFinalizers(object: KubeObject): readonly unknown[] {
   return (spec?.['finalizers'] as unknown[] | undefined) ?? [];
 }
 
-function checkPreconditions(
+function checkUidAndVersion(
   { request, resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
@@ -314,10 +338,11 @@ function updateGeneration(
   fields.delete('metadata');
   if (resource.isCustom !== true || resource.subresources['status'] !== undefined)
     fields.delete('status');
-  const also = isMain ? resource.strategy.generationIncludes : undefined;
+  const included = isMain ? resource.strategy.generationIncludes : undefined;
   const isChanged =
     [...fields].some((field) => !equalJson(next[field], old[field])) ||
-    (also !== undefined && !equalJson(next.metadata[also] ?? {}, old.metadata[also] ?? {}));
+    (included !== undefined &&
+      !equalJson(next.metadata[included] ?? {}, old.metadata[included] ?? {}));
   const generation = old.metadata.generation ?? 0;
   if (isChanged || generation > 0) next.metadata.generation = generation + (isChanged ? 1 : 0);
 }

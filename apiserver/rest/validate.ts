@@ -11,7 +11,8 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
 import type { Resource } from '../kinds/resource.js';
 import { runIncrementally } from '../../runtime/scheduler/yield.js';
-import type { RestDeps, WriteContext } from './rest-deps.js';
+import type { RestDeps } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
 
 /** The old object and the endpoint of an update. */

@@ -2,9 +2,10 @@
 import type { AdmissionRequest } from '../admission/chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
+import type { AllocationContext } from '../kinds/resource.js';
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { crdPreconditions } from './crd-precondition.js';
-import { allocationContext, type WriteContext } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 import { throwIfInvalid } from './validate.js';
 
 /** One attempt to write an object. The stages modify `object` and append to `errors`. */
@@ -39,15 +40,23 @@ export function emitWarnings({ write, object, old }: WriteAttempt): void {
 }
 
 /** Allocates cluster IPs and node ports. */
-export function allocate({ write, object, old, admission }: WriteAttempt): MaybePromise<void> {
+export function allocate(attempt: WriteAttempt): Promise<void> | undefined {
+  const { write, object, old } = attempt;
   const { resource } = write;
-  if (resource.strategy.allocate === undefined) return undefined;
-  const errors = resource.strategy.allocate(
-    object,
-    old,
-    allocationContext(write, admission.preconditions),
-  );
-  return andThen(errors, (found) => {
-    throwIfInvalid(resource, object, found);
+  return resource.strategy.allocate?.(object, old, allocationContext(attempt)).then((errors) => {
+    throwIfInvalid(resource, object, errors);
   });
+}
+
+function allocationContext({ write, admission }: WriteAttempt): AllocationContext {
+  const { deps, storage } = write;
+  return {
+    random: deps.random,
+    preconditions: admission.preconditions,
+    listAllocated: (keyPrefix) => storage.listAllocated(keyPrefix),
+    stored: async (group, plural) => {
+      const resource = deps.resources.find(group, 'v1', plural);
+      return resource === undefined ? [] : (await deps.storage.for(resource).snapshot()).entries;
+    },
+  };
 }

@@ -11,13 +11,17 @@ import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yiel
 export type Stage<State> = (state: State) => MaybePromise<void> | Incremental<void>;
 
 export class WriteYielder {
-  readonly #call: { readonly signal: AbortSignal };
+  readonly #request: { readonly signal: AbortSignal };
   #isLarge = false;
 
-  /** `bytes` is the size of the object. `call.signal` is read lazily. */
-  constructor(bytes: number, call: { readonly signal: AbortSignal }) {
-    this.#call = call;
+  /** `bytes` is the size of the object. `request.signal` is read lazily. */
+  constructor(bytes: number, request: { readonly signal: AbortSignal }) {
+    this.#request = request;
     this.expect(bytes);
+  }
+
+  get isLarge(): boolean {
+    return this.#isLarge;
   }
 
   /** Reports that the object may reach this size. */
@@ -30,8 +34,12 @@ export class WriteYielder {
     return this.#isLarge ? this.#yield() : undefined;
   }
 
-  /** Runs the stages in order, starting at index `from`. */
-  runStages<State>(stages: readonly Stage<State>[], state: State, from = 0): MaybePromise<void> {
+  /** Runs the stages in order, starting at index `from`. Returns undefined if none had to wait. */
+  runStages<State>(
+    stages: readonly Stage<State>[],
+    state: State,
+    from = 0,
+  ): Promise<void> | undefined {
     for (let at = from; at < stages.length; at++) {
       const result = stages[at]?.(state);
       const pending = isIncremental(result) ? this.run(result) : result;
@@ -65,7 +73,7 @@ export class WriteYielder {
 
   async #yield(): Promise<void> {
     await yieldToEventLoop();
-    this.#call.signal.throwIfAborted();
+    this.#request.signal.throwIfAborted();
   }
 }
 

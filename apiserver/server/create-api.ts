@@ -16,10 +16,8 @@ import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { apiServer } from '../apimachinery/user-info.js';
 import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
-import { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
-import { tracedStore } from '../storage/traced-store.js';
+import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { KeyLayout } from '../storage/keys.js';
-import { ObjectStore } from '../storage/object-store.js';
 import { loadBuiltInTypes } from '../schema/type-registry.js';
 import { Validator } from '../schema/validator.js';
 import {
@@ -30,7 +28,7 @@ import type { MetricSource } from '../../runtime/prometheus.js';
 import { createAdmission } from './admission/setup.js';
 import { createWebhookClients, type WebhookClients } from './webhook-client-setup.js';
 import type { ServerContext } from './server-context.js';
-import { createKeyToResource } from './serving/key-to-resource.js';
+import { createStorage } from './storage-backend/create-storage.js';
 import type { Authenticators } from './auth/authenticators.js';
 import { createSimulationHooks } from './create-controller-api.js';
 
@@ -49,13 +47,12 @@ export function createApi(
   context: ServerContext,
   { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
 ): RestDeps {
-  const { encrypted, clock, random, trace, lifetime, faultInjector, timeline } = context;
+  const { clock, random, lifetime } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const resources = createResourceRegistry(config);
   const types = loadBuiltInTypes();
   context.simulation?.registerMetricsApi({ resources, types });
-  const store = encrypted?.(context.store, createKeyToResource(resources, layout)) ?? context.store;
-  const caches = new WatchCacheManager(store, layout, clock, trace);
+  const { storage, caches, store } = createStorage(context, resources, layout);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
   const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
@@ -72,7 +69,7 @@ export function createApi(
   };
   const deps: RestDeps = {
     store,
-    objects: new ObjectStore(tracedStore(store, trace, faultInjector), caches, timeline, trace),
+    storage,
     caches,
     layout,
     resources,

@@ -1,7 +1,6 @@
 // Implements ControllerApi. Controllers and simulated nodes reach the REST layer and the watch
 // caches only through this file.
 import { AdmissionChain } from '../admission/chain.js';
-import { quotaLockKey } from '../admission/plugins/resource-quota/usage-tracker.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { apiServer, type UserInfo } from '../apimachinery/user-info.js';
 import { publishAddress } from '../bootstrap/kubernetes-service.js';
@@ -49,7 +48,7 @@ export function createControllerApi(deps: RestDeps): ControllerApi {
       createControllerApi({
         ...deps,
         store: new FencedStore(store, fence),
-        objects: deps.objects.fencedBy(fence),
+        storage: deps.storage.fencedBy(fence),
       }),
   };
 }
@@ -154,8 +153,8 @@ function createDirectStorage(deps: RestDeps): DirectStorage {
       }
     },
     withQuotaLock: (quotas, namespace, work) =>
-      deps.objects.withLock(async (lock) => {
-        await lock.acquire(quotaLockKey(deps, quotas, namespace) ?? namespace);
+      deps.storage.withLock(async (lock) => {
+        await lock.acquire(deps.layout.prefix(quotas, namespace));
         return work();
       }),
     storedResourceOf: (crd) => {

@@ -278,11 +278,3 @@ function startsWith(bytes: Uint8Array, head: Uint8Array): boolean {
   for (let i = 0; i < head.length; i++) if (bytes[i] !== head[i]) return false;
   return true;
 }
-
-/** Converts an object to and from its storage version through a conversion webhook. */
-export interface Conversion {
-  /** The codec of the storage version. */
-  readonly codec: Codec;
-  readonly toStored: (object: KubeObject) => Promise<KubeObject>;
-  readonly fromStored: (object: KubeObject) => Promise<KubeObject>;
-}

@@ -2,14 +2,13 @@
 // controllers is not enough, because a paused process resumes with writes that are already queued.
 import type { KeyValueStore, Txn, TxnResult } from '../../store/index.js';
 import { StoreDecorator } from './store-decorator.js';
-import type { WritableStore } from './traced-store.js';
 
 /**
  * Runs a write transaction so that it is ordered before all writes of later terms, or not applied.
  * After a failure, it cannot be applied later than the next write of the same term.
  * @throws StoreError 'not-leader' if the term has ended.
  */
-export type Fence = (store: WritableStore, txn: Txn) => Promise<TxnResult>;
+export type Fence = (store: Pick<KeyValueStore, 'range' | 'txn'>, txn: Txn) => Promise<TxnResult>;
 
 export class FencedStore extends StoreDecorator {
   readonly #fence: Fence;

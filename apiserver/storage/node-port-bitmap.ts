@@ -3,11 +3,16 @@
 // that the two servers never allocate the same port.
 import { internalError } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { requireUnchanged, type WritePrecondition } from './preconditions.js';
 import { mapStoreErrors } from './store-errors.js';
-import { decodeKey, encodeKey } from './keys.js';
+import { decodeKey, encodeKey, type KeyLayout } from './keys.js';
+import type { PreconditionHook, StoredResource } from './storage-types.js';
 import { protobufToJson } from './stored-protobuf.js';
+
+/** The prefix of frontdesk's own keys, relative to the registry root. */
+export const nodePortKeyPrefix = '/ranges/servicenodeports/';
 
 interface Bitmap {
   readonly revision: number;
@@ -49,11 +54,25 @@ export async function portsInBitmap(
   return digits.flatMap((digit, offset) => (digit === '1' ? [bitmap.first + offset] : []));
 }
 
+/** Returns the hook that keeps the bitmap current, if the resource and the layout need one. */
+export function nodePortBitmapHook(
+  { strategy: { allocations } }: StoredResource,
+  { layout, root }: KeyLayout,
+  store: KeyValueStore,
+): PreconditionHook | undefined {
+  if (allocations === undefined || layout !== 'kubernetes') return undefined;
+  const portsOf = (service: KubeObject | undefined): number[] =>
+    (service === undefined ? [] : allocations(service))
+      .filter(({ key }) => key.startsWith(nodePortKeyPrefix))
+      .map(({ key }) => Number(key.slice(nodePortKeyPrefix.length)));
+  return ({ before, after }) => updateBitmap(store, root, portsOf(before), portsOf(after));
+}
+
 /**
- * Returns the update of the bitmap for a Service whose ports change from `before` to `after`.
- * Returns a guard that fails if kube-apiserver has taken a port since it was chosen.
+ * Returns the update of the bitmap for a Service whose ports change from `before` to `after`. The
+ * precondition fails if kube-apiserver has taken a port since it was chosen.
  */
-export async function updateBitmap(
+async function updateBitmap(
   store: KeyValueStore,
   root: string,
   before: readonly number[],
@@ -71,7 +90,7 @@ export async function updateBitmap(
   for (const port of removed) bits &= ~bitOf(port);
   for (const port of added) {
     // The key exists, so this condition fails and the write starts again with the allocation.
-    if ((bits & bitOf(port)) !== 0n) return takenGuard(key, port);
+    if ((bits & bitOf(port)) !== 0n) return portInUse(key, port);
     bits |= bitOf(port);
   }
   const hex = bits.toString(16);
@@ -88,10 +107,10 @@ export async function updateBitmap(
   };
 }
 
-const maxAttempts = 16;
+const maxFailures = 16;
 
-const takenGuard = (key: string, port: number): WritePrecondition => ({
+const portInUse = (key: string, port: number): WritePrecondition => ({
   ...requireUnchanged({ key, revision: 0 }),
-  onFailure: (_lost, times) =>
-    times < maxAttempts ? 'retry' : internalError(`node port ${port} is already allocated`),
+  onFailure: (_failed, failures) =>
+    failures < maxFailures ? 'retry' : internalError(`node port ${port} is already allocated`),
 });

@@ -1,11 +1,6 @@
 // The preconditions and extra operations that commit in one transaction with an object, on the
 // built-in store and on etcd alike. A cache may reject a write early, but only these can permit it.
-import { encodeUtf8 } from '../../runtime/utf8.js';
-import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
-import type { ApiError } from '../apimachinery/api-error.js';
-import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
-import { encodeKey } from './keys.js';
+import type { MaybePromise } from '../../runtime/maybe-promise.js';
 import {
   prefixEnd,
   type Compare,
@@ -13,6 +8,8 @@ import {
   type Op,
   type Txn,
 } from '../../store/index.js';
+import type { ApiError } from '../apimachinery/api-error.js';
+import { encodeKey } from './keys.js';
 
 /** Requires the key's mod revision to equal `revision`. 0 requires that the key does not exist. */
 export interface KeyCondition {
@@ -20,7 +17,7 @@ export interface KeyCondition {
   readonly revision: number;
 }
 
-/** No key that begins with `prefix` was written after `revision`. Deletions do not count. */
+/** Requires that no key with the prefix was written after `revision`. Deletions do not count. */
 export interface RangeCondition {
   readonly prefix: string;
   readonly revision: number;
@@ -32,21 +29,17 @@ export interface WritePrecondition {
   readonly conditions: readonly Condition[];
   /** Writes to other keys that commit together with the object. */
   readonly extraOps: readonly Op[];
-  /** Decides whether to retry, given the failed conditions and the number of failures so far. */
-  readonly onFailure: (lost: readonly Condition[], times: number) => 'retry' | ApiError;
   /**
-   * The lock key for the keys in `extraOps`. While writers are queued on it, new ones must queue too.
+   * Decides whether to retry. `failures` counts the attempts of this write in which any
+   * precondition has failed. A retry builds the object again, unless `renew` or `keepsObject` is set.
    */
+  readonly onFailure: (failed: readonly Condition[], failures: number) => 'retry' | ApiError;
+  /** Recomputes this precondition for the same object. It throws to reject the write. */
+  readonly renew?: () => MaybePromise<WritePrecondition>;
+  /** A hook sets this if running the hook again is enough to recover from a failure. */
+  readonly keepsObject?: boolean;
+  /** The lock key of `extraOps`. While writers are queued on it, new ones must queue too. */
   readonly lockKey?: string | undefined;
-  /**
-   * Recomputes this precondition alone when the rest of the write is still valid. Throws to reject.
-   */
-  readonly renew?: () => WritePrecondition | Promise<WritePrecondition>;
-}
-
-export interface GuardedWrite {
-  readonly object: KubeObject;
-  readonly preconditions: readonly WritePrecondition[];
 }
 
 export const retry: WritePrecondition['onFailure'] = () => 'retry';
@@ -58,55 +51,15 @@ export const requireUnchanged = (...conditions: readonly Condition[]): WritePrec
   onFailure: retry,
 });
 
-/** An allocation, such as a cluster IP or a node port, as the store needs it. */
-export interface HeldClaim {
-  readonly key: string;
-  readonly value: JsonObject;
-  readonly conflictError: FieldError;
-}
-
-/** The number of allocation conflicts after which the error is returned to the client. */
-const maxClaimAttempts = 16;
-
-/** Acquires the allocations that are newly desired and releases those that no longer are. */
-export function allocationPrecondition(
-  owner: { readonly group: string; readonly kind: string; readonly name: string },
-  held: readonly HeldClaim[],
-  desired: readonly HeldClaim[],
-): WritePrecondition {
-  const heldKeys = new Set(held.map(({ key }) => key));
-  const desiredKeys = new Set(desired.map(({ key }) => key));
-  const fresh = new Map(
-    desired.filter(({ key }) => !heldKeys.has(key)).map((claim) => [claim.key, claim]),
-  );
-  const released = held.filter(({ key }) => !desiredKeys.has(key));
-  return {
-    conditions: [...fresh.keys()].map((key) => ({ key, revision: 0 })),
-    extraOps: [
-      ...[...fresh.values()].map(({ key, value }) => putOf(key, value)),
-      ...released.map(({ key }): Op => ({ type: 'delete', key: encodeKey(key) })),
-    ],
-    onFailure: (lost, times) => {
-      if (times < maxClaimAttempts) return 'retry';
-      const taken = lost.flatMap((condition) =>
-        'key' in condition ? (fresh.get(condition.key)?.conflictError ?? []) : [],
-      );
-      return invalidObject(owner, owner.name, taken);
-    },
-  };
-}
-
-const putOf = (key: string, value: JsonObject): Op => ({
-  type: 'put',
-  key: encodeKey(key),
-  value: encodeUtf8(stringifyJson(value)),
-});
+/** Returns the key on which writers queue after the condition has failed. */
+export const lockKeyOf = (condition: Condition): string =>
+  'key' in condition ? condition.key : condition.prefix;
 
 /**
- * Builds the transaction. `revision` is the object's mod revision as read, or 0 if it did not
- * exist. The failure branch reads the object.
+ * Builds the transaction of a write. `revision` is the object's mod revision as read, or 0 if it did
+ * not exist. The failure branch reads the object.
  */
-export function guardedTxn(
+export function buildTxn(
   write: Op & { readonly key: Uint8Array },
   revision: number,
   preconditions: readonly WritePrecondition[],
@@ -137,39 +90,34 @@ function toProbe(condition: Condition): Op {
     : { type: 'range', key, end, keysOnly: true, limit: 1, minModRevision: condition.revision + 1 };
 }
 
-export interface FailedPrecondition {
-  readonly guard: WritePrecondition;
-  readonly lost: readonly Condition[];
-}
-
-export interface PreconditionFailure {
-  readonly losses: readonly FailedPrecondition[];
-  /** The store revision at which the preconditions were seen to fail. */
-  readonly revision: number;
+interface FailedPrecondition {
+  readonly precondition: WritePrecondition;
+  /** Those of its conditions that do not hold. */
+  readonly conditions: readonly Condition[];
 }
 
 /**
- * Finds out which preconditions failed a transaction. These reads are not in its failure branch,
- * because every write would then carry them through the Raft log. The result is empty if a failed
- * condition holds again by now, in which case the caller simply retries.
+ * Finds out which preconditions failed a transaction, and the store revision at which they were
+ * seen to fail. These reads are not in its failure branch, because every write would then carry
+ * them through the Raft log. The list is empty if a failed condition holds again by now, in which
+ * case the caller simply retries.
  */
 export async function findFailedPreconditions(
   store: Pick<KeyValueStore, 'txn'>,
   preconditions: readonly WritePrecondition[],
-): Promise<PreconditionFailure> {
+): Promise<{ readonly failed: readonly FailedPrecondition[]; readonly revision: number }> {
   const success = preconditions.flatMap(({ conditions }) => conditions.map(toProbe));
   const { responses, revision } = await store.txn({ compare: [], success, failure: [] });
-  let at = 0;
-  const losses = preconditions
-    .map((guard) => ({
-      guard,
-      lost: guard.conditions.filter((condition) => {
-        const seen = responses[at++];
-        return seen?.type === 'range' && !holds(condition, seen.kvs[0]?.modRevision ?? 0);
-      }),
-    }))
-    .filter(({ lost }) => lost.length > 0);
-  return { losses, revision };
+  const failed: FailedPrecondition[] = [];
+  let index = 0;
+  for (const precondition of preconditions) {
+    const conditions = precondition.conditions.filter((condition) => {
+      const probe = responses[index++];
+      return probe?.type === 'range' && !holds(condition, probe.kvs[0]?.modRevision ?? 0);
+    });
+    if (conditions.length > 0) failed.push({ precondition, conditions });
+  }
+  return { failed, revision };
 }
 
 /** `found` is the revision of the key or, for a range, of a key that was written too late. */

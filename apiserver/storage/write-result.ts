@@ -1,120 +1,88 @@
-// The decision of a write (Outcome) and its result with the response bytes (WriteResult).
-import { ApiError } from '../apimachinery/api-error.js';
+// Builds the result of a write, with the bytes of its response.
+import assert from 'node:assert/strict';
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import type { Codec } from './codec.js';
-import type { WritePrecondition } from './preconditions.js';
+import type { WatchCache } from './cache/watch-cache-manager.js';
+import type { Mutation, StoredObject, WriteResult } from './storage-types.js';
+import type { StorageVersion } from './storage-version.js';
 
-export interface StoredObject {
-  readonly object: KubeObject;
-  readonly revision: number;
-  /** Stored bytes. */
+interface ResultDeps {
+  readonly cache: WatchCache;
+  readonly storageVersion: StorageVersion;
+}
+
+interface StoredValue {
+  readonly key: string;
   readonly value: Uint8Array;
-  /** The estimated served size, including defaults that are not stored. */
-  readonly sizeBytes: number;
-}
-
-export type Outcome =
-  /** For a deletion, `object` is the last state that the response shows. */
-  | {
-      readonly type: 'put' | 'delete';
-      readonly object: KubeObject;
-      readonly preconditions?: readonly WritePrecondition[];
-    }
-  /** `preconditions` apply if the object is rewritten anyway, to update its storage version. */
-  | {
-      readonly type: 'unchanged';
-      readonly object?: KubeObject;
-      readonly preconditions?: readonly WritePrecondition[];
-    };
-
-export interface WriteResult {
-  readonly type: 'created' | 'updated' | 'deleted' | 'unchanged';
-  /** Served bytes. */
-  readonly bytes: Uint8Array;
-  readonly object: KubeObject;
-  readonly revision: number | undefined;
-}
-
-/** Describes how the response is serialized. */
-interface ResponseEncoding {
-  readonly codec: Codec;
-  /** Set if the stored bytes are in another version and cannot be served directly. */
-  readonly conversion?: unknown;
-  readonly cachedBytes?: ((revision: number) => Uint8Array | undefined) | undefined;
 }
 
 /** Serializes lazily, because controllers often ignore the response. */
-class CommittedResult implements WriteResult {
+export class CommittedResult implements WriteResult {
   readonly type: WriteResult['type'];
   readonly object: KubeObject;
   readonly revision: number;
-  readonly #encoding: ResponseEncoding;
-  /** The stored bytes, if the response can be derived from them. */
-  readonly #value: Uint8Array | undefined;
+  readonly #cache: WatchCache;
+  readonly #stored: StoredValue | undefined;
   #bytes: Uint8Array | undefined;
 
+  /** Pass `stored` if the response is the stored value with a resourceVersion. */
   constructor(
-    encoding: ResponseEncoding,
-    { type, object, revision }: Pick<CommittedResult, 'type' | 'object' | 'revision'>,
-    value: Uint8Array | undefined,
+    cache: WatchCache,
+    type: WriteResult['type'],
+    object: KubeObject,
+    revision: number,
+    stored?: StoredValue,
   ) {
     this.type = type;
     this.object = object;
     this.revision = revision;
-    this.#encoding = encoding;
-    this.#value = value;
+    this.#cache = cache;
+    this.#stored = stored;
   }
 
   get bytes(): Uint8Array {
-    const { codec, cachedBytes } = this.#encoding;
-    const { object, revision } = this;
-    return (this.#bytes ??=
-      this.#value === undefined
-        ? codec.print(object, revision)
-        : (cachedBytes?.(revision) ?? codec.finishWritten(this.#value, revision)));
+    return (this.#bytes ??= this.#serialize());
   }
 
+  /** The object that `bytes` encodes, if it is available without parsing. */
   get decoded(): KubeObject | undefined {
-    return this.#value && this.#encoding.codec.asServed(this.object, this.revision);
+    return this.#stored && this.#cache.kind.codec.asServed(this.object, this.revision);
+  }
+
+  #serialize(): Uint8Array {
+    const { codec, prefix } = this.#cache.kind;
+    if (this.#stored === undefined) return codec.print(this.object, this.revision);
+    // If the object has watchers, the cache has already computed the same bytes.
+    const entry = this.#cache.at(this.#stored.key.slice(prefix.length));
+    const cached = entry?.revision === this.revision ? entry.computedBytes : undefined;
+    return cached ?? codec.finishWritten(this.#stored.value, this.revision);
   }
 }
 
-export function committedResult(
-  encoding: ResponseEncoding,
+export function unchangedResult(
+  { cache, storageVersion }: ResultDeps,
   current: StoredObject | undefined,
-  {
-    outcome,
-    value,
-  }: { readonly outcome: Exclude<Outcome, { type: 'unchanged' }>; readonly value: Uint8Array },
-  revision: number,
 ): WriteResult {
-  const { object } = outcome;
-  if (outcome.type === 'delete')
-    return new CommittedResult(encoding, { type: 'deleted', object, revision }, undefined);
-  const type = current === undefined ? 'created' : 'updated';
-  const { codec, conversion } = encoding;
-  const isStored = conversion === undefined && !(type === 'created' && codec.completeNew(object));
-  return new CommittedResult(encoding, { type, object, revision }, isStored ? value : undefined);
+  assert(current !== undefined, 'only an existing object can stay unchanged');
+  const { codec } = cache.kind;
+  const { object, revision, value } = current;
+  const bytes = storageVersion.usesWebhook
+    ? codec.print(object, revision)
+    : codec.finish(value, revision);
+  return { type: 'unchanged', bytes, object, revision };
 }
 
-export function uncommittedResult(
-  { codec, conversion }: ResponseEncoding,
+/** Returns what a read would show if the mutation were committed, with the old resourceVersion. */
+export function dryRunResult(
+  { cache, storageVersion }: ResultDeps,
   current: StoredObject | undefined,
-  outcome: Outcome,
+  mutation: Mutation,
 ): WriteResult {
-  if (outcome.type === 'unchanged' && current !== undefined && outcome.object === undefined) {
-    const { object, revision, value } = current;
-    const bytes =
-      conversion === undefined ? codec.finish(value, revision) : codec.print(object, revision);
-    return { type: 'unchanged', bytes, object, revision };
-  }
-  const decided = outcome.object ?? current?.object;
-  if (decided === undefined) throw new ApiError(500, 'InternalError', 'nothing to show');
-  const object = conversion === undefined ? codec.readBack(decided) : decided;
+  const { codec } = cache.kind;
+  const object = storageVersion.usesWebhook ? mutation.object : codec.readBack(mutation.object);
   codec.form.trim?.(object);
   if (current === undefined) codec.completeNew(object);
-  const bytes = codec.print(object, current?.revision);
   const revision = current?.revision;
-  if (outcome.type === 'delete') return { type: 'deleted', bytes, object, revision };
+  const bytes = codec.print(object, revision);
+  if (mutation.type === 'delete') return { type: 'deleted', bytes, object, revision };
   return { type: current === undefined ? 'created' : 'updated', bytes, object, revision };
 }

@@ -6,7 +6,7 @@ import type { Json } from '../apimachinery/kube-object.js';
 import { readBoolean } from '../rest/query-options.js';
 import { decodeCall } from '../rest/read-body.js';
 import { withRequestChanges, type RestReply, type RestRequest } from '../rest/rest-request.js';
-import { patchType, readPatch } from '../rest/verbs/patch.js';
+import { patchType, readPatch } from '../rest/verbs/patch-body.js';
 import { Fault, type Release } from './fault.js';
 import { FaultyWatch } from './faulty-watch.js';
 import { isAfterCommit } from './parse.js';

@@ -13,7 +13,7 @@ import {
   type RestRequest,
 } from '../rest/rest-request.js';
 import type { WatchFrameEvent } from '../storage/cache/watch-cache-types.js';
-import type { WriteResult } from '../storage/write-result.js';
+import type { WriteResult } from '../storage/storage-types.js';
 import { matchesQuery, writeVerbs } from './match.js';
 import type { RequestQuery, RequestRecord } from './types.js';
 

@@ -20,8 +20,7 @@ import { RestHandler, type RestDeps } from '../../apiserver/rest/rest-handler.js
 import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
 import { Validator } from '../../apiserver/schema/validator.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { ObjectStore } from '../../apiserver/storage/object-store.js';
-import { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
+import { createStorage } from '../../apiserver/server/storage-backend/create-storage.js';
 import type { WatchFrameEvent } from '../../apiserver/storage/cache/watch-cache-types.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from './in-memory-store.js';
@@ -64,9 +63,10 @@ export class RestFixture {
   ) {
     this.store = decorateStore(openInMemoryStore(this.clock));
     const layout = new KeyLayout();
-    const caches = new WatchCacheManager(this.store, layout, this.clock);
     const types = loadBuiltInTypes();
     const resources = new ResourceRegistry(builtInResources(served));
+    const context = { store: this.store, clock: this.clock };
+    const { storage, caches } = createStorage(context, resources, layout);
     const authorizer = new UnionAuthorizer([
       { type: 'AlwaysAllow', name: 'all', mode: alwaysAllow },
     ]);
@@ -80,7 +80,7 @@ export class RestFixture {
     let seed = 1;
     this.deps = {
       store: this.store,
-      objects: new ObjectStore(this.store, caches),
+      storage,
       caches,
       layout,
       resources,

@@ -1,7 +1,7 @@
 // Serves reads of custom resources that use a conversion webhook. The read runs in the storage
 // version and the response is converted. Each converted object is cached for all clients.
 import { decodeUtf8 } from '../../../runtime/utf8.js';
-import type { WatchSink } from '../../storage/cache/watch-cache-types.js';
+import type { WatchSink } from '../../storage/index.js';
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -20,7 +20,7 @@ import {
   type CachedBytes,
 } from '../../storage/serialization-cache.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
-import { cacheOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 
 /** A pending or completed conversion. */
 type CachedConversion = Promise<Uint8Array> | CachedBytes;
@@ -64,7 +64,7 @@ export async function handleConvertedRead(
     }
     case 'watch': {
       await ensureConvertible(handler, request, converter, convert);
-      const { codec } = cacheOf(deps, resource).kind;
+      const { codec } = deps.storage.for(resource);
       const convertAndTrack: Convert = (entries) => {
         const converting = convert(entries);
         converting?.catch(() => convertibleNamespaces.delete(resource));
@@ -159,7 +159,7 @@ function convertAll(
   converter: Converter,
   entries: readonly Converted[],
 ): ReturnType<Convert> {
-  const { codec } = cacheOf(deps, resource).kind;
+  const { codec } = deps.storage.for(resource);
   const isStored = converter.stored === resource;
   const needsNoConversion = (bytes: Uint8Array): boolean => isStored && codec.isServedForm(bytes);
   const all = entries.map(({ bytes }) => bytes);

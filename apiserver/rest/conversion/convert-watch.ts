@@ -4,8 +4,7 @@ import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
-import type { WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
-import type { Codec } from '../../storage/codec.js';
+import type { Codec, WatchFrameEvent, WatchSink } from '../../storage/index.js';
 import type { ConvertedFields } from './field-selectors.js';
 
 export interface Converted {

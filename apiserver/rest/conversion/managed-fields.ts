@@ -24,7 +24,7 @@ import {
 import { setManagedFields } from '../../patch/managed-fields/update.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { ownableFields } from '../managed-fields.js';
-import type { WriteContext } from '../rest-deps.js';
+import type { WriteContext } from '../write-context.js';
 
 /** Throws a conflict if an apply without `force` changes fields owned in another version. */
 export async function updateOtherVersionManagers(

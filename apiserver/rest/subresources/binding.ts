@@ -1,7 +1,7 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, notFound, type Status } from '../../apimachinery/api-error.js';
+import { conflict, type Status } from '../../apimachinery/api-error.js';
 import {
   invalidObject,
   notSupported,
@@ -26,10 +26,11 @@ import {
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import { storageTarget, createWriteContext, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
+import { createWriteContext, writeOptions } from '../write-context.js';
 import {
   uidMismatch,
-  updateObject,
+  prepareUpdate,
   type AdmissionView,
   type UpdateRules,
 } from '../update-pipeline.js';
@@ -113,23 +114,19 @@ async function bind(
       },
     };
   };
-  await deps.objects.update(
-    storageTarget(deps, pods, request.namespace, name),
-    (current) => {
-      if (current === undefined) throw notFound(pods, name);
-      checkPreconditions(pods, current.object, preconditions);
-      // The stages modify only the top level of the metadata and the spec.
-      const { object: old } = current;
-      const next = { ...old, metadata: { ...old.metadata }, spec: { ...getObject(old, 'spec') } };
-      assign(next, nodeName, write.now);
-      const { annotations } = binding.metadata;
-      if (annotations !== undefined) {
-        next.metadata.annotations = { ...next.metadata.annotations, ...annotations };
-      }
-      return updateObject(write, current, next, { ...rules, viewOf: () => viewOf(next) });
-    },
-    { dryRun: parameters.isDryRun, request: request.id, user: request.user.name },
-  );
+  const location = write.storage.locate(request.namespace, name);
+  await write.storage.guaranteedUpdate(location, writeOptions(request, parameters), (current) => {
+    checkPreconditions(pods, current.object, preconditions);
+    // The stages modify only the top level of the metadata and the spec.
+    const { object: old } = current;
+    const next = { ...old, metadata: { ...old.metadata }, spec: { ...getObject(old, 'spec') } };
+    assign(next, nodeName, write.now);
+    const { annotations } = binding.metadata;
+    if (annotations !== undefined) {
+      next.metadata.annotations = { ...next.metadata.annotations, ...annotations };
+    }
+    return prepareUpdate(write, current, next, { ...rules, viewOf: () => viewOf(next) });
+  });
   return { type: 'status', code: 201, status: created };
 }
 

@@ -13,19 +13,13 @@ import {
   getInt,
   getString,
 } from '../../kinds/validation/field-accessors.js';
-import type { StoredEntry } from '../../storage/cache/entry.js';
-import {
-  requireUnchanged,
-  type Condition,
-  type WritePrecondition,
-} from '../../storage/preconditions.js';
-import { encodeKey } from '../../storage/keys.js';
+import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
 import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import { objectTimeMs, cacheOf, type RestDeps } from '../rest-deps.js';
+import { objectTimeMs, type RestDeps } from '../rest-deps.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 const evictionKind = {
@@ -46,14 +40,14 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
   const preconditions = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
     pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(deps, request, pod);
-  const asked = {
+  const admissionOverrides = {
     operation: 'CREATE' as const,
     subresource: 'eviction',
     object: eviction,
     oldObject: undefined,
     options: () => toAdmissionOptions('CreateOptions', request.query),
   };
-  const removal = { namespace, name, options, onMarked: note, admissionOverrides: asked };
+  const removal = { namespace, name, options, onMarked: addDisruptionTarget, admissionOverrides };
   await removeObject(deps, withRequestChanges(request, { preconditions }), removal);
   return {
     type: 'status',
@@ -63,7 +57,7 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
 }
 
 /** Adds the DisruptionTarget condition (KEP-3329). */
-const note = (pod: KubeObject, now: string): void => {
+const addDisruptionTarget = (pod: KubeObject, now: string): void => {
   const status = getObject(pod, 'status');
   const others = getObjects(status, 'conditions').filter(
     (condition) => condition['type'] !== 'DisruptionTarget',
@@ -106,13 +100,11 @@ async function spendBudget(
 ): Promise<readonly WritePrecondition[]> {
   const budgets = deps.resources.find('policy', 'v1', 'poddisruptionbudgets');
   if (budgets === undefined) return [];
-  const cache = cacheOf(deps, budgets);
-  await cache.ready({ type: 'fresh' });
+  const storage = deps.storage.for(budgets);
   // A PDB that is created or changed concurrently may match the Pod.
-  const prefix = deps.layout.prefix(budgets, request.namespace);
-  const asSeen: Condition = { prefix, revision: cache.revision };
-  const [entry, another] = await findMatchingBudgets(cache.all(request.namespace), pod);
-  if (entry === undefined) return [requireUnchanged(asSeen)];
+  const { entries, unchanged } = await storage.snapshot(request.namespace);
+  const [entry, another] = await findMatchingBudgets(entries, pod);
+  if (entry === undefined) return [requireUnchanged(unchanged)];
   if (another !== undefined) {
     throw new ApiError(
       500,
@@ -122,11 +114,10 @@ async function spendBudget(
   }
   const { key, revision } = entry;
   const budget = entry.parse();
-  const precondition = requireUnchanged(asSeen, { key, revision });
+  const precondition = requireUnchanged(unchanged, { key, revision });
   if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
   decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(deps)));
-  const value = cache.kind.codec.encode(budget);
-  return [{ ...precondition, extraOps: [{ type: 'put', key: encodeKey(key), value }] }];
+  return [{ ...precondition, extraOps: [storage.putOp(key, budget)] }];
 }
 
 /** Caches each PDB's selector, because parsing thousands of PDBs takes tens of milliseconds. */

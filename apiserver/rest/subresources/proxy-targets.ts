@@ -3,7 +3,6 @@
 // addresses are never chosen. It is loaded on first use.
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
-import { createEntryGetter } from '../../admission/listers.js';
 import { badRequest, internalError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { getInt, getObjects, getString } from '../../kinds/validation/field-accessors.js';
@@ -40,12 +39,20 @@ export async function findTarget(query: TargetQuery): Promise<ProxyTarget | unde
   return { ...address, type: 'proxy', path, search: request.search ?? '' };
 }
 
-const readCore = async (
-  { resources, caches }: RestDeps,
+/** Reads a core/v1 object from the cache, and confirms a miss with a consistent read. */
+async function readCore(
+  deps: RestDeps,
   plural: string,
-  path: string,
-): Promise<KubeObject | undefined> =>
-  (await createEntryGetter(resources, caches)({ group: '', version: 'v1', plural }, path))?.read();
+  namespace: string | undefined,
+  name: string,
+): Promise<KubeObject | undefined> {
+  const resource = deps.resources.find('', 'v1', plural);
+  if (resource === undefined) return undefined;
+  const storage = deps.storage.for(resource);
+  const entry =
+    storage.peek(namespace, name) ?? (await storage.get(namespace, name, { type: 'fresh' }));
+  return entry?.read();
+}
 
 const isSimulated = async ({ services }: ProxyDeps, host: string): Promise<boolean> =>
   (await services.simulated?.includes(host)) === true;
@@ -77,7 +84,7 @@ async function kubeletAddress(proxy: ProxyDeps, node: KubeObject): Promise<Addre
 async function kubeletTarget(query: TargetQuery): Promise<ProxyTarget | undefined> {
   const { deps, proxy, request, object: pod, options } = query;
   const nodeName = getString(pod, 'spec', 'nodeName');
-  const node = await readCore(deps, 'nodes', nodeName);
+  const node = await readCore(deps, 'nodes', undefined, nodeName);
   const address = node && (await kubeletAddress(proxy, node));
   if (address === undefined) return undefined;
   const podPath = `${request.namespace ?? ''}/${request.name ?? ''}`;
@@ -162,7 +169,7 @@ async function serviceAddress(query: TargetQuery): Promise<Address | undefined> 
   const start = Math.floor(deps.random() * ready.length);
   for (const { address, podName } of [...ready.slice(start), ...ready.slice(0, start)]) {
     // Anyone who may write Endpoints could otherwise reach any host through this server.
-    const pod = await readCore(deps, 'pods', `${namespace}/${podName}`);
+    const pod = await readCore(deps, 'pods', namespace, podName);
     if (podIps(pod).includes(address.host) && !(await isSimulated(proxy, address.host)))
       return { ...address, transport: transportOf(scheme) };
   }

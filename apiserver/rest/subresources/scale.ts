@@ -1,7 +1,7 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
 // parent's replicas and goes through the parent's validation.
 import { encodeUtf8 } from '../../../runtime/utf8.js';
-import { badRequest, methodNotSupported, notFound } from '../../apimachinery/api-error.js';
+import { badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -11,20 +11,16 @@ import { typeOf } from '../../schema/compile-type.js';
 import { findObject } from '../verbs/get.js';
 import { applyPatch, readPatched } from '../verbs/patch-helpers.js';
 import { applyTo, checkConfiguration } from '../verbs/apply.js';
-import { patchType, readPatch, type PatchType, type ReadPatch } from '../verbs/patch.js';
+import { patchType, readPatch, type PatchType, type PatchBody } from '../verbs/patch-body.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
 import type { Resource } from '../../kinds/resource.js';
-import {
-  storageTarget,
-  createWriteContext,
-  type RestDeps,
-  type WriteContext,
-} from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
 import {
   mainRules,
-  updateObject,
+  prepareUpdate,
   type AdmissionView,
   type UpdateRules,
 } from '../update-pipeline.js';
@@ -78,7 +74,7 @@ async function change(
   toDesired: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
   ownership: UpdateRules['ownership'] = 'record',
 ): Promise<RestReply> {
-  const { deps, request, resource } = write;
+  const { request, resource, storage, parameters } = write;
   const { namespace, name = '' } = request;
   const viewOf = (next: KubeObject, old: KubeObject): AdmissionView => {
     const object = scaleOf(next, resource);
@@ -94,30 +90,22 @@ async function change(
       },
     };
   };
-  const written = await deps.objects.update(
-    storageTarget(deps, resource, namespace, name, request.user),
-    async (current) => {
-      if (current === undefined) throw notFound(resource, name);
-      const desired = await toDesired(scaleWithSentinel(current.object, resource));
-      ensureNamespaceMatches(request, desired);
-      checkName(request, desired);
-      const next = cloneJson(current.object);
-      const { uid, resourceVersion } = desired.metadata;
-      next.metadata.uid = uid ?? '';
-      // A Scale without a resourceVersion is an unconditional update, even if the kind forbids
-      // those.
-      if ((resourceVersion ?? '') !== '') next.metadata.resourceVersion = resourceVersion ?? '';
-      setReplicas(next, resource, replicasOf(desired, resource));
-      if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
-      return updateObject(write, current, next, { ...mainRules, ownership, viewOf });
-    },
-    {
-      dryRun: write.parameters.isDryRun,
-      skipLock: request.skipLock,
-      request: request.id,
-      user: request.user.name,
-    },
-  );
+  const location = storage.locate(namespace, name);
+  const options = writeOptions(request, parameters);
+  const written = await storage.guaranteedUpdate(location, options, async (current) => {
+    const desired = await toDesired(scaleWithSentinel(current.object, resource));
+    ensureNamespaceMatches(request, desired);
+    checkName(request, desired);
+    const next = cloneJson(current.object);
+    const { uid, resourceVersion } = desired.metadata;
+    next.metadata.uid = uid ?? '';
+    // A Scale without a resourceVersion is an unconditional update, even if the kind forbids
+    // those.
+    if ((resourceVersion ?? '') !== '') next.metadata.resourceVersion = resourceVersion ?? '';
+    setReplicas(next, resource, replicasOf(desired, resource));
+    if (ownership === 'applied') setOwners(next, resource, desired.metadata.managedFields);
+    return prepareUpdate(write, current, next, { ...mainRules, ownership, viewOf });
+  });
   const revision =
     written.revision === undefined ? {} : { resourceVersion: String(written.revision) };
   const { object } = written;
@@ -128,7 +116,7 @@ function* patchScale(
   { deps, request, yielder, parameters: { fieldValidation } }: WriteContext,
   scaled: KubeObject,
   type: Exclude<PatchType, 'apply'>,
-  { value, duplicates }: ReadPatch,
+  { value, duplicates }: PatchBody,
 ): Incremental<KubeObject> {
   if (type === 'json') yielder.expect(maxPatchedBytes(value, request.body.length));
   const result = yield* applyPatch(scaled, type, value, typeOf(scaleKind.schemaName, deps.types));

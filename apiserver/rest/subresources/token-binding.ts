@@ -9,7 +9,7 @@ import {
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
 import type { RestRequest } from '../rest-request.js';
-import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 
 export interface BoundObjects {
   readonly pod?: BoundObjectRef;
@@ -29,8 +29,7 @@ export async function findCore(
 ): Promise<KubeObject | undefined> {
   const resource = deps.resources.find('', 'v1', plural);
   if (resource === undefined) return undefined;
-  const path = pathOf(resource, namespace, name);
-  return (await cacheOf(deps, resource).get(path, { type: 'fresh' }))?.read();
+  return (await deps.storage.for(resource).get(namespace, name, { type: 'fresh' }))?.read();
 }
 
 export async function boundObjects(

@@ -1,6 +1,6 @@
 // Server-side apply: checks the applied configuration against the URL and merges it into the live
 // object. Ownership is computed in patch/managed-fields/apply.ts.
-import { badRequest } from '../../apimachinery/api-error.js';
+import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   apiVersionOf,
@@ -13,11 +13,18 @@ import {
 import { notAMapMessage } from '../../patch/patch-errors.js';
 import { applyConfiguration } from '../../patch/managed-fields/apply.js';
 import { typeOf } from '../../schema/compile-type.js';
+import { createMissing, isAlreadyExists } from './create.js';
 import { mapPatchErrors } from './patch-helpers.js';
 import { ownableFields, managerApiVersions } from '../managed-fields.js';
-import { toTypedObject, type BodyKind } from '../read-body.js';
-import type { RestRequest } from '../rest-request.js';
-import type { WriteContext } from '../rest-deps.js';
+import {
+  checkName,
+  ensureNamespaceMatches,
+  ownKind,
+  toTypedObject,
+  type BodyKind,
+} from '../read-body.js';
+import type { RestReply, RestRequest } from '../rest-request.js';
+import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 
@@ -86,6 +93,36 @@ export function* applyTo(
   const { fieldValidation } = parameters;
   const untyped = { value: copy, duplicates: [], fieldValidation, keepsNulls: true };
   return yield* toTypedObject(deps, request, kind, untyped);
+}
+
+/** Returns undefined if the object was created concurrently and must be patched instead. */
+export async function createByApply(
+  write: WriteContext,
+  configuration: Configuration,
+): Promise<RestReply | undefined> {
+  const { request, resource, yielder } = write;
+  const readObject = async (): Promise<KubeObject> => {
+    const object = await yielder.run(applyTo(write, undefined, configuration, ownKind(resource)));
+    ensureNamespaceMatches(request, object);
+    checkName(request, object);
+    rejectUid(resource.plural, object);
+    return object;
+  };
+  try {
+    return await createMissing(write, readObject, 'applied');
+  } catch (error) {
+    if (isAlreadyExists(error)) return undefined;
+    throw error;
+  }
+}
+
+function rejectUid(plural: string, { metadata: { name = '', uid = '' } }: KubeObject): void {
+  if (uid === '') return;
+  throw new ApiError(
+    409,
+    'Conflict',
+    `Operation cannot be fulfilled on ${plural} ${JSON.stringify(name)}: uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
+  );
 }
 
 function reportDuplicates(

@@ -1,91 +1,32 @@
 // Handles POST, and the creation of a missing object by PUT or apply.
-import { requireAuthorized } from '../../auth/authorization/impersonation.js';
-import {
-  ApiError,
-  badRequest,
-  conflict,
-  forbidden,
-  noSuchResource,
-} from '../../apimachinery/api-error.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { nameSuffix, suffixLength } from '../../apimachinery/generate-name.js';
-import type { Resource } from '../../kinds/resource.js';
-import type { GuardedWrite } from '../../storage/preconditions.js';
-import type { WriteResult } from '../../storage/object-store.js';
-import { WriteAdmissionRequest } from '../admission-request.js';
-import { throwIfTooManyErrors, ruleErrors, structuralErrors } from '../validate.js';
-import { recordWrite } from '../managed-fields.js';
-import { writeParameters } from '../query-options.js';
-import { ownKind, readBody, ensureNamespaceMatches } from '../read-body.js';
-import { restoreStatusZeros } from '../status-zeros.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
-import {
-  storageTarget,
-  createWriteContext,
-  type RestDeps,
-  type WriteContext,
-} from '../rest-deps.js';
-import {
-  addPreconditions,
-  allocate,
-  emitWarnings,
-  rejectIfInvalid,
-  type WriteAttempt,
-} from '../write-stages.js';
-import type { Stage } from '../write-yielder.js';
+//
+// A create reads the body, runs the stages of create-pipeline.ts and stores the result. It repeats
+// all three, including admission, in these cases only:
+//
+//   A precondition has failed    ResourceStorage.create asks for the object again. The name stays.
+//   A generated name is in use   `createObject` starts again with another name.
+//   The CRD has changed          RestHandler restarts the request with the new schema.
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { ApiError, conflict } from '../../apimachinery/api-error.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { requireAuthorized } from '../../auth/authorization/impersonation.js';
+import type { Mutation, WriteResult } from '../../storage/index.js';
+import { NameGenerator, prepareCreate, type CreateOwnership } from '../create-pipeline.js';
+import { writeParameters } from '../query-options.js';
+import { ensureNamespaceMatches, ownKind, readBody } from '../read-body.js';
+import type { RestDeps } from '../rest-deps.js';
+import type { RestReply, RestRequest } from '../rest-request.js';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+
+/** Returns a fresh copy of the request's object, because each attempt modifies its own. */
+type ReadObject = (write: WriteContext) => MaybePromise<KubeObject>;
+
+/** There are 27^5 suffixes, so more than a few collisions are very unlikely. */
+const maxGeneratedNames = 8;
 
 export async function create(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const write = createWriteContext(deps, request, writeParameters(request.query, 'CreateOptions'));
-  const written = await createObject(write, readNew, 'record');
-  return { type: 'object', code: 201, entry: written };
-}
-
-const readNew: ReadNew = ({ deps, request, parameters }) =>
-  andThen(
-    readBody(deps, request, ownKind(request.resource), parameters.fieldValidation),
-    (object) => {
-      ensureNamespaceMatches(request, object);
-      return object;
-    },
-  );
-
-/** Returns a fresh copy of the request's object, because each attempt mutates its own. */
-export type ReadNew = (write: WriteContext) => Promise<KubeObject> | KubeObject;
-
-/** An `ownership` of 'applied' means that managedFields are already set. */
-export async function createObject(
-  write: WriteContext,
-  read: ReadNew,
-  ownership: 'record' | 'applied',
-): Promise<WriteResult> {
-  const { deps, request, resource, parameters } = write;
-  for (let tries = 1; ; tries++) {
-    const object = await read(write);
-    let cachedSuffix: string | undefined;
-    const suffix = (): string => (cachedSuffix ??= nameSuffix(deps.random));
-    const first = await prepare(write, object, ownership, suffix);
-    // Admission may have changed the name.
-    const { namespace, name = '', generateName = '' } = object.metadata;
-    const isGenerated =
-      cachedSuffix !== undefined && name === generatedName(generateName, cachedSuffix);
-    const prepareAgain = async (): Promise<GuardedWrite> => {
-      const next = await read(write);
-      const prepared = await prepare(write, next, ownership, suffix);
-      if (next.metadata.name === name) return prepared;
-      throw conflict(resource, name, 'admission has given the object another name each time');
-    };
-    const make = (attempt: number): MaybePromise<GuardedWrite> =>
-      attempt === 0 ? first : prepareAgain();
-    const target = storageTarget(deps, resource, namespace, name, request.user);
-    try {
-      const options = { dryRun: parameters.isDryRun, request: request.id, user: request.user.name };
-      return await deps.objects.create(target, make, options);
-    } catch (error) {
-      const isCollision = error instanceof ApiError && error.reason === 'AlreadyExists';
-      if (!isGenerated || !isCollision || tries >= maxGenerateNameAttempts) throw error;
-    }
-  }
+  return { type: 'object', code: 201, entry: await createObject(write, readFromBody, 'record') };
 }
 
 /**
@@ -94,150 +35,67 @@ export async function createObject(
  */
 export async function createMissing(
   write: WriteContext,
-  read: ReadNew,
-  ownership: 'record' | 'applied',
+  readObject: ReadObject,
+  ownership: CreateOwnership,
 ): Promise<RestReply> {
-  const { deps, resource, request } = write;
-  const { group, version, plural } = resource;
-  const { user, namespace = '', name = '' } = request;
-  const attributes = { group, version, plural, subresource: '', namespace, name };
-  const readPermitted: ReadNew = async () => {
+  const readIfAuthorized: ReadObject = async () => {
     // Read first, so that a UID conflict takes precedence over the authorization error.
-    const object = await read(write);
-    await requireAuthorized(deps.authorizer, {
-      user,
-      verb: 'create',
-      resource: attributes,
-      path: '',
-    });
+    const object = await readObject(write);
+    await authorizeCreate(write);
     return object;
   };
-  return { type: 'object', code: 201, entry: await createObject(write, readPermitted, ownership) };
+  const entry = await createObject(write, readIfAuthorized, ownership);
+  return { type: 'object', code: 201, entry };
 }
 
-/** Collisions of generated names are retried: 27^5 names make more than a few very unlikely. */
-const maxGenerateNameAttempts = 8;
-const maxNameLength = 63;
-
-const generatedName = (prefix: string, suffix: string): string =>
-  prefix.slice(0, maxNameLength - suffixLength) + suffix;
-
-interface CreateAttempt extends WriteAttempt {
-  readonly admission: WriteAdmissionRequest;
-  readonly ownership: 'record' | 'applied';
-  /** Returns the random suffix for generateName. */
-  readonly suffix: () => string;
-  readonly sentVersion: string;
-}
-
-const stages: readonly Stage<CreateAttempt>[] = [
-  ({ write, object, ownership }) =>
-    ownership === 'record' ? recordWrite(write, undefined, object) : undefined,
-  addPreconditions,
-  ({ write, admission }) => {
-    rejectIfCrdTerminating(write.resource, admission.name);
-    return write.deps.admission.mutate(admission);
-  },
-  setServerFields,
-  validateStructure,
-  validateKind,
-  validateRules,
-  rejectIfInvalid,
-  emitWarnings,
-  ({ write, admission, object }) => {
-    admission.name ||= object.metadata.name ?? '';
-    return write.deps.admission.validate(admission);
-  },
-  rejectResourceVersion,
-  allocate,
-];
-
-/** Runs admission, validation and allocation, and returns the object with its preconditions. */
-function prepare(
+async function createObject(
   write: WriteContext,
-  object: KubeObject,
-  ownership: 'record' | 'applied',
-  suffix: () => string,
-): MaybePromise<GuardedWrite> {
-  const sentVersion = object.metadata.resourceVersion ?? '';
-  wipeMetadata(object);
-  const admission = new WriteAdmissionRequest(write, object, undefined);
-  const attempt = {
-    write,
-    object,
-    old: undefined,
-    admission,
-    structuralErrors: [],
-    errors: [],
-    ownership,
-    suffix,
-    sentVersion,
-  };
-  return andThen(write.yielder.runStages(stages, attempt), () => ({
-    object,
-    preconditions: admission.preconditions,
-  }));
+  readObject: ReadObject,
+  ownership: CreateOwnership,
+): Promise<WriteResult> {
+  const { deps, request, resource, storage, parameters } = write;
+  for (let count = 1; ; count++) {
+    const names = new NameGenerator(deps.random);
+    const pending = prepareCreate(write, await readObject(write), ownership, names);
+    const prepared = pending instanceof Promise ? await pending : pending;
+    // Only now is the name known, because admission may have changed it.
+    const { metadata } = prepared.object;
+    const location = storage.locate(metadata.namespace, metadata.name ?? '');
+
+    const prepareAgain = async (): Promise<Mutation> => {
+      const again = await prepareCreate(write, await readObject(write), ownership, names);
+      if (again.object.metadata.name === location.name) return again;
+      const reason = 'admission has given the object another name each time';
+      throw conflict(resource, location.name, reason);
+    };
+    try {
+      const options = writeOptions(request, parameters);
+      return await storage.create(location, prepared, options, prepareAgain);
+    } catch (error) {
+      const isCollision = isAlreadyExists(error) && names.hasGenerated(metadata);
+      if (!isCollision || count >= maxGeneratedNames) throw error;
+    }
+  }
 }
 
-/** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
-function setServerFields({ write, object, suffix }: CreateAttempt): void {
-  const { deps, request, resource, context, now } = write;
-  wipeMetadata(object);
-  const { metadata } = object;
-  metadata.uid = deps.newUid();
-  metadata.creationTimestamp = now;
-  const { name = '', generateName = '' } = metadata;
-  if (name === '' && generateName !== '') metadata.name = generatedName(generateName, suffix());
-  ensureNamespaceMatches(request, object);
-  resource.strategy.prepareForCreate?.(object, context);
-  restoreStatusZeros(write, object);
-  if (resource.hasGeneration) object.metadata.generation = 1;
-}
+export const isAlreadyExists = (error: unknown): boolean =>
+  error instanceof ApiError && error.reason === 'AlreadyExists';
 
-function validateStructure(attempt: CreateAttempt): void {
-  const { write, object } = attempt;
-  attempt.errors = structuralErrors(write.deps, write.resource, object);
-  attempt.structuralErrors = attempt.errors;
-  throwIfTooManyErrors(write.resource, object, attempt.errors);
-}
-
-function validateKind(attempt: CreateAttempt): void {
-  const { write, object, errors } = attempt;
-  const { strategy } = write.resource;
-  attempt.errors = errors.concat(
-    strategy.validate?.(object) ?? [],
-    strategy.validateCreate?.(object) ?? [],
-  );
-}
-
-function validateRules(attempt: CreateAttempt): MaybePromise<void> {
-  const { write, object } = attempt;
-  return andThen(ruleErrors(write, object, undefined, attempt.structuralErrors), (found) => {
-    attempt.errors = attempt.errors.concat(found);
+function readFromBody({ deps, request, parameters }: WriteContext): MaybePromise<KubeObject> {
+  const body = readBody(deps, request, ownKind(request.resource), parameters.fieldValidation);
+  return andThen(body, (object) => {
+    ensureNamespaceMatches(request, object);
+    return object;
   });
 }
 
-/** Upstream checks this in the storage layer, so it comes late and is skipped for dry runs. */
-function rejectResourceVersion({ write, sentVersion }: CreateAttempt): void {
-  if (sentVersion !== '' && sentVersion !== '0' && !write.parameters.isDryRun)
-    throw badRequest('resourceVersion should not be set on objects to be created');
-}
-
-/** Rejects the creation of a custom resource whose CRD is terminating or deleted. */
-function rejectIfCrdTerminating(resource: Resource, name: string): void {
-  if (resource.definition === undefined) return;
-  const state = resource.definition();
-  if (state === undefined) throw noSuchResource();
-  const why = 'create not allowed while custom resource definition is terminating';
-  if (state.isTerminating) throw forbidden(resource, name, why);
-}
-
-/** Removes the server-managed metadata from a new object. */
-export function wipeMetadata({ metadata }: KubeObject): void {
-  delete metadata.resourceVersion;
-  delete metadata['selfLink'];
-  delete metadata.deletionTimestamp;
-  delete metadata.deletionGracePeriodSeconds;
-  delete metadata.uid;
-  delete metadata.creationTimestamp;
+function authorizeCreate({ deps, request, resource }: WriteContext): Promise<void> {
+  const { group, version, plural } = resource;
+  const { user, namespace = '', name = '' } = request;
+  return requireAuthorized(deps.authorizer, {
+    user,
+    verb: 'create',
+    resource: { group, version, plural, subresource: '', namespace, name },
+    path: '',
+  });
 }

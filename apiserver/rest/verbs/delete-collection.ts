@@ -4,9 +4,7 @@ import { ApiError } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
-import type { StoredEntry } from '../../storage/cache/entry.js';
-import { listPage } from '../../storage/cache/lists.js';
-import type { ListPage } from '../../storage/cache/watch-cache-types.js';
+import type { ListPage, StoredEntry } from '../../storage/index.js';
 import { deleteOptions } from '../delete-options.js';
 import { removeObject, warnOfOrphans } from './delete.js';
 import { listParameters } from '../query-options.js';
@@ -16,7 +14,7 @@ import {
   type RestRequest,
   type RestReply,
 } from '../rest-request.js';
-import { cacheOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
@@ -70,9 +68,9 @@ async function storedPage(
 ): Promise<Found> {
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);
-  const cache = cacheOf(deps, resource);
-  if (selection.isEmpty) return { revision: cache.revision, entries: [] };
-  const page = await listPage(cache, {
+  const storage = deps.storage.for(resource);
+  if (selection.isEmpty) return { ...(await storage.emptyList({ type: 'any' })), entries: [] };
+  const page = await storage.list({
     ...selection,
     version: { type: 'fresh' },
     limit: Math.max(parameters.limit, 0),

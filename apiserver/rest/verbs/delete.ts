@@ -1,21 +1,17 @@
 // Handles DELETE. The object is removed immediately, or marked as terminating if it has finalizers
 // or a grace period, or is a namespace with content to clean up.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, forbidden, notFound, type Status } from '../../apimachinery/api-error.js';
+import { conflict, forbidden, type Status } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type KubeObject, type ObjectMeta } from '../../apimachinery/kube-object.js';
 import { formatTime, parseTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
-import {
-  guardedBy,
-  type Outcome,
-  type StoredObject,
-  type WriteResult,
-} from '../../storage/object-store.js';
+import type { Mutation, StoredObject, WriteResult } from '../../storage/index.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
-import { objectTimeMs, storageTarget, type RestDeps } from '../rest-deps.js';
+import { objectTimeMs, type RestDeps } from '../rest-deps.js';
+import { writeOptions } from '../write-context.js';
 import { WriteYielder } from '../write-yielder.js';
 import { isReadyForRemoval } from '../update-pipeline.js';
 
@@ -59,62 +55,55 @@ export async function removeObject(
   { namespace, name, options, onMarked, admissionOverrides }: Removal,
 ): Promise<WriteResult> {
   const { resource } = request;
-  const target = storageTarget(deps, resource, namespace, name, request.user);
-  return deps.objects.update(
-    target,
-    async (current) => {
-      if (current === undefined) throw notFound(resource, name);
-      const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
-      const admitted = {
-        operation: 'DELETE' as const,
-        resource,
-        subresource: undefined,
-        namespace,
-        name,
-        object: undefined,
-        oldObject: current.object,
-        user: request.user,
-        isDryRun: options.isDryRun,
-        options: () => toAdmissionDeleteOptions(options),
-        warn: request.warn,
-        annotate: request.annotate,
-        signal: request.signal,
-        id: request.id,
-        preconditions,
-        ...admissionOverrides,
-      };
-      await deps.admission.mutate(admitted);
-      // Check preconditions first, so that validating admission only sees the intended object.
-      checkPreconditions(resource, current.object, options);
-      await deps.admission.validate(admitted);
-      const yielder = new WriteYielder(current.sizeBytes, request);
-      await yielder.next();
-      const nowMs = objectTimeMs(deps);
-      const outcome = decideRemoval(resource, current, options, nowMs);
-      if (outcome.type === 'put') onMarked?.(outcome.object, formatTime(nowMs));
-      await yielder.next();
-      const isKept = outcome.type === 'put';
-      return guardedBy(
-        isKept ? [...preconditions, ...crdPreconditions(deps, resource)] : preconditions,
-        outcome,
-      );
-    },
-    { dryRun: options.isDryRun, request: request.id, user: request.user.name },
-  );
+  const storage = deps.storage.for(resource);
+  const location = storage.locate(namespace, name);
+  return storage.delete(location, writeOptions(request, options), async (current) => {
+    const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
+    const admission = {
+      operation: 'DELETE' as const,
+      resource,
+      subresource: undefined,
+      namespace,
+      name,
+      object: undefined,
+      oldObject: current.object,
+      user: request.user,
+      isDryRun: options.isDryRun,
+      options: () => toAdmissionDeleteOptions(options),
+      warn: request.warn,
+      annotate: request.annotate,
+      signal: request.signal,
+      id: request.id,
+      preconditions,
+      ...admissionOverrides,
+    };
+    await deps.admission.mutate(admission);
+    // Check preconditions first, so that validating admission only sees the intended object.
+    checkPreconditions(resource, current.object, options);
+    await deps.admission.validate(admission);
+    const yielder = new WriteYielder(current.sizeBytes, request);
+    if (yielder.isLarge) await yielder.next();
+    const nowMs = objectTimeMs(deps);
+    const removal = decideRemoval(resource, current, options, nowMs);
+    if (removal?.type === 'put') onMarked?.(removal.object, formatTime(nowMs));
+    if (yielder.isLarge) await yielder.next();
+    if (removal === undefined) return { type: 'unchanged', preconditions };
+    if (removal.type === 'put') preconditions.push(...crdPreconditions(deps, resource));
+    return { type: removal.type, object: removal.object, preconditions };
+  });
 }
 
+/** Returns undefined if the object is already terminating and the request changes nothing. */
 function decideRemoval(
   resource: Resource,
   { object: old }: StoredObject,
   options: DeleteOptions,
   nowMs: number,
-): Outcome {
+): Pick<Mutation, 'type' | 'object'> | undefined {
   const object = copyForDeletion(old);
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
-  const isDone = wasMarked
-    ? shortenGrace(object.metadata, options)
-    : markForDeletion(resource, object, options, nowMs);
-  if (isDone === 'pending') return { type: 'unchanged' };
+  if (!wasMarked) markForDeletion(resource, object, options, nowMs);
+  else if (!shortenGrace(object.metadata, options)) return undefined;
   if (!wasMarked) resource.strategy.prepareForDelete?.(object, formatTime(nowMs));
   const finalizers = propagationFinalizers(object.metadata.finalizers ?? [], options, resource);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
@@ -126,7 +115,7 @@ function decideRemoval(
     return { type: 'delete', object: isMarked ? object : old };
   }
   // A repeated delete that changes nothing is a no-op, because controllers retry deletes.
-  return wasMarked && equalJson(object, old) ? { type: 'unchanged' } : { type: 'put', object };
+  return wasMarked && equalJson(object, old) ? undefined : { type: 'put', object };
 }
 
 /**
@@ -144,25 +133,24 @@ function markForDeletion(
   object: KubeObject,
   options: DeleteOptions,
   nowMs: number,
-): 'marked' {
+): void {
   const { metadata } = object;
   const grace = resource.strategy.graceSeconds?.(object, options.gracePeriodSeconds) ?? 0;
   metadata.deletionTimestamp = formatTime(nowMs + grace * 1000);
   metadata.deletionGracePeriodSeconds = grace;
   if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
-  return 'marked';
 }
 
-/** A repeated delete may only shorten the grace period. 'pending' means that nothing changed. */
-function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): 'marked' | 'pending' {
+/** A repeated delete may only shorten the grace period. Returns false if it has no effect. */
+function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): boolean {
   const left = metadata.deletionGracePeriodSeconds ?? 0;
-  if (left === 0) return 'marked';
+  if (left === 0) return true;
   const requested = options.gracePeriodSeconds;
-  if (requested === undefined || requested >= left) return 'pending';
+  if (requested === undefined || requested >= left) return false;
   const deadlineMs = parseTime(metadata.deletionTimestamp ?? '') ?? 0;
   metadata.deletionTimestamp = formatTime(deadlineMs - (left - requested) * 1000);
   metadata.deletionGracePeriodSeconds = requested;
-  return 'marked';
+  return true;
 }
 
 const orphan = 'orphan';

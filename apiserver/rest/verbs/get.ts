@@ -2,16 +2,15 @@
 import { notFound } from '../../apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../apimachinery/user-info.js';
-import type { StoredEntry } from '../../storage/cache/entry.js';
+import type { ReadVersion, StoredEntry } from '../../storage/index.js';
 import {
   largeObjectBytes,
   yieldToEventLoop,
   yieldIfOverBudget,
 } from '../../../runtime/scheduler/yield.js';
-import type { ReadVersion } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion } from '../query-options.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
-import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 
 export async function get(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   return { type: 'object', code: 200, entry: await findEntry(deps, request) };
@@ -20,8 +19,7 @@ export async function get(deps: RestDeps, request: RestRequest): Promise<RestRep
 /** Throws 404 if the object does not exist. */
 export async function findEntry(deps: RestDeps, request: RestRequest): Promise<StoredEntry> {
   const { resource, namespace, name = '', query } = request;
-  const cache = cacheOf(deps, resource);
-  const entry = await cache.get(pathOf(resource, namespace, name), versionOf(query));
+  const entry = await deps.storage.for(resource).get(namespace, name, versionOf(query));
   if (entry === undefined) throw notFound(resource, name);
   return entry;
 }

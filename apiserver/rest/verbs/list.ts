@@ -1,26 +1,24 @@
 // Serves LIST: resolves the resourceVersion, selectors and page, then reads the watch cache.
 import { badRequest } from '../../apimachinery/api-error.js';
-import { decodeContinue } from '../../storage/cache/continue-token.js';
-import { listPage, type ListVersion } from '../../storage/cache/lists.js';
+import { decodeContinue, type ListVersion } from '../../storage/index.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
-import { cacheOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
 export async function list(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, query } = request;
   const parameters = listParameters(query, false);
   const selection = selectionOf(resource, namespace, parameters);
-  const cache = cacheOf(deps, resource);
+  const storage = deps.storage.for(resource);
   const version = listVersion(parameters);
   if (selection.isEmpty) {
-    await cache.ready(version.type === 'exact' ? { type: 'fresh' } : version);
-    return { type: 'list', page: { revision: cache.revision, entries: [] } };
+    const page = await storage.emptyList(version.type === 'exact' ? { type: 'fresh' } : version);
+    return { type: 'list', page };
   }
   const { limit, continueToken } = parameters;
-  const page = await listPage(cache, {
+  const page = await storage.list({
     ...selection,
-    namespace: selection.namespace,
     version,
     limit: Math.max(limit, 0),
     continueToken,

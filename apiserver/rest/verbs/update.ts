@@ -1,14 +1,17 @@
 // Handles PUT, which replaces an object. Only some kinds allow it to create one.
-import { conflict, notFound, staleObject } from '../../apimachinery/api-error.js';
+import { conflict, staleObject } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { createMissing } from './create.js';
+import type { ObjectLocation, WriteResult } from '../../storage/index.js';
 import { writeParameters } from '../query-options.js';
-import { checkName, ownKind, readBody, ensureNamespaceMatches } from '../read-body.js';
-import { throwIfAborted, type RestRequest, type RestReply } from '../rest-request.js';
-import { storageTarget, createWriteContext, type RestDeps } from '../rest-deps.js';
-import { mainRules, uidMismatch, updateObject, type UpdateRules } from '../update-pipeline.js';
+import { checkName, ensureNamespaceMatches, ownKind, readBody } from '../read-body.js';
+import type { RestDeps } from '../rest-deps.js';
+import { throwIfAborted, type RestReply, type RestRequest } from '../rest-request.js';
+import { mainRules, prepareUpdate, uidMismatch, type UpdateRules } from '../update-pipeline.js';
+import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+import { createMissing } from './create.js';
 
+/** A subresource such as /status passes its own `rules`. */
 export async function update(
   deps: RestDeps,
   request: RestRequest,
@@ -19,48 +22,44 @@ export async function update(
   const object = await readBody(deps, request, ownKind(resource), parameters.fieldValidation);
   ensureNamespaceMatches(request, object);
   checkName(request, object);
+
   const write = createWriteContext(deps, request, parameters);
-  const target = storageTarget(deps, resource, namespace, name, request.user);
-  const hasResourceVersion = !['', '0'].includes(object.metadata.resourceVersion ?? '');
-  const options = {
-    dryRun: parameters.isDryRun,
-    skipLock: hasResourceVersion || request.skipLock,
-    request: request.id,
-    user: request.user.name,
-  };
-  if (rules.isMain && resource.strategy.allowCreateOnUpdate === true) {
-    const existing = await deps.objects.read(target);
-    if (existing === undefined)
-      return createMissing(write, () => prepareCreateOnUpdate(request, object), 'record');
-  }
-  // With a resourceVersion, a lost race is final, unless it was over an allocation or the CRD.
-  const hasOtherPreconditions =
-    resource.strategy.allocations !== undefined || resource.definition !== undefined;
-  const isSingleAttempt = hasResourceVersion && !hasOtherPreconditions;
-  const written = await deps.objects.update(
-    target,
-    (current, attempt) => {
-      throwIfAborted(request);
-      if (current === undefined) throw notFound(resource, name);
-      // The pipeline mutates its input, so the body is used without copying only for a single
-      // attempt.
-      if (isSingleAttempt && attempt > 0) throw conflict(resource, name, staleObject);
-      return updateObject(write, current, isSingleAttempt ? object : cloneJson(object), rules);
-    },
-    options,
-  );
-  return { type: 'object', code: 200, entry: written };
+  const location = write.storage.locate(namespace, name);
+  const mayCreate = rules.isMain && resource.strategy.allowCreateOnUpdate === true;
+  if (mayCreate && !(await write.storage.exists(location)))
+    return createMissing(write, () => copyForCreate(write, object), 'record');
+  return { type: 'object', code: 200, entry: await replace(write, location, object, rules) };
 }
 
-/**
- * Prepares a create-on-update. A client that sets a UID, such as a Lease holder, gets a conflict.
- */
-function prepareCreateOnUpdate(
-  { resource, name = '' }: RestRequest,
+function replace(
+  write: WriteContext,
+  location: ObjectLocation,
   object: KubeObject,
-): KubeObject {
+  rules: UpdateRules,
+): Promise<WriteResult> {
+  const { request, resource, storage, parameters } = write;
+  const { resourceVersion = '' } = object.metadata;
+  // A conditional update fails after any other write of the object, so it does not queue for it.
+  const isConditional = resourceVersion !== '' && resourceVersion !== '0';
+  const options = writeOptions(request, parameters, isConditional || request.skipLock);
+  // It can still succeed on a retry if the conflict was over an allocation or the CRD.
+  const mayRetry =
+    !isConditional ||
+    resource.strategy.allocations !== undefined ||
+    resource.definition !== undefined;
+
+  return storage.guaranteedUpdate(location, options, (current, isRetry) => {
+    throwIfAborted(request);
+    if (isRetry && !mayRetry) throw conflict(resource, location.name, staleObject);
+    // The pipeline modifies its input, so a retry needs the original.
+    return prepareUpdate(write, current, mayRetry ? cloneJson(object) : object, rules);
+  });
+}
+
+/** A client that sets a UID, such as a Lease holder, means an object that no longer exists. */
+function copyForCreate({ resource, request }: WriteContext, object: KubeObject): KubeObject {
   const { uid = '' } = object.metadata;
-  if (uid !== '') throw conflict(resource, name, uidMismatch(uid, ''));
+  if (uid !== '') throw conflict(resource, request.name ?? '', uidMismatch(uid, ''));
   const copy = cloneJson(object);
   delete copy.metadata.resourceVersion;
   return copy;

@@ -1,10 +1,9 @@
 // Prepares a watch, which the caller then starts (see PreparedWatch). Invalid requests are rejected
 // here, and later failures are sent as an ERROR event.
-import { historicalState } from '../../storage/cache/lists.js';
-import type { WatchStart } from '../../storage/cache/read-version.js';
+import type { WatchStart } from '../../storage/index.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
-import { cacheOf, type RestDeps } from '../rest-deps.js';
+import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
 export async function watch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
@@ -23,14 +22,12 @@ export async function watch(deps: RestDeps, request: RestRequest): Promise<RestR
       ? Math.round(deps.minWatchTimeoutMs * (1 + deps.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
-  const cache = cacheOf(deps, resource);
-  const selected = { ...filter, ...(isEmpty ? { selects: () => false } : {}) };
-  const from = watchStart(parameters);
-  const isHistorical = from.type === 'state' && cache.store.isHistorical === true;
-  const { start } = await cache.prepareWatch(
-    isHistorical ? { ...from, entries: await historicalState(cache, selected) } : from,
-    { ...selected, bookmarks: allowWatchBookmarks, timeoutMs },
-  );
+  const { start } = await deps.storage.for(resource).watch(watchStart(parameters), {
+    ...filter,
+    ...(isEmpty ? { selects: () => false } : {}),
+    bookmarks: allowWatchBookmarks,
+    timeoutMs,
+  });
   return { type: 'watch', timeoutMs, start };
 }
 

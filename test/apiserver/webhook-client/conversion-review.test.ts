@@ -2,7 +2,7 @@
 // large, so that processing it yields to the event loop.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { storageTarget } from '../../../apiserver/rest/rest-deps.js';
+import { StorageVersion } from '../../../apiserver/storage/storage-version.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { createWebhookConverter } from '../../../apiserver/webhook-client/conversion-review.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
@@ -31,17 +31,20 @@ afterAll(async () => {
 it('treats an object as large if the conversion response is large', async () => {
   const maps = { resource: 'configmaps' };
   await fixture.create({ ...maps, body: { metadata: { name: 'a' } } });
-  const target = storageTarget(fixture.deps, fixture.resource(maps), 'default', 'a');
+  const stored = fixture.resource(maps);
   const convert = createWebhookConverter(client, services, fixture.signal, () => 'uid');
   const { url, caBundle } = hook;
   const webhook = { client: { url, caBundle }, reviewVersions: ['v1'] };
-  const fromStored = async (object: KubeObject): Promise<KubeObject> => {
-    const [made = object] = await convert(webhook, [{ ...object, spec: {} }], 'example.com/v2');
-    return made;
+  const converter = {
+    stored,
+    convert: ([object]: readonly KubeObject[]) =>
+      convert(webhook, [{ ...object, spec: {} }], 'example.com/v2'),
   };
-  const conversion = { codec: target.codec, toStored: fromStored, fromStored };
-  const sizeOf = async (): Promise<number> =>
-    (await fixture.deps.objects.read({ ...target, conversion }))?.sizeBytes ?? 0;
+  const { codec } = fixture.deps.storage.for(stored);
+  const version = new StorageVersion({ ...stored, converter }, codec);
+  const sizeOf = async () =>
+    (await version.read(fixture.store, '/registry/configmaps/default/a', undefined)).current
+      ?.sizeBytes;
   expect(await sizeOf()).toBeLessThan(largeObjectBytes);
   hook.respond = (review) =>
     converted(review).replace('"address":"', `$&${'x'.repeat(largeObjectBytes)}`);

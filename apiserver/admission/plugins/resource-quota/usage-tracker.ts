@@ -10,16 +10,16 @@ import type { StoredEntry } from '../../../storage/cache/entry.js';
 import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
 import type { Codec } from '../../../storage/codec.js';
 import {
-  requireUnchanged,
   retry,
   type WritePrecondition,
   type RangeCondition,
 } from '../../../storage/preconditions.js';
-import type { UsageTracker } from '../../../storage/object-store.js';
+import type { PreconditionHook } from '../../../storage/storage-types.js';
+import { andThen } from '../../../../runtime/maybe-promise.js';
 import { encodeKey } from '../../../storage/keys.js';
 import type { Clock } from '../../../../runtime/clock.js';
 import type { Op } from '../../../../store/index.js';
-import { snapshotCache, cacheKeyPrefix, type ListerSnapshot } from '../../listers.js';
+import { snapshotCache, type ListerSnapshot } from '../../listers.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
 import { ObjectUsage, getQuota, resourceQuotas, type Quota } from './quota.js';
 
@@ -29,48 +29,34 @@ interface UsageTrackerDeps {
   readonly clock: Clock;
 }
 
-/** Returns undefined if no quota can count this resource. `key` is the object's storage key. */
-export function createUsageTracker(
-  { resources, caches, clock }: UsageTrackerDeps,
+/** Returns the hook that updates quota usage, or undefined if no quota can count this resource. */
+export function quotaUsageHook(
   resource: Resource,
-  namespace: string | undefined,
-  key: string,
-): UsageTracker | undefined {
+  { resources, caches, clock }: UsageTrackerDeps,
+): PreconditionHook | undefined {
   const evaluator = getQuotaEvaluator(resource);
-  if (evaluator === undefined || namespace === undefined) return undefined;
-  return (before, after, preconditions) => {
+  if (evaluator === undefined) return undefined;
+  return ({ location: { namespace, key }, before, after, preconditions }) => {
     if (before !== undefined && after !== undefined && !evaluator.changes) return undefined;
-    if (preconditions.some(isWithoutQuotas)) return undefined;
+    if (namespace === undefined || preconditions.some(isWithoutQuotas)) return undefined;
     const { group, version, plural } = resourceQuotas;
     const quotas = resources.find(group, version, plural);
     if (quotas === undefined) return undefined;
     const cache = caches.for(quotas);
     const nowMs = clock.now();
-    const toUsage = (object: KubeObject | undefined): ObjectUsage | undefined =>
-      object && new ObjectUsage(evaluator, object, nowMs);
-    const [oldUsage, newUsage] = [toUsage(before), toUsage(after)];
-    const write = { evaluator, was: oldUsage, is: newUsage, key, codec: cache.kind.codec };
-    const found = snapshotCache(cache, namespace);
-    return found instanceof Promise
-      ? found.then((all) => buildUsageUpdates(all, write))
-      : buildUsageUpdates(found, write);
+    const write: CountedWrite = {
+      evaluator,
+      before: before && new ObjectUsage(evaluator, before, nowMs),
+      after: after && new ObjectUsage(evaluator, after, nowMs),
+      key,
+      quotaCodec: cache.kind.codec,
+    };
+    return andThen(snapshotCache(cache, namespace), (found) => buildUsageUpdates(found, write));
   };
 }
 
-/**
- * For a ResourceQuota, returns the lock key shared by all writes under the namespace's quotas,
- * which also update it. Under a different lock, a write of the quota would keep losing conflicts to
- * them.
- */
-export function quotaLockKey(
-  { caches }: Pick<UsageTrackerDeps, 'caches'>,
-  resource: Resource,
-  namespace: string | undefined,
-): string | undefined {
-  const isQuota =
-    resource.plural === resourceQuotas.plural && resource.group === resourceQuotas.group;
-  return isQuota ? cacheKeyPrefix(caches.for(resource), namespace) : undefined;
-}
+export const isResourceQuota = ({ group, plural }: Resource): boolean =>
+  group === resourceQuotas.group && plural === resourceQuotas.plural;
 
 interface QuotaPrecondition extends WritePrecondition {
   /** A write to a namespace without quotas needs no usage tracking. */
@@ -93,12 +79,13 @@ export const quotaPrecondition = (
 const isWithoutQuotas = (precondition: WritePrecondition): boolean =>
   'isWithoutQuotas' in precondition && precondition.isWithoutQuotas === true;
 
-interface Write {
+interface CountedWrite {
   readonly evaluator: QuotaEvaluator;
-  readonly was: ObjectUsage | undefined;
-  readonly is: ObjectUsage | undefined;
+  readonly before: ObjectUsage | undefined;
+  readonly after: ObjectUsage | undefined;
+  /** The key of the object that is written. */
   readonly key: string;
-  readonly codec: Codec;
+  readonly quotaCodec: Codec;
 }
 
 /**
@@ -109,23 +96,20 @@ const maxQuotaUpdates = 64;
 
 function buildUsageUpdates(
   { entries, unchanged: condition }: ListerSnapshot,
-  write: Write,
+  write: CountedWrite,
 ): WritePrecondition {
-  const precondition = requireUnchanged(condition);
-  if (entries.length === 0) return precondition;
-  const also = entries
+  const updates = entries
     // A quota may count quotas, and a transaction cannot write the same key twice.
     .filter((entry) => entry.key !== write.key)
     .flatMap((entry) => buildQuotaUpdate(entry, write) ?? [])
     .slice(0, maxQuotaUpdates);
-  // Require each quota's revision, so that the update cannot recreate a deleted quota.
-  const revisions = also.map(({ key, revision }) => ({ key, revision }));
-  const lockKey = also.length === 0 ? undefined : condition.prefix;
   return {
-    ...precondition,
-    conditions: [condition, ...revisions],
-    extraOps: also.map(({ op }) => op),
-    lockKey,
+    // Require each quota's revision, so that the update cannot recreate a deleted quota.
+    conditions: [condition, ...updates.map(({ key, revision }) => ({ key, revision }))],
+    extraOps: updates.map(({ op }) => op),
+    onFailure: retry,
+    keepsObject: true,
+    lockKey: updates.length === 0 ? undefined : condition.prefix,
   };
 }
 
@@ -135,7 +119,7 @@ interface QuotaUpdate {
   readonly op: Op;
 }
 
-function buildQuotaUpdate(entry: StoredEntry, write: Write): QuotaUpdate | undefined {
+function buildQuotaUpdate(entry: StoredEntry, write: CountedWrite): QuotaUpdate | undefined {
   const quota = getQuota(entry);
   const change = usageDelta(quota, write);
   if (change.size === 0) return undefined;
@@ -147,17 +131,17 @@ function buildQuotaUpdate(entry: StoredEntry, write: Write): QuotaUpdate | undef
       addClamped(used, quantity),
     );
   }
-  const value = write.codec.encode(object);
+  const value = write.quotaCodec.encode(object);
   const { key, revision } = entry;
   return { key, revision, op: { type: 'put', key: encodeKey(key), value } };
 }
 
 /** Returns the change in usage for the resources in the quota's spec.hard or status.used. */
-function usageDelta(quota: Quota, write: Write): UsageList {
+function usageDelta(quota: Quota, write: CountedWrite): UsageList {
   const change: UsageList = new Map();
   const names = new Set([...quota.specNames, ...quota.used.keys()].filter(write.evaluator.tracks));
   if (names.size === 0) return change;
-  const [oldUsage, newUsage] = [write.was?.forQuota(quota), write.is?.forQuota(quota)];
+  const [oldUsage, newUsage] = [write.before?.forQuota(quota), write.after?.forQuota(quota)];
   for (const name of names) {
     const quantity = newUsage?.get(name) ?? zero;
     const nano = quantity.nano - (oldUsage?.get(name)?.nano ?? 0n);

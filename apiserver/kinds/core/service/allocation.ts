@@ -6,16 +6,17 @@ import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import { internalError } from '../../../apimachinery/api-error.js';
 import { type FieldError, invalid } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import type { AllocationContext, Allocation } from '../../resource.js';
+import type { Allocation } from '../../../storage/storage-types.js';
+import { nodePortKeyPrefix } from '../../../storage/node-port-bitmap.js';
+import type { AllocationContext } from '../../resource.js';
 import { getObjects, getInt, getString, getStrings } from '../../validation/field-accessors.js';
 import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.js';
 import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
 import * as shape from './type-predicates.js';
 
-/** Allocation key prefixes are relative to the registry root. */
+/** The prefix is relative to the registry root. */
 export const ipAddressKeyPrefix = '/ipaddresses/';
-export const nodePortKeyPrefix = '/ranges/servicenodeports/';
 
 export interface ServiceRanges extends ClusterIpFamilies {
   readonly addresses: readonly AddressRange[];

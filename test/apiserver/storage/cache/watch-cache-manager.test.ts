@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { KeyLayout } from '../../../../apiserver/storage/keys.js';
 import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.js';
-import { ObjectStore } from '../../../../apiserver/storage/object-store.js';
 import {
   codecFor,
   WatchCacheManager,
@@ -67,26 +66,18 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
     });
 
     const put = async (name: string): Promise<void> => {
-      const target = {
-        key: caches.layout.key(services, 'default', name),
-        codec: codecFor(services),
-        group: '',
-        plural: 'services',
-        kind: 'Service',
-        name,
-      };
       const object = {
         apiVersion: 'v1',
         kind: 'Service',
         metadata: { name, namespace: 'default' },
       };
-      await new ObjectStore(connection.store, caches).create(
-        target,
-        () => ({ object, preconditions: [] }),
-        {
-          dryRun: false,
-        },
-      );
+      const key = Buffer.from(caches.layout.key(services, 'default', name));
+      const value = codecFor(services).encode(object);
+      await connection.store.txn({
+        compare: [],
+        success: [{ type: 'put', key, value }],
+        failure: [],
+      });
     };
     const names = async (): Promise<string[]> => {
       const { entries } = await listPage(caches.for(services), everything);

@@ -1,0 +1,177 @@
+// The stages that turn the body of a create into the object to store: managedFields, admission,
+// server-managed fields, validation and allocation.
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { badRequest, forbidden, noSuchResource } from '../apimachinery/api-error.js';
+import { nameSuffix, suffixLength } from '../apimachinery/generate-name.js';
+import type { Incremental } from '../apimachinery/incremental.js';
+import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
+import type { Resource } from '../kinds/resource.js';
+import type { Mutation } from '../storage/index.js';
+import { WriteAdmissionRequest } from './admission-request.js';
+import { recordWrite } from './managed-fields.js';
+import { ensureNamespaceMatches } from './read-body.js';
+import { restoreStatusZeros } from './status-zeros.js';
+import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.js';
+import type { WriteContext } from './write-context.js';
+import {
+  addPreconditions,
+  allocate,
+  emitWarnings,
+  rejectIfInvalid,
+  type WriteAttempt,
+} from './write-stages.js';
+import type { Stage } from './write-yielder.js';
+
+/** `record`: the pipeline updates managedFields. `applied`: server-side apply has already done so. */
+export type CreateOwnership = 'record' | 'applied';
+
+interface CreateAttempt extends WriteAttempt {
+  readonly admission: WriteAdmissionRequest;
+  readonly ownership: CreateOwnership;
+  readonly names: NameGenerator;
+  /** The resourceVersion in the body. */
+  readonly sentVersion: string;
+}
+
+const stages: readonly Stage<CreateAttempt>[] = [
+  recordManagedFields,
+  addPreconditions,
+  runMutatingAdmission,
+  setServerFields,
+  validateStructure,
+  validateKind,
+  validateRules,
+  rejectIfInvalid,
+  emitWarnings,
+  runValidatingAdmission,
+  rejectResourceVersion,
+  allocate,
+];
+
+/** Runs the stages, which modify `object`, and returns it with its preconditions. */
+export function prepareCreate(
+  write: WriteContext,
+  object: KubeObject,
+  ownership: CreateOwnership,
+  names: NameGenerator,
+): MaybePromise<Mutation> {
+  const sentVersion = object.metadata.resourceVersion ?? '';
+  wipeMetadata(object);
+  const admission = new WriteAdmissionRequest(write, object, undefined);
+  const attempt: CreateAttempt = {
+    write,
+    object,
+    old: undefined,
+    admission,
+    structuralErrors: [],
+    errors: [],
+    ownership,
+    names,
+    sentVersion,
+  };
+  // The stages append to the list of preconditions.
+  const mutation: Mutation = { type: 'put', object, preconditions: admission.preconditions };
+  return write.yielder.runStages(stages, attempt)?.then(() => mutation) ?? mutation;
+}
+
+const maxNameLength = 63;
+
+/** Expands `generateName` with one random suffix, so that a repeated attempt gets the same name. */
+export class NameGenerator {
+  readonly #random: () => number;
+  #suffix: string | undefined;
+
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  generate(prefix: string): string {
+    this.#suffix ??= nameSuffix(this.#random);
+    return prefix.slice(0, maxNameLength - suffixLength) + this.#suffix;
+  }
+
+  hasGenerated({ name, generateName = '' }: ObjectMeta): boolean {
+    return this.#suffix !== undefined && name === this.generate(generateName);
+  }
+}
+
+function recordManagedFields({
+  write,
+  object,
+  ownership,
+}: CreateAttempt): Incremental<void> | undefined {
+  return ownership === 'record' ? recordWrite(write, undefined, object) : undefined;
+}
+
+function runMutatingAdmission({ write, admission }: CreateAttempt): MaybePromise<void> {
+  rejectIfCrdTerminating(write.resource, admission.name);
+  return write.deps.admission.mutate(admission);
+}
+
+/** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
+function setServerFields({ write, object, names }: CreateAttempt): void {
+  const { deps, request, resource, context, now } = write;
+  wipeMetadata(object);
+  const { metadata } = object;
+  metadata.uid = deps.newUid();
+  metadata.creationTimestamp = now;
+  const { name = '', generateName = '' } = metadata;
+  if (name === '' && generateName !== '') metadata.name = names.generate(generateName);
+  ensureNamespaceMatches(request, object);
+  resource.strategy.prepareForCreate?.(object, context);
+  restoreStatusZeros(write, object);
+  if (resource.hasGeneration) object.metadata.generation = 1;
+}
+
+function validateStructure(attempt: CreateAttempt): void {
+  const { write, object } = attempt;
+  attempt.errors = structuralErrors(write.deps, write.resource, object);
+  attempt.structuralErrors = attempt.errors;
+  throwIfTooManyErrors(write.resource, object, attempt.errors);
+}
+
+function validateKind(attempt: CreateAttempt): void {
+  const { write, object, errors } = attempt;
+  const { strategy } = write.resource;
+  attempt.errors = errors.concat(
+    strategy.validate?.(object) ?? [],
+    strategy.validateCreate?.(object) ?? [],
+  );
+}
+
+function validateRules(attempt: CreateAttempt): MaybePromise<void> {
+  const { write, object } = attempt;
+  return andThen(ruleErrors(write, object, undefined, attempt.structuralErrors), (found) => {
+    attempt.errors = attempt.errors.concat(found);
+  });
+}
+
+function runValidatingAdmission({ write, admission, object }: CreateAttempt): MaybePromise<void> {
+  admission.name ||= object.metadata.name ?? '';
+  return write.deps.admission.validate(admission);
+}
+
+/** Upstream checks this in the storage layer, so it comes late and is skipped for dry runs. */
+function rejectResourceVersion({ write, sentVersion }: CreateAttempt): void {
+  if (sentVersion !== '' && sentVersion !== '0' && !write.parameters.isDryRun)
+    throw badRequest('resourceVersion should not be set on objects to be created');
+}
+
+/** Rejects the creation of a custom resource whose CRD is terminating or deleted. */
+function rejectIfCrdTerminating(resource: Resource, name: string): void {
+  if (resource.definition === undefined) return;
+  const state = resource.definition();
+  if (state === undefined) throw noSuchResource();
+  const why = 'create not allowed while custom resource definition is terminating';
+  if (state.isTerminating) throw forbidden(resource, name, why);
+}
+
+/** Removes the server-managed metadata from a new object. */
+export function wipeMetadata({ metadata }: KubeObject): void {
+  delete metadata.resourceVersion;
+  delete metadata['selfLink'];
+  delete metadata.deletionTimestamp;
+  delete metadata.deletionGracePeriodSeconds;
+  delete metadata.uid;
+  delete metadata.creationTimestamp;
+}

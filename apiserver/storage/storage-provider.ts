@@ -1,0 +1,67 @@
+// Builds the ResourceStorage of each resource on first use, and holds what they all share.
+import type { FaultInjector, KeyValueStore, Tracer } from '../../store/index.js';
+import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
+import type { Fence } from './fence.js';
+import { KeyLocks, LockHandle } from './key-locks.js';
+import type { KeyLayout } from './keys.js';
+import { ResourceStorage } from './resource-storage.js';
+import type { Timeline } from './revision-timeline.js';
+import type { StoredResource, WriteRules } from './storage-types.js';
+
+export interface StorageDeps<Resource> {
+  readonly store: KeyValueStore;
+  readonly layout: KeyLayout;
+  readonly caches: WatchCacheManager;
+  readonly writeRulesOf: (resource: Resource) => WriteRules;
+  readonly timeline?: Timeline | undefined;
+  readonly trace?: Tracer | undefined;
+  readonly faultInjector?: FaultInjector | undefined;
+}
+
+export class StorageProvider<Resource extends StoredResource> {
+  readonly #deps: StorageDeps<Resource>;
+  readonly #locks: KeyLocks;
+  readonly #fence: Fence | undefined;
+  /** A storage lives as long as its watch cache, which is replaced when a CRD changes. */
+  readonly #byCache = new WeakMap<WatchCache, ResourceStorage>();
+
+  constructor(deps: StorageDeps<Resource>, locks = new KeyLocks(), fence?: Fence) {
+    this.#deps = deps;
+    this.#locks = locks;
+    this.#fence = fence;
+  }
+
+  for(resource: Resource): ResourceStorage {
+    const cache = this.#deps.caches.for(resource);
+    return this.#byCache.get(cache) ?? this.#build(resource, cache);
+  }
+
+  /** Returns a provider that shares the caches and the locks, and commits through `fence`. */
+  fencedBy(fence: Fence): StorageProvider<Resource> {
+    return new StorageProvider(this.#deps, this.#locks, fence);
+  }
+
+  /** Lends a lock handle to a caller that runs its own read-modify-write loop. */
+  async withLock<T>(work: (lock: LockHandle) => Promise<T>): Promise<T> {
+    const lock = new LockHandle(this.#locks);
+    try {
+      return await work(lock);
+    } finally {
+      lock.release();
+    }
+  }
+
+  #build(resource: Resource, cache: WatchCache): ResourceStorage {
+    const { writeRulesOf, ...shared } = this.#deps;
+    const storage = new ResourceStorage({
+      ...shared,
+      locks: this.#locks,
+      fence: this.#fence,
+      resource,
+      cache,
+      rules: writeRulesOf(resource),
+    });
+    this.#byCache.set(cache, storage);
+    return storage;
+  }
+}

@@ -1,0 +1,101 @@
+// Converts the objects of a write between the requested version and the stored bytes. The codec
+// does that alone, unless the resource has a conversion webhook.
+import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import {
+  largeObjectBytes,
+  yieldIfOverBudget,
+  yieldToEventLoop,
+} from '../../runtime/scheduler/yield.js';
+import type { KeyValue, KeyValueStore, RangeResult } from '../../store/index.js';
+import { isMarkedLarge } from '../apimachinery/json/large-value-marker.js';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
+import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
+import { codecFor } from './cache/watch-cache-manager.js';
+import type { Codec } from './codec.js';
+import { withStorageKey } from './decryption-state.js';
+import { encodeKey } from './keys.js';
+import type { StoredObject, StoredResource } from './storage-types.js';
+import { toApiError } from './store-errors.js';
+
+export interface CurrentState {
+  /** Undefined if the object does not exist. */
+  readonly current: StoredObject | undefined;
+  /** The store's revision at the time of the read. */
+  readonly storeRevision: number;
+}
+
+/** In each method, `user` is the client whose share of the conversion webhook is used. */
+export class StorageVersion {
+  /** If true, the stored bytes can be in another version, and a response cannot reuse them. */
+  readonly usesWebhook: boolean;
+  readonly #resource: StoredResource;
+  readonly #codec: Codec;
+
+  constructor(resource: StoredResource, servedCodec: Codec) {
+    const { converter } = resource;
+    this.usesWebhook = converter !== undefined;
+    this.#resource = resource;
+    this.#codec = converter === undefined ? servedCodec : codecFor(converter.stored);
+  }
+
+  encode(object: KubeObject, user: UserInfo | undefined): MaybePromise<Uint8Array> {
+    const { converter } = this.#resource;
+    if (converter === undefined) return this.#codec.encode(object);
+    return this.#convert(object, converter.stored, user).then((stored) =>
+      this.#codec.encode(stored),
+    );
+  }
+
+  decode(
+    key: string,
+    { value, modRevision: revision }: Pick<KeyValue, 'value' | 'modRevision'>,
+    user: UserInfo | undefined,
+  ): MaybePromise<StoredObject> {
+    let object: KubeObject;
+    try {
+      object = this.#codec.decode(value, revision);
+    } catch (error) {
+      throw withStorageKey(error, key);
+    }
+    const sizeBytes = this.#codec.servedBytes(value);
+    if (!this.usesWebhook) return { object, revision, value, sizeBytes };
+    return this.#convert(object, this.#resource, user).then((converted) => ({
+      object: converted,
+      revision,
+      value,
+      // A conversion webhook may return a much larger object.
+      sizeBytes: isMarkedLarge(converted) ? Infinity : sizeBytes,
+    }));
+  }
+
+  /** Reads and decodes an object. A large one is decoded in an event-loop iteration of its own. */
+  async read(store: KeyValueStore, key: string, user: UserInfo | undefined): Promise<CurrentState> {
+    let result: RangeResult;
+    try {
+      result = await store.range({ key: encodeKey(key) });
+    } catch (error) {
+      throw toApiError(error);
+    }
+    const kv = result.kvs[0];
+    const sizeBytes = kv === undefined ? 0 : this.#codec.servedBytes(kv.value);
+    const isLarge = sizeBytes > largeObjectBytes;
+    const yielded = yieldIfOverBudget(sizeBytes);
+    if (yielded !== undefined) await yielded;
+    if (isLarge) await yieldToEventLoop();
+    const decoded = kv && this.decode(key, kv, user);
+    const current = decoded instanceof Promise ? await decoded : decoded;
+    if (isLarge) await yieldToEventLoop();
+    return { current, storeRevision: result.revision };
+  }
+
+  async #convert(
+    object: KubeObject,
+    { group, version }: Pick<StoredResource, 'group' | 'version'>,
+    user: UserInfo | undefined,
+  ): Promise<KubeObject> {
+    const options = user && { fairnessKey: fairnessKey(user) };
+    const apiVersion = apiVersionOf(group, version);
+    const converted = await this.#resource.converter?.convert([object], apiVersion, options);
+    return converted?.[0] ?? object;
+  }
+}
