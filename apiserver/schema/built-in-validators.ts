@@ -22,40 +22,44 @@ import { compareRanks, resolvePointer } from './field-path.js';
 import { missedPaths, type Choices } from './json-schema.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 
-type Check = (this: Walk, value: Json, at: { readonly instancePath: string }) => void;
+type GeneratedValidator = (
+  this: Walk,
+  value: Json,
+  context: { readonly instancePath: string },
+) => void;
 
-export class BuiltInValidators {
-  readonly #types: TypeRegistry;
-  readonly #checks = new Map<SchemaName, Check>();
-  #source: string | undefined;
+/**
+ * Returns all errors in field order. `schemaName` must name a built-in type. The struct `skipped`
+ * is not validated.
+ */
+export function validateBuiltIn(
+  object: JsonObject,
+  schemaName: SchemaName,
+  types: TypeRegistry,
+  skipped?: Json,
+): FieldError[] {
+  const walk = new Walk(types, skipped);
+  walk.struct(object, schemaName, '');
+  return walk.violations(schemaName);
+}
 
-  constructor(types: TypeRegistry) {
-    this.#types = types;
-  }
+/** All servers in the process share the loaded validators. */
+const validators = new Map<SchemaName, GeneratedValidator>();
+/** The output of scripts/build-validators.mjs, in which each line is `NAME<tab>FUNCTION`. */
+let generatedCode: string | undefined;
 
-  /**
-   * Returns all errors in field order. `schemaName` must name a built-in type. The struct `skipped`
-   * is not validated.
-   */
-  check(object: JsonObject, schemaName: SchemaName, skipped?: Json): FieldError[] {
-    const walk = new Walk(this, this.#types, skipped);
-    walk.struct(object, schemaName, '');
-    return walk.violations(schemaName);
-  }
-
-  of(name: SchemaName): Check {
-    const known = this.#checks.get(name);
-    if (known !== undefined) return known;
-    this.#source ??= readFileSync(bundlePath('type-checks.txt'), 'latin1');
-    const head = `\n${name}\t`;
-    const at = this.#source.indexOf(head);
-    assert(at >= 0, `no check was built for ${name}`);
-    const text = this.#source.slice(at + head.length, this.#source.indexOf('\n', at + 1));
-    // Safe because compile-validators.ts generated the function.
-    const check = runInThisContext(`(${text})`, { filename: name }) as Check;
-    this.#checks.set(name, check);
-    return check;
-  }
+function validatorOf(name: SchemaName): GeneratedValidator {
+  const known = validators.get(name);
+  if (known !== undefined) return known;
+  generatedCode ??= readFileSync(bundlePath('type-checks.txt'), 'latin1');
+  const head = `\n${name}\t`;
+  const start = generatedCode.indexOf(head);
+  assert(start >= 0, `no check was built for ${name}`);
+  const text = generatedCode.slice(start + head.length, generatedCode.indexOf('\n', start + 1));
+  // Safe because compile-validators.ts generated the function.
+  const validator = runInThisContext(`(${text})`, { filename: name }) as GeneratedValidator;
+  validators.set(name, validator);
+  return validator;
 }
 
 interface Finding {
@@ -66,16 +70,14 @@ interface Finding {
 
 /** One validation pass. Generated code calls its methods by name, so they must not be renamed. */
 class Walk {
-  readonly #checks: BuiltInValidators;
   readonly #types: TypeRegistry;
   readonly #skipped: Json | undefined;
   readonly #found: Finding[] = [];
   /** The schema whose validator is running. */
   #owner: SchemaName = '';
 
-  constructor(checks: BuiltInValidators, types: TypeRegistry, skipped: Json | undefined) {
+  constructor(types: TypeRegistry, skipped: Json | undefined) {
     this.#skipped = skipped;
-    this.#checks = checks;
     this.#types = types;
   }
 
@@ -101,7 +103,7 @@ class Walk {
     if (this.#isFull || value === this.#skipped) return;
     const outer = this.#owner;
     this.#owner = name;
-    this.#checks.of(name).call(this, value, { instancePath: pointer });
+    validatorOf(name).call(this, value, { instancePath: pointer });
     this.#owner = outer;
   }
 

@@ -7,7 +7,7 @@ import { parseApiVersion, stringOrEmpty, type JsonObject } from '../apimachinery
 import { typeOf } from './compile-type.js';
 import { findDecodeError, findFieldDecodeError, findWholeFloatError } from './decode-error.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
-import { BuiltInValidators } from './built-in-validators.js';
+import { validateBuiltIn } from './built-in-validators.js';
 import { fieldOf } from './structural/value-validation/context.js';
 import {
   validateCustomResource,
@@ -17,11 +17,9 @@ import {
 
 export class Validator {
   readonly #types: TypeRegistry;
-  readonly #builtIn: BuiltInValidators;
 
   constructor(types: TypeRegistry) {
     this.#types = types;
-    this.#builtIn = new BuiltInValidators(types);
   }
 
   /** Returns kube-apiserver's decoding error if a value has the wrong type. */
@@ -49,7 +47,7 @@ export class Validator {
    * values that are unchanged from `old` are ratcheted.
    */
   validate(object: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
-    if (this.#types.isBuiltIn(schemaName)) return this.#builtIn.check(object, schemaName);
+    if (this.#types.isBuiltIn(schemaName)) return validateBuiltIn(object, schemaName, this.#types);
     return validateCustomResource(object, this.#types.get(schemaName), '', old);
   }
 
@@ -60,7 +58,7 @@ export class Validator {
    */
   validateStatus(object: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
     if (this.#types.isBuiltIn(schemaName))
-      return this.#builtIn.check(object, schemaName, old?.['spec']);
+      return validateBuiltIn(object, schemaName, this.#types, old?.['spec']);
     const { status } = object;
     const schema = this.#types.get(schemaName).properties?.['status'];
     if (status === undefined || schema === undefined) return [];
