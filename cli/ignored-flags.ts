@@ -5,14 +5,14 @@ import type { Flag } from '../apiserver/flags/parser/parse.js';
 /** Defines an ignored flag. `value` is its placeholder in --help, or '' for a boolean flag. */
 export const ignoredFlag = (value: string, help = 'Accepted and not used.'): Flag<string> => ({
   value,
-  fallback: undefined,
+  default: undefined,
   help,
   parse: (text) => text,
 });
 
 export const rejectedFlag = (value: string): Flag<string> => ({
   value,
-  fallback: undefined,
+  default: undefined,
   help: 'Not implemented. Any value other than empty or false is an error.',
   // A later empty value must not hide an earlier one that asks for the feature.
   isRepeated: value !== '',
@@ -26,7 +26,7 @@ export const rejectedFlag = (value: string): Flag<string> => ({
 /** Defines a flag that accepts only the values that match frontdesk's fixed behavior. */
 export const restrictedFlag = (...accepted: readonly string[]): Flag<string> => ({
   value: 'VALUE',
-  fallback: undefined,
+  default: undefined,
   help: `Accepted values: ${accepted.join(', ')}. Others are not implemented.`,
   parse: (text) => {
     if (!accepted.includes(text)) throw new Error('not implemented');

@@ -60,7 +60,7 @@ export class CachingAuthorizer {
     const attributes = {
       user: this.#userOf(query),
       verb,
-      asker: fairnessKey(this.#request.user),
+      fairnessKey: fairnessKey(this.#request.user),
       path: path ?? '',
       resource:
         path === undefined

@@ -82,9 +82,9 @@ interface SelectedPlugins {
 /** Both phases return a promise only if a plugin has to wait. */
 export class AdmissionChain {
   /** By resource and subresource. */
-  private readonly selected = new WeakMap<Resource, Map<string | undefined, SelectedPlugins>>();
-  private readonly plugins: readonly AdmissionPlugin[];
-  private readonly trace: Tracer;
+  readonly #selected = new WeakMap<Resource, Map<string | undefined, SelectedPlugins>>();
+  readonly #plugins: readonly AdmissionPlugin[];
+  readonly #trace: Tracer;
   /**
    * The number of writes that are waiting for a webhook. An unresponsive webhook must not block
    * other writes.
@@ -94,8 +94,8 @@ export class AdmissionChain {
   onExternalCall: (() => void) | undefined;
 
   constructor(plugins: readonly AdmissionPlugin[], trace: Tracer = {}) {
-    this.plugins = plugins;
-    this.trace = trace;
+    this.#plugins = plugins;
+    this.#trace = trace;
   }
 
   mutate(request: AdmissionRequest): MaybePromise<void> {
@@ -103,9 +103,9 @@ export class AdmissionChain {
     const managedFields = object?.metadata.managedFields;
     const preconditionCount = preconditions.length;
     const reinvocation = new ReinvocationContext();
-    const { mutating } = this.select(request);
+    const { mutating } = this.#select(request);
     const runPass = (): MaybePromise<void> =>
-      this.runAll(mutating, (plugin) => plugin.mutate?.(request, reinvocation));
+      this.#runAll(mutating, (plugin) => plugin.mutate?.(request, reinvocation));
     const passes = andThen(runPass(), () => {
       if (!reinvocation.isChanged) return undefined;
       // Drop the preconditions of the first pass. The second pass adds those that still apply.
@@ -114,37 +114,37 @@ export class AdmissionChain {
     });
     return andThen(passes, () => {
       restoreInvalidManagedFields(request, managedFields);
-      this.markTrace('mutated', request);
+      this.#markTrace('mutated', request);
     });
   }
 
   validate(request: AdmissionRequest): MaybePromise<void> {
-    const { validating } = this.select(request);
+    const { validating } = this.#select(request);
     return andThen(
-      this.runAll(validating, (plugin) => plugin.validate?.(request)),
+      this.#runAll(validating, (plugin) => plugin.validate?.(request)),
       () => {
-        this.markTrace('validated', request);
+        this.#markTrace('validated', request);
       },
     );
   }
 
-  private select({ resource, subresource }: AdmissionRequest): SelectedPlugins {
-    const known = this.selected.get(resource)?.get(subresource);
+  #select({ resource, subresource }: AdmissionRequest): SelectedPlugins {
+    const known = this.#selected.get(resource)?.get(subresource);
     if (known !== undefined) return known;
     const { plural, group } = resource;
     const name =
       (group === '' ? plural : `${plural}.${group}`) +
       (subresource === undefined ? '' : `/${subresource}`);
-    const plugins = this.plugins.filter(({ resources }) => resources?.includes(name) ?? true);
+    const plugins = this.#plugins.filter(({ resources }) => resources?.includes(name) ?? true);
     const selected = {
       mutating: plugins.filter(({ mutate }) => mutate !== undefined),
       validating: plugins.filter(({ validate }) => validate !== undefined),
     };
-    this.selected.set(resource, new Map(this.selected.get(resource)).set(subresource, selected));
+    this.#selected.set(resource, new Map(this.#selected.get(resource)).set(subresource, selected));
     return selected;
   }
 
-  private runAll(
+  #runAll(
     plugins: readonly AdmissionPlugin[],
     run: (plugin: AdmissionPlugin) => MaybePromise<void>,
   ): MaybePromise<void> {
@@ -153,12 +153,12 @@ export class AdmissionChain {
       count++;
       const running = run(plugin);
       if (running !== undefined)
-        return this.waitFor(plugin, running).then(() => this.runAll(plugins.slice(count), run));
+        return this.#waitFor(plugin, running).then(() => this.#runAll(plugins.slice(count), run));
     }
     return undefined;
   }
 
-  private async waitFor({ callsExternalService = false }: AdmissionPlugin, work: Promise<void>) {
+  async #waitFor({ callsExternalService = false }: AdmissionPlugin, work: Promise<void>) {
     if (!callsExternalService) return work;
     this.pendingExternalCalls++;
     this.onExternalCall?.();
@@ -169,8 +169,8 @@ export class AdmissionChain {
     }
   }
 
-  private markTrace(mark: 'mutated' | 'validated', { id }: AdmissionRequest): void {
-    if (id !== undefined) this.trace.mark?.(mark, { id });
+  #markTrace(mark: 'mutated' | 'validated', { id }: AdmissionRequest): void {
+    if (id !== undefined) this.#trace.mark?.(mark, { id });
   }
 }
 

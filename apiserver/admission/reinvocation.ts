@@ -7,23 +7,22 @@ import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 
 /** Tracks mutations of one request's object across both passes of mutating admission. */
 export class ReinvocationContext {
-  private generation = 0;
+  #generation = 0;
   /** The generation last seen by each webhook or policy that opted in to reinvocation. */
-  private seenGenerations: Map<unknown, number> | undefined;
+  #seenGenerations: Map<unknown, number> | undefined;
   /** The result of the first pass. `object` is undefined if no webhook or policy opted in. */
-  private firstPass:
-    { readonly generation: number; readonly object: KubeObject | undefined } | undefined;
+  #firstPass: { readonly generation: number; readonly object: KubeObject | undefined } | undefined;
 
   /** True if the object was mutated, in which case all mutating plugins run a second time. */
   get isChanged(): boolean {
-    return this.generation > 0;
+    return this.#generation > 0;
   }
 
   async startSecondPass(object: KubeObject | undefined): Promise<void> {
-    const needsSnapshot = object !== undefined && this.seenGenerations !== undefined;
+    const needsSnapshot = object !== undefined && this.#seenGenerations !== undefined;
     if (needsSnapshot) await yieldToEventLoop();
-    this.firstPass = {
-      generation: this.generation,
+    this.#firstPass = {
+      generation: this.#generation,
       object: needsSnapshot ? cloneJson(object) : undefined,
     };
   }
@@ -33,10 +32,10 @@ export class ReinvocationContext {
    * first pass, it counts as a new generation.
    */
   async beginPlugin(object: KubeObject | undefined): Promise<void> {
-    if (this.firstPass?.object === undefined) return;
+    if (this.#firstPass?.object === undefined) return;
     await yieldToEventLoop();
-    this.generation =
-      this.firstPass.generation + (equalJson(object, this.firstPass.object) ? 0 : 1);
+    this.#generation =
+      this.#firstPass.generation + (equalJson(object, this.#firstPass.object) ? 0 : 1);
   }
 
   /**
@@ -45,17 +44,17 @@ export class ReinvocationContext {
    */
   shouldInvoke(key: unknown): boolean {
     return (
-      this.firstPass === undefined ||
-      (this.seenGenerations?.get(key) ?? this.generation) < this.generation
+      this.#firstPass === undefined ||
+      (this.#seenGenerations?.get(key) ?? this.#generation) < this.#generation
     );
   }
 
   /** Opts `key` in to reinvocation if the object changes after the current generation. */
   markReinvocable(key: unknown): void {
-    (this.seenGenerations ??= new Map()).set(key, this.generation);
+    (this.#seenGenerations ??= new Map()).set(key, this.#generation);
   }
 
   recordMutation(): void {
-    this.generation++;
+    this.#generation++;
   }
 }

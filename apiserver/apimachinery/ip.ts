@@ -101,7 +101,7 @@ export function cidrContains(cidr: Cidr, address: IpAddress): boolean {
   return address.value >= first && address.value <= last;
 }
 
-export function isIp(text: string): string[] {
+export function validateIp(text: string): string[] {
   const address = parseIp(text);
   if (address !== undefined)
     return isMapped(text, address) ? ['must not be an IPv4-mapped IPv6 address'] : [];
@@ -120,13 +120,13 @@ const withoutZeros = (text: string): string => text.replace(/\b0+(?=\d)/g, '');
 const isMapped = (text: string, { family, value }: IpAddress): boolean =>
   text.includes(':') && (family === 4 || value >> 32n === 0xffffn);
 
-export const isIpv4 = (text: string): string[] =>
+export const validateIpv4 = (text: string): string[] =>
   parseIp(text)?.family === 4 ? [] : ['must be a valid IPv4 address'];
-export const isIpv6 = (text: string): string[] =>
+export const validateIpv6 = (text: string): string[] =>
   parseIp(text)?.family === 6 ? [] : ['must be a valid IPv6 address'];
 
 /** Validates that a CIDR is well-formed and unambiguous. */
-export function isCidr(text: string): string[] {
+export function validateCidr(text: string): string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) {
     const isOctal = parseCidr(withoutZeros(text)) !== undefined;
@@ -143,7 +143,7 @@ export function isCidr(text: string): string[] {
 }
 
 /** Validates that an address is in canonical form, as newer kinds require. */
-export function isCanonicalIp(text: string): string[] {
+export function validateCanonicalIp(text: string): string[] {
   const address = parseIp(text);
   if (address === undefined || isMapped(text, address)) return [];
   const canonical = formatIp(address);
@@ -151,7 +151,7 @@ export function isCanonicalIp(text: string): string[] {
 }
 
 /** Validates an address with a prefix length, in canonical form. */
-export function isInterfaceAddress(text: string): string[] {
+export function validateInterfaceAddress(text: string): string[] {
   const cidr = parseCidr(withoutZeros(text));
   if (cidr === undefined)
     return ['must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)'];
@@ -160,9 +160,9 @@ export function isInterfaceAddress(text: string): string[] {
 }
 
 /** Validates that a CIDR is in canonical form. Older kinds also accept other forms. */
-export function isCanonicalCidr(text: string): string[] {
+export function validateCanonicalCidr(text: string): string[] {
   const cidr = parseCidr(text);
-  if (cidr === undefined || isCidr(text).length > 0) return [];
+  if (cidr === undefined || validateCidr(text).length > 0) return [];
   const { address, bits } = cidr;
   const canonical = `${formatIp(address)}/${bits}`;
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];

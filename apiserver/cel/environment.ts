@@ -105,7 +105,7 @@ export function* evaluate(evaluation: Evaluation): Incremental<EvaluationResult 
 export function compile(text: string, declarations: CelDeclarations): CompiledExpression {
   const source = new Source(text);
   const parsed = parse(source);
-  if ('mistakes' in parsed) throw new CompileError(source.formatIssues(parsed.mistakes));
+  if ('issues' in parsed) throw new CompileError(source.formatIssues(parsed.issues));
   const environment: Environment = {
     variables: new Map(Object.entries(declarations.variables)),
     functions,
@@ -115,8 +115,8 @@ export function compile(text: string, declarations: CelDeclarations): CompiledEx
   const { expression } = parsed;
   const checked = typeCheck(expression, environment);
   const issues =
-    checked.mistakes.length > 0
-      ? checked.mistakes
+    checked.issues.length > 0
+      ? checked.issues
       : [
           ...validateLiterals(expression, checked),
           ...validateHomogeneousLiterals(expression, checked),

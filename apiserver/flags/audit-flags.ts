@@ -5,37 +5,37 @@ import { boolean, integerIn, nonEmpty } from './parser/value-parsers.js';
 export const auditFlags = {
   'audit-log-path': {
     value: 'FILE',
-    fallback: undefined,
+    default: undefined,
     help: 'File to append audit events to, as audit.k8s.io/v1 JSON lines. Use - for stdout.',
     parse: nonEmpty,
   },
   'audit-log-maxsize': {
     value: 'MEGABYTES',
-    fallback: '100',
+    default: '100',
     help: 'Size in megabytes at which the audit log is rotated. 0 disables rotation.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-maxbackup': {
     value: 'COUNT',
-    fallback: '100',
+    default: '100',
     help: 'Maximum number of rotated audit logs to retain. 0 means no limit.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-maxage': {
     value: 'DAYS',
-    fallback: '366',
+    default: '366',
     help: 'Maximum number of days to retain rotated audit logs. 0 means no limit.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-compress': {
     value: 'BOOL',
-    fallback: 'false',
+    default: 'false',
     help: 'Compress rotated audit logs with gzip.',
     parse: boolean,
   },
   'audit-policy-file': {
     value: 'FILE',
-    fallback: undefined,
+    default: undefined,
     help: 'Audit Policy file (audit.k8s.io/v1). Default: log everything except tokens and the contents of Secrets and ConfigMaps.',
     parse: nonEmpty,
   },

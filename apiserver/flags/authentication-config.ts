@@ -29,7 +29,7 @@ export interface TokenWebhookConfig {
   /** The path of the webhook's kubeconfig. */
   readonly file: string;
   readonly version: 'v1' | 'v1beta1';
-  readonly rememberedMs: number;
+  readonly cacheTtlMs: number;
 }
 
 type Values = FlagValues<typeof authenticationFlags> & {
@@ -54,7 +54,7 @@ export function authenticationConfig(values: Values): AuthenticationConfig {
         : {
             file: webhookFile,
             version: requireFlag(values, 'authentication-token-webhook-version'),
-            rememberedMs: requireFlag(values, 'authentication-token-webhook-cache-ttl'),
+            cacheTtlMs: requireFlag(values, 'authentication-token-webhook-cache-ttl'),
           },
   };
 }

@@ -51,17 +51,17 @@ export interface Config {
   readonly authorization: AuthorizationConfig;
   readonly anonymous: 'public-paths' | 'all' | 'none';
   /** The configuration of OIDC and webhook authentication. */
-  readonly signIn: AuthenticationConfig;
+  readonly authentication: AuthenticationConfig;
   readonly accountTokens: ServiceAccountTokenConfig;
   readonly frontProxy: FrontProxyConfig;
   /** Whether bootstrap token authentication is enabled. */
   readonly bootstrapTokens: boolean;
   /** The configuration of encryption at rest. */
-  readonly encryption: { readonly path: string | undefined; readonly isReloaded: boolean };
+  readonly encryption: { readonly path: string | undefined; readonly automaticReload: boolean };
   readonly audit: AuditConfig;
   readonly inFlight: { readonly maxReadOnlyInFlight: number; readonly maxMutatingInFlight: number };
   /** Whether API Priority and Fairness (APF) is enabled. */
-  readonly isFair: boolean;
+  readonly isApfEnabled: boolean;
   readonly maxConnections: number;
   /** The stream limit per connection. 0 disables HTTP/2. */
   readonly maxHttp2Streams: number;
@@ -225,20 +225,20 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     tokenFile: values['token-auth-file'],
     authorization: authorizationConfig(values),
     anonymous: anonymousMode(values['anonymous-auth'], values['authorization-mode'] ?? []),
-    signIn: authenticationConfig(values),
+    authentication: authenticationConfig(values),
     accountTokens: accountTokens(values),
     frontProxy: frontProxy(values),
     bootstrapTokens: requireFlag(values, 'enable-bootstrap-token-auth'),
     encryption: {
       path: values['encryption-provider-config'],
-      isReloaded: requireFlag(values, 'encryption-provider-config-automatic-reload'),
+      automaticReload: requireFlag(values, 'encryption-provider-config-automatic-reload'),
     },
     audit: auditConfig(values),
     inFlight: {
       maxReadOnlyInFlight: requireFlag(values, 'max-requests-inflight'),
       maxMutatingInFlight: requireFlag(values, 'max-mutating-requests-inflight'),
     },
-    isFair: requireFlag(values, 'enable-priority-and-fairness'),
+    isApfEnabled: requireFlag(values, 'enable-priority-and-fairness'),
     maxConnections: requireFlag(values, 'max-connections'),
     maxHttp2Streams: maxHttp2Streams(values),
     requestTimeoutMs: requireFlag(values, 'request-timeout'),

@@ -73,8 +73,8 @@ export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
     .filter(([name]) => !Object.hasOwn(processFlags, name))
     .filter(([, { help }]) => !help.startsWith('Accepted and not used'))
     .map(([flag, row]) => {
-      const fallback = Object.hasOwn(libraryDefaults, flag) ? libraryDefaults[flag] : row.fallback;
-      return [toOptionName(flag), { ...row, flag, fallback }];
+      const value = Object.hasOwn(libraryDefaults, flag) ? libraryDefaults[flag] : row.default;
+      return [toOptionName(flag), { ...row, flag, default: value }];
     }),
 );
 
@@ -93,8 +93,8 @@ export const inWordsOfOptions = (
 /** @throws UsageError for an unknown, invalid or conflicting option. */
 export function configFromOptions(options: FlagOptions): Config {
   const rawValues = new Map<string, string>();
-  for (const { flag, fallback } of optionRows.values()) {
-    if (fallback !== undefined) rawValues.set(flag, fallback);
+  for (const row of optionRows.values()) {
+    if (row.default !== undefined) rawValues.set(row.flag, row.default);
   }
   const inMemory = options.dataDir === undefined && options.etcdServers === undefined;
   rawValues.set('in-memory', String(inMemory));

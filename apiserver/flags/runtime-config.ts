@@ -49,14 +49,14 @@ function checkVersion(name: string, isEnabled: boolean): void {
 export const runtimeConfigFlags = {
   'runtime-config': {
     value: 'LIST',
-    fallback: undefined,
+    default: undefined,
     isRepeated: true,
     help: `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
     parse: versions,
   },
   'feature-gates': {
     value: 'LIST',
-    fallback: undefined,
+    default: undefined,
     isRepeated: true,
     help: `Feature gates as NAME=BOOL pairs. ${migrationGate}=true and ConstrainedImpersonation=false take effect. Other gates are accepted if they have their default value or do not affect the API.`,
     parse: featureGates,

@@ -47,8 +47,11 @@ export async function reviewAccess(
   if (errors.length > 0) throw invalidObject({ group, kind: '' }, '', errors);
   const { attributes, parseErrors } = parseReview(spec, isSelf ? request.user : subjectOf(spec));
   // Queue under the requester, so that many reviews of a user do not delay that user's requests.
-  const asker = fairnessKey(request.user);
-  const decision = await deps.authorizer.authorize({ ...attributes, asker, waiter: request });
+  const decision = await deps.authorizer.authorize({
+    ...attributes,
+    fairnessKey: fairnessKey(request.user),
+    waiter: request,
+  });
   const error = [decision.error ?? '', ...parseErrors].filter((each) => each !== '').join('; ');
   return {
     allowed: decision.allowed,

@@ -10,7 +10,7 @@ import { readClientConfig, type Cluster, type User } from '../client/kubeconfig-
 import { formatKubeconfig } from '../client/kubeconfig-writer.js';
 
 const stringFlag = (value: string, help: string) =>
-  ({ value, help, fallback: undefined, parse: nonEmpty }) as const;
+  ({ value, help, default: undefined, parse: nonEmpty }) as const;
 
 export const kubeconfigFlags = {
   'data-dir': stringFlag('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
@@ -23,7 +23,7 @@ export const kubeconfigFlags = {
     'FILE',
     'Build a kubeconfig for the user with this certificate. The user adds the key.',
   ),
-  namespace: { ...stringFlag('NAME', 'Default namespace of the new kubeconfig.'), letter: 'n' },
+  namespace: { ...stringFlag('NAME', 'Default namespace of the new kubeconfig.'), shorthand: 'n' },
   server: stringFlag(
     'URL',
     'Server URL of the new kubeconfig. Defaults to that of --kubeconfig, --data-dir or $KUBECONFIG.',

@@ -13,11 +13,11 @@ import type { MemberConfig, TlsLimits } from '../../apiserver/flags/member-confi
 
 const fileFlag = (help: string) => ({
   value: 'FILE',
-  fallback: undefined,
+  default: undefined,
   help,
   parse: (text: string): string | undefined => (text === '' ? undefined : text),
 });
-const listFlag = (value: string, help: string) => ({ value, fallback: '', help, parse: list });
+const listFlag = (value: string, help: string) => ({ value, default: '', help, parse: list });
 
 export const tlsFlags = {
   'peer-client-cert-file': fileFlag(
@@ -40,19 +40,19 @@ export const tlsFlags = {
   ),
   'cipher-suites': {
     value: 'NAMES',
-    fallback: '',
+    default: '',
     help: 'TLS 1.2 cipher suites for clients and peers, by their Go names. If unset, OpenSSL chooses.',
     parse: cipherSuites,
   },
   'tls-min-version': {
     value: 'VERSION',
-    fallback: 'TLS1.2',
+    default: 'TLS1.2',
     help: 'Minimum TLS version: TLS1.2 or TLS1.3.',
     parse: oneOf('', 'TLS1.2', 'TLS1.3'),
   },
   'tls-max-version': {
     value: 'VERSION',
-    fallback: '',
+    default: '',
     help: 'Maximum TLS version: TLS1.2 or TLS1.3. Defaults to the newest.',
     parse: oneOf('', 'TLS1.2', 'TLS1.3'),
   },

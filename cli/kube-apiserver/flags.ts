@@ -45,7 +45,7 @@ const defaultControllers = 'compactor,event-cleaner,flowschema-status-controller
 export const kubeApiserverFlags: FlagTable = {
   ...unsupportedFlags,
   ...sharedFlags,
-  controllers: { ...flags.controllers, fallback: defaultControllers },
+  controllers: { ...flags.controllers, default: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
@@ -76,6 +76,6 @@ export function readConfig(
 }
 
 /** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */
-const defaults = Object.entries(flags).flatMap(([name, { fallback }]): [string, string][] =>
-  fallback === undefined || name === 'data-dir' ? [] : [[name, fallback]],
+const defaults = Object.entries(flags).flatMap(([name, flag]): [string, string][] =>
+  flag.default === undefined || name === 'data-dir' ? [] : [[name, flag.default]],
 );

@@ -42,7 +42,7 @@ const defineFlags = (names: string, definition: Flag<string>): FlagTable =>
   );
 
 export const unsupportedFlags: FlagTable = {
-  v: { ...ignoredFlag('LEVEL'), letter: 'v' },
+  v: { ...ignoredFlag('LEVEL'), shorthand: 'v' },
   ...defineFlags(ignoredSwitches, ignoredFlag('')),
   ...defineFlags(ignoredValueFlags, ignoredFlag('VALUE')),
   ...defineFlags(rejectedSwitches, rejectedFlag('')),

@@ -81,8 +81,8 @@ describe('key details', () => {
   });
 
   it('truncate a 1 MB value and report its size', async () => {
-    const made = await server.post(configmaps, configmap('big', { all: 'x'.repeat(1_000_000) }));
-    expect(made.code).toBe(201);
+    const created = await server.post(configmaps, configmap('big', { all: 'x'.repeat(1_000_000) }));
+    expect(created.code).toBe(201);
     const { value = '' } = await viewer.json<Key>(at('configmaps/default/big'));
     expect(value).toMatch(/^# 977 KiB: this is the first 64 KiB as it is stored\n\{"/);
     expect(value.length).toBeLessThan(70_000);

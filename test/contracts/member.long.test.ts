@@ -6,7 +6,7 @@ import { openMember } from '../../store/index.js';
 import { keyValueStoreContract } from './key-value-store.js';
 
 const root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-contract-'));
-let made = 0;
+let created = 0;
 const onFatal = (error: unknown): never => {
   throw error;
 };
@@ -16,7 +16,7 @@ afterAll(() => {
 });
 
 keyValueStoreContract('Member on disk', async () => {
-  const member = await openMember({ dataDir: join(root, String(++made)), onFatal });
+  const member = await openMember({ dataDir: join(root, String(++created)), onFatal });
   return member.store;
 });
 keyValueStoreContract('Member in memory', async () => (await openMember({ onFatal })).store);

@@ -1,6 +1,6 @@
 // Compares frontdesk's responses with those recorded from kube-apiserver (answers.json). When run
 // as a script, it prints every difference and writes the names of the cases that differ only in
-// their messages to other-words.json:
+// their messages to known-message-differences.json:
 //
 //   node dist/test/differential/compare.js
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ export const hasDifferentCode = ({ real, ours }: Difference): boolean => real[0]
  */
 // Safe because this script writes the file.
 export const readKnownMessageDifferences = (): ReadonlySet<string> =>
-  new Set(read('other-words.json') as string[]);
+  new Set(read('known-message-differences.json') as string[]);
 
 export async function findDifferences(): Promise<Difference[]> {
   // Safe because record.ts wrote the file.
@@ -70,7 +70,10 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
       `${name}\n  real ${real.join('\n       ')}\n  ours ${ours.join('\n       ')}\n`,
     );
   const names = found.filter((difference) => !hasDifferentCode(difference)).map(({ name }) => name);
-  writeFileSync(new URL('other-words.json', dataDir), `${JSON.stringify(names, null, 2)}\n`);
+  writeFileSync(
+    new URL('known-message-differences.json', dataDir),
+    `${JSON.stringify(names, null, 2)}\n`,
+  );
   process.stdout.write(
     `${found.length} differ, ${found.length - names.length} of them in the code\n`,
   );

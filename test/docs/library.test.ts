@@ -59,6 +59,6 @@ it('the library reference names each flag without an option, and each different 
     const [option, row] = options.find(([, candidate]) => candidate.flag === name) ?? [];
     if (row === undefined) {
       if (!/^accepted and not/i.test(flag.help)) expect(page).toContain(`\`--${name}\``);
-    } else if (row.fallback !== flag.fallback) expect(page).toContain(`| \`${String(option)}\``);
+    } else if (row.default !== flag.default) expect(page).toContain(`| \`${String(option)}\``);
   }
 });

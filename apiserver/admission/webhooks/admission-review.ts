@@ -28,7 +28,8 @@ export const encodeReview = (version: string, request: JsonObject): string =>
 
 export interface AdmissionResponse {
   readonly isAllowed: boolean;
-  readonly refusal: JsonObject | undefined;
+  /** The Status that explains a denial. */
+  readonly denial: JsonObject | undefined;
   /** The base64-encoded patch, or '' if there is none. */
   readonly patch: string;
   readonly warnings: readonly string[];
@@ -59,7 +60,7 @@ export function verifyResponse(review: JsonObject, sent: SentReview): AdmissionR
   for (const [applies, problem] of problems) if (applies) throw new Error(problem);
   return {
     isAllowed: getBool(response, 'allowed'),
-    refusal: getObject(response, 'status'),
+    denial: getObject(response, 'status'),
     patch: sent.isMutating ? patchOf(response) : '',
     warnings: getStrings(response, 'warnings'),
     annotations: getStringMap(response, 'auditAnnotations'),

@@ -206,7 +206,7 @@ async function validate(
   const calls = hooks.map(async (hook) => {
     const invocation = await matchWebhook(deps, hook, request);
     const response = invocation && (await callWebhook(deps, invocation, request, false));
-    if (response?.isAllowed === false) throw webhookDenialError(hook.name, response.refusal);
+    if (response?.isAllowed === false) throw webhookDenialError(hook.name, response.denial);
   });
   // Wait for all calls before reporting the first denial, so that none is left running.
   for (const outcome of await Promise.allSettled(calls))
@@ -240,7 +240,7 @@ async function applyWebhook(
   const { hook, resource } = invocation;
   const response = await callWebhook(deps, invocation, request, true);
   if (response === undefined) return false;
-  if (!response.isAllowed) throw webhookDenialError(hook.name, response.refusal);
+  if (!response.isAllowed) throw webhookDenialError(hook.name, response.denial);
   if (response.patch.length === 0) return false;
   const { object } = request;
   if (object === undefined || invocation.object === undefined)

@@ -2,7 +2,7 @@
 // each state's transitions and its error message, which matches kube-apiserver's.
 import { badRequest, quote } from '../api-error.js';
 import { maxFieldErrors } from '../validation/field-error.js';
-import { isLabelValue, isQualifiedName } from '../validation/names.js';
+import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
 
 export type LabelOperator = '=' | '!=' | 'in' | 'notin' | 'exists' | '!' | 'gt' | 'lt';
 
@@ -132,7 +132,7 @@ function classifyToken(found: string, isOperatorDue: boolean): TokenType {
 }
 
 function newDraft(key: string, operator: LabelOperator): Draft {
-  const problems = isQualifiedName(key);
+  const problems = validateQualifiedName(key);
   if (problems.length > 0) throw requirementError([formatInvalidValue('key', key, problems)]);
   return { key, operator, values: new Set() };
 }
@@ -147,7 +147,7 @@ function toRequirement({ key, operator, values }: Draft): LabelRequirement {
           "for 'Gt', 'Lt' operators, the value must be an integer",
         ]),
       );
-    const problems = isLabelValue(value);
+    const problems = validateLabelValue(value);
     if (problems.length > 0)
       found.push(formatInvalidValue(`values[${index}][${key}]`, value, problems));
     if (found.length >= maxFieldErrors) break;

@@ -4,7 +4,7 @@ import { ownValue } from '../json/json.js';
 import { required, invalid, maxFieldErrors, type FieldError } from '../validation/field-error.js';
 import { isJsonObject, stringOrEmpty, type Json } from '../kube-object.js';
 import { createLabelMatcher } from './label-matcher.js';
-import { isLabelValue, isQualifiedName } from '../validation/names.js';
+import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
 import {
   parseRequirements,
   type LabelOperator,
@@ -74,9 +74,9 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
     const at = `${field}.matchLabels`;
     for (const [key, value] of Object.entries(matchLabels)) {
       if (errors.length >= maxFieldErrors) break;
-      errors.push(...isQualifiedName(key).map((why) => invalid(at, key, why)));
+      errors.push(...validateQualifiedName(key).map((why) => invalid(at, key, why)));
       if (typeof value === 'string')
-        errors.push(...isLabelValue(value).map((why) => invalid(at, value, why)));
+        errors.push(...validateLabelValue(value).map((why) => invalid(at, value, why)));
     }
   }
   if (Array.isArray(matchExpressions)) {
@@ -111,10 +111,12 @@ export function validateRequirement(expression: Json, field: string): FieldError
     errors.push(invalid(`${field}.operator`, operator ?? '', 'not a valid selector operator'));
   }
   const keyText = stringOrEmpty(key);
-  errors.push(...isQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)));
+  errors.push(
+    ...validateQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)),
+  );
   for (const [index, value] of strings.entries()) {
     if (errors.length >= maxFieldErrors) break;
-    for (const why of isLabelValue(value))
+    for (const why of validateLabelValue(value))
       errors.push(invalid(`${field}.values[${index}]`, value, why));
   }
   return errors;

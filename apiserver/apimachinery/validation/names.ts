@@ -82,20 +82,22 @@ const wildcardShape = shape(
 
 /** Gives a specific message for a value that is a valid subdomain but not a valid label. */
 const dottedShape: Shape = { expression: labelShape.expression, message: 'must not contain dots' };
-export const isDns1123Label: NameCheck = (value) =>
+export const validateDns1123Label: NameCheck = (value) =>
   checkShape(
     value,
     value.includes('.') && subdomainShape.expression.test(value) ? dottedShape : labelShape,
     63,
   );
-export const isDns1123Subdomain: NameCheck = (value) => checkShape(value, subdomainShape, 253);
+export const validateDns1123Subdomain: NameCheck = (value) =>
+  checkShape(value, subdomainShape, 253);
 /** For DNS search paths and the like, where `_` is tolerated. */
-export const isDns1123SubdomainWithUnderscore: NameCheck = (value) =>
+export const validateDns1123SubdomainWithUnderscore: NameCheck = (value) =>
   checkShape(value, underscoreSubdomainShape, 253);
-export const isDns1035Label: NameCheck = (value) => checkShape(value, label1035Shape, 63);
+export const validateDns1035Label: NameCheck = (value) => checkShape(value, label1035Shape, 63);
 /** Validates the reason of a metav1.Condition. */
-export const isConditionReason: NameCheck = (value) => checkShape(value, conditionReasonShape);
-export const isWildcardDns1123Subdomain: NameCheck = (value) =>
+export const validateConditionReason: NameCheck = (value) =>
+  checkShape(value, conditionReasonShape);
+export const validateWildcardDns1123Subdomain: NameCheck = (value) =>
   checkShape(value, wildcardShape, 253);
 
 const qualifiedPart = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]';
@@ -108,7 +110,7 @@ const qualifiedShape = shape(
 );
 
 /** A label key, annotation key, finalizer or resource name: `name` or `dns.prefix/name`. */
-export function isQualifiedName(value: string): string[] {
+export function validateQualifiedName(value: string): string[] {
   if (isValidQualifiedName(value)) return [];
   const errors: string[] = [];
   const parts = value.split('/');
@@ -146,18 +148,19 @@ const labelValueShape = shape(
   'my_value',
   '12345',
 );
-export const isLabelValue: NameCheck = (value) => checkShape(value, labelValueShape, 63, 'bytes');
+export const validateLabelValue: NameCheck = (value) =>
+  checkShape(value, labelValueShape, 63, 'bytes');
 
 /** A name that is one segment of a URL path. */
-export function isPathSegment(value: string): readonly string[] {
+export function validatePathSegment(value: string): readonly string[] {
   if (value === '.' || value === '..') return [`may not be '${value}'`];
-  return isPathSegmentPrefix(value);
+  return validatePathSegmentPrefix(value);
 }
-export const isPathSegmentPrefix: NameCheck = (value) =>
+export const validatePathSegmentPrefix: NameCheck = (value) =>
   ['/', '%'].filter((part) => value.includes(part)).map((part) => `may not contain '${part}'`);
 
 /** An IANA service name, as container and service ports carry. */
-export function isPortName(value: string): string[] {
+export function validatePortName(value: string): string[] {
   const errors: string[] = [];
   if (value.length > 15) errors.push(tooLongFor(15, 'characters'));
   if (!/^[-a-z0-9]+$/.test(value))
@@ -176,13 +179,13 @@ const configKeyShape = shape(
   'KEY_NAME',
   'key-name',
 );
-export const isConfigMapKey: NameCheck = (value) => [
+export const validateConfigMapKey: NameCheck = (value) => [
   ...checkShape(value, configKeyShape, 253),
   ...dotSegmentErrors(value),
 ];
 
 /** Validates an environment variable name by the relaxed rules of Kubernetes 1.34. */
-export function isEnvVarName(value: string): string[] {
+export function validateEnvVarName(value: string): string[] {
   const errors: string[] = [];
   if (value === '') errors.push(`environment variable name ${empty}`);
   if (!/^[ -<>-~]*$/.test(value)) {
@@ -206,14 +209,14 @@ const cIdentifierShape = shape(
   'MY_NAME',
   'MyName',
 );
-export const isCIdentifier: NameCheck = (value) => checkShape(value, cIdentifierShape);
+export const validateCIdentifier: NameCheck = (value) => checkShape(value, cIdentifierShape);
 
 const headerShape = shape(
   "a valid HTTP header must consist of alphanumeric characters or '-'",
   '[-A-Za-z0-9]+',
   'X-Header-Name',
 );
-export const isHttpHeaderName: NameCheck = (value) => checkShape(value, headerShape);
+export const validateHttpHeaderName: NameCheck = (value) => checkShape(value, headerShape);
 
 const percentShape = shape(
   "a valid percent string must be a numeric string followed by an ending '%'",
@@ -221,15 +224,15 @@ const percentShape = shape(
   '1%',
   '93%',
 );
-export const isPercent: NameCheck = (value) => checkShape(value, percentShape);
+export const validatePercent: NameCheck = (value) => checkShape(value, percentShape);
 
 /** `example.com/path`: a DNS subdomain, a slash, a URL path. */
-export function isDomainPrefixedPath(value: string): readonly string[] {
+export function validateDomainPrefixedPath(value: string): readonly string[] {
   if (value === '') return [empty];
   const slash = value.indexOf('/');
   if (slash < 0 || slash === value.length - 1 || slash === 0)
     return ['must be a domain-prefixed path (such as "acme.io/foo")'];
-  const errors = [...isDns1123Subdomain(value.slice(0, slash))];
+  const errors = [...validateDns1123Subdomain(value.slice(0, slash))];
   if (!httpPath.test(value.slice(slash + 1)))
     errors.push(patternMessage('Invalid path', "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+"));
   return errors;
@@ -237,7 +240,7 @@ export function isDomainPrefixedPath(value: string): readonly string[] {
 const httpPath = /^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/;
 
 /** A URL path in a rule: absolute, without `//`, `/./`, `/../` and their escapes. */
-export function isHttpPath(value: string): string[] {
+export function validateHttpPath(value: string): string[] {
   if (!value.startsWith('/')) return ['must be an absolute path'];
   const errors: string[] = [];
   for (const part of ['//', '/./', '/../', '%2f', '%2F'])
@@ -250,16 +253,16 @@ export function isHttpPath(value: string): string[] {
 export type NameKind = 'dns-subdomain' | 'dns-label' | 'dns1035-label' | 'path-segment';
 
 const nameKinds: Readonly<Record<NameKind, NameCheck>> = {
-  'dns-subdomain': isDns1123Subdomain,
-  'dns-label': isDns1123Label,
-  'dns1035-label': isDns1035Label,
-  'path-segment': isPathSegment,
+  'dns-subdomain': validateDns1123Subdomain,
+  'dns-label': validateDns1123Label,
+  'dns1035-label': validateDns1035Label,
+  'path-segment': validatePathSegment,
 };
 
 /** Checks an object's name, or a generateName (`isPrefix`), which may end in a dash. */
 export function checkName(value: string, kind: NameKind, isPrefix = false): readonly string[] {
   if (!isPrefix) return nameKinds[kind](value);
-  if (kind === 'path-segment') return isPathSegmentPrefix(value);
+  if (kind === 'path-segment') return validatePathSegmentPrefix(value);
   const masked = value.length > 1 && value.endsWith('-') ? `${value.slice(0, -2)}a` : value;
   return nameKinds[kind](masked);
 }

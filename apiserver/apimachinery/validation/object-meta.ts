@@ -12,9 +12,9 @@ import {
 import { parseApiVersion, type ObjectMeta, type OwnerReference } from '../kube-object.js';
 import {
   checkName,
-  isDns1123Label,
-  isLabelValue,
-  isQualifiedName,
+  validateDns1123Label,
+  validateLabelValue,
+  validateQualifiedName,
   type NameKind,
 } from './names.js';
 import { equalJson } from '../json/json.js';
@@ -65,7 +65,7 @@ function validateNames(meta: ObjectMeta, { field, nameKind, namespaced }: MetaRu
   } else if (namespace === '') {
     errors.push(required(`${field}.namespace`));
   } else {
-    for (const why of isDns1123Label(namespace))
+    for (const why of validateDns1123Label(namespace))
       errors.push(invalid(`${field}.namespace`, namespace, why));
   }
   return errors;
@@ -79,8 +79,8 @@ export function validateLabels(
   for (const key of Object.keys(labels ?? {})) {
     if (errors.length >= maxFieldErrors) break;
     const value = labels?.[key] ?? '';
-    for (const why of isQualifiedName(key)) errors.push(invalid(field, key, why));
-    for (const why of isLabelValue(value)) errors.push(invalid(field, value, why));
+    for (const why of validateQualifiedName(key)) errors.push(invalid(field, key, why));
+    for (const why of validateLabelValue(value)) errors.push(invalid(field, value, why));
   }
   return errors;
 }
@@ -104,7 +104,8 @@ export function validateAnnotationNames(
   const errors: FieldError[] = [];
   for (const key of Object.keys(annotations ?? {})) {
     if (errors.length >= maxFieldErrors) break;
-    for (const why of isQualifiedName(key.toLowerCase())) errors.push(invalid(field, key, why));
+    for (const why of validateQualifiedName(key.toLowerCase()))
+      errors.push(invalid(field, key, why));
   }
   return errors;
 }
@@ -150,7 +151,7 @@ function validateFinalizers(
   const errors: FieldError[] = [];
   for (const finalizer of finalizers) {
     if (errors.length >= maxFieldErrors) return errors;
-    for (const why of isQualifiedName(finalizer)) errors.push(invalid(field, finalizer, why));
+    for (const why of validateQualifiedName(finalizer)) errors.push(invalid(field, finalizer, why));
   }
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
     errors.push(

@@ -89,7 +89,7 @@ export class Authenticator {
     const identity =
       certIdentity.type === 'proxy'
         ? (this.#identityFromProxyHeaders(request) ??
-          ignoreCrossOriginPost(certIdentity.itself, request))
+          ignoreCrossOriginPost(certIdentity.certificateUser, request))
         : ignoreCrossOriginPost(certIdentity, request);
     if (identity.type === 'user') return identity;
     const { headers } = request;

@@ -1,6 +1,9 @@
 // Computes the groups that a user name implies, for impersonated users and users of the local
 // client.
-import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import {
+  validateDns1123Label,
+  validateDns1123Subdomain,
+} from '../../apimachinery/validation/names.js';
 import {
   anonymous,
   authenticatedGroup,
@@ -57,7 +60,7 @@ export function parseServiceAccountUsername(
   user: string,
 ): { namespace: string; name: string } | undefined {
   const [, namespace = '', name = ''] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
-  const errors = [...isDns1123Label(namespace), ...isDns1123Subdomain(name)];
+  const errors = [...validateDns1123Label(namespace), ...validateDns1123Subdomain(name)];
   return errors.length > 0 ? undefined : { namespace, name };
 }
 

@@ -18,7 +18,7 @@ export type CertificateIdentity =
 export interface ProxyIdentity {
   readonly type: 'proxy';
   /** The identity when the headers name no user. One CA may issue both kinds of certificate. */
-  readonly itself: Exclude<CertificateIdentity, ProxyIdentity>;
+  readonly certificateUser: Exclude<CertificateIdentity, ProxyIdentity>;
 }
 
 interface CachedIdentity {
@@ -85,13 +85,16 @@ export class X509Authenticator {
       proxies: this.#proxyCas.flatMap(parsePemCertificates),
     });
     const chain = verifiedChainOf(socket, nowMs);
-    const itself = chainsToBundle(chain, users, nowMs)
+    const certificateUser = chainsToBundle(chain, users, nowMs)
       ? identityFromSubject(names, digest)
       : refused;
     const isProxy =
       this.#frontProxy?.isAllowed(names.commonName) === true &&
       chainsToBundle(chain, proxies, nowMs);
-    return { identity: isProxy ? { type: 'proxy', itself } : itself, expiresAtMs };
+    return {
+      identity: isProxy ? { type: 'proxy', certificateUser } : certificateUser,
+      expiresAtMs,
+    };
   }
 }
 
@@ -99,7 +102,7 @@ export class X509Authenticator {
 function identityFromSubject(
   { commonName: name, organizations, uids }: SubjectNames,
   digest: string,
-): ProxyIdentity['itself'] {
+): ProxyIdentity['certificateUser'] {
   const [uid = '', ...otherUids] = uids;
   if (name === '' || uids.includes('') || otherUids.length > 0) return refused;
   const groups = withAuthenticatedGroup(name, organizations);

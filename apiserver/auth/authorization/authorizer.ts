@@ -31,7 +31,7 @@ export interface Attributes {
    * The fairness key of the requester, set when it asks about another user, as in a
    * SubjectAccessReview.
    */
-  readonly asker?: string;
+  readonly fairnessKey?: string;
   /**
    * Its signal aborts when the caller stops waiting. Authorizers read the signal only if the
    * decision is slow.

@@ -2,7 +2,10 @@
 // Constrained impersonation (KEP-5284) requires two verbs: `impersonate:MODE` for the identity, and
 // `impersonate-on:MODE:VERB` for the action.
 import { ApiError } from '../../apimachinery/api-error.js';
-import { isDns1123Subdomain, isDomainPrefixedPath } from '../../apimachinery/validation/names.js';
+import {
+  validateDns1123Subdomain,
+  validateDomainPrefixedPath,
+} from '../../apimachinery/validation/names.js';
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import {
   assertAuthorized,
@@ -156,7 +159,7 @@ function* applicableModes(target: UserInfo, sender: UserInfo): Generator<Imperso
   const { name } = target;
   if (name.startsWith(nodePrefix)) {
     const node = name.slice(nodePrefix.length);
-    if (hasAttributesBeyondName(target) || isDns1123Subdomain(node).length > 0) return;
+    if (hasAttributesBeyondName(target) || validateDns1123Subdomain(node).length > 0) return;
     const groups = [nodesGroup];
     // The permission to impersonate the associated node is not tied to a node name.
     if (serviceAccountNodeName(sender) === node)
@@ -192,7 +195,7 @@ function* forbiddenAttributes({ groups, extra }: UserInfo): Generator<IdentityAt
 
 function validateExtra(key: string, values: readonly string[]): string | undefined {
   if (key === '') return 'impersonating the empty string key in extra is not allowed';
-  const [message] = isDomainPrefixedPath(key);
+  const [message] = validateDomainPrefixedPath(key);
   if (message !== undefined)
     return `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(key)}: ${message}`;
   // Header names are case-insensitive, so an uppercase letter must have been escaped, as in `%41`.

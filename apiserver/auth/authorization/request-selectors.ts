@@ -1,6 +1,6 @@
 // The field and label selectors of a list, watch or deletecollection request, for authorizers that
 // use them, such as the Node authorizer. They are parsed lazily, so other authorizers pay nothing.
-import { isPathSegment } from '../../apimachinery/validation/names.js';
+import { validatePathSegment } from '../../apimachinery/validation/names.js';
 import {
   parseFieldSelector,
   type FieldRequirement,
@@ -49,7 +49,7 @@ function parseOrEmpty<T>(parse: () => readonly T[]): readonly T[] {
 export function nameFromFieldSelector(verb: string, fieldSelector: string): string {
   if (verb !== 'list' && verb !== 'watch') return '';
   const [, name = ''] = /(?:^|,)metadata\.name==?([^,=!]+)(?:,|$)/.exec(fieldSelector) ?? [];
-  return isPathSegment(name).length === 0 ? name : '';
+  return validatePathSegment(name).length === 0 ? name : '';
 }
 
 /** Returns true if the field selector requires the field at `path` to equal `value`. */

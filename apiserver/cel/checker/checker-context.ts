@@ -102,7 +102,7 @@ export class CheckerContext {
     for (const [node, found] of this.#types) this.#types.set(node, finalize(found));
     const { overloads, names } = this;
     const issues = this.#size.isTooLarge ? [expansionTooLargeIssue] : this.#issues.all;
-    return { type: finalize(type), types: this.#types, overloads, names, mistakes: issues };
+    return { type: finalize(type), types: this.#types, overloads, names, issues };
   }
 }
 
@@ -119,5 +119,5 @@ export interface CheckedAst {
    * target of a call to a namespaced function.
    */
   readonly names: ReadonlyMap<Expression, string>;
-  readonly mistakes: readonly CelIssue[];
+  readonly issues: readonly CelIssue[];
 }

@@ -2,7 +2,10 @@
 // `authorizer.group('apps').resource('deployments').check('create').allowed()`.
 import { parseFieldSelector } from '../../apimachinery/selectors/field-selector.js';
 import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.js';
-import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import {
+  validateDns1123Label,
+  validateDns1123Subdomain,
+} from '../../apimachinery/validation/names.js';
 import { overload, type Library, type CelResult } from '../checker/declarations.js';
 import { abstractType } from '../checker/types.js';
 import { CelError, OpaqueValue } from '../interpreter/values.js';
@@ -81,9 +84,10 @@ const requireNonEmpty = (label: string, text: string, build: () => CheckBuilder)
   text.trim() === '' ? new CelError(`${label} must not be empty`) : build();
 
 const serviceAccount = (self: CheckBuilder, namespace: string, name: string): CelResult => {
-  if (isDns1123Label(namespace).length > 0)
+  if (validateDns1123Label(namespace).length > 0)
     return new CelError(`Invalid service account namespace`);
-  if (isDns1123Subdomain(name).length > 0) return new CelError(`Invalid service account name`);
+  if (validateDns1123Subdomain(name).length > 0)
+    return new CelError(`Invalid service account name`);
   return self.extend('Authorizer', { serviceAccount: `${namespace}/${name}` });
 };
 

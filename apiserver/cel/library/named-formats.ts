@@ -2,8 +2,8 @@
 // `format.dns1123Label().validate(name)`.
 import {
   checkName,
-  isLabelValue,
-  isQualifiedName,
+  validateLabelValue,
+  validateQualifiedName,
   type NameKind,
 } from '../../apimachinery/validation/names.js';
 import { formatCheck } from '../../schema/structural/value-validation/formats.js';
@@ -32,8 +32,8 @@ const checks: Readonly<Record<string, Check>> = {
   dns1123LabelPrefix: name('dns-label', true),
   dns1123SubdomainPrefix: name('dns-subdomain', true),
   dns1035LabelPrefix: name('dns1035-label', true),
-  qualifiedName: isQualifiedName,
-  labelValue: isLabelValue,
+  qualifiedName: validateQualifiedName,
+  labelValue: validateLabelValue,
   uri: (text) => {
     const parts = readUrl(text);
     return typeof parts === 'string' ? [parts] : [];

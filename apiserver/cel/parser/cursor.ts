@@ -6,7 +6,7 @@ import type { CelIssue, Source } from './source.js';
 export class ParseAborted extends Error {}
 
 export class Cursor {
-  readonly mistakes: CelIssue[] = [];
+  readonly issues: CelIssue[] = [];
   readonly #end: Token;
   readonly #tokens: readonly Token[];
   #index = 0;
@@ -16,7 +16,7 @@ export class Cursor {
   readonly #follows: (readonly string[])[] = [['<EOF>']];
 
   constructor(source: Source) {
-    this.#tokens = tokenize(source, this.mistakes);
+    this.#tokens = tokenize(source, this.issues);
     this.#end = { type: 'end', text: '<EOF>', at: source.codePoints.length };
   }
 
@@ -49,7 +49,7 @@ export class Cursor {
   }
 
   reportError(at: number, message: string): void {
-    this.mistakes.push({ at, message });
+    this.issues.push({ at, message });
   }
 
   abort(message: string): never {

@@ -13,13 +13,13 @@ export interface ParserLimits {
 const defaultLimits: ParserLimits = { maxDepth: 250, maxCodePoints: 100_000 };
 
 export type ParseResult =
-  { readonly expression: Expression } | { readonly mistakes: readonly CelIssue[] };
+  { readonly expression: Expression } | { readonly issues: readonly CelIssue[] };
 
 export function parse(source: Source, limits = defaultLimits): ParseResult {
   const { length } = source.codePoints;
   if (length > limits.maxCodePoints) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.maxCodePoints}`;
-    return { mistakes: [{ at: -1, message }] };
+    return { issues: [{ at: -1, message }] };
   }
   return new Parser(source, limits).read();
 }
@@ -48,11 +48,11 @@ class Parser {
     try {
       const expression = this.#expression();
       this.#cursor.expect('<EOF>');
-      if (this.#cursor.mistakes.length === 0) return { expression };
+      if (this.#cursor.issues.length === 0) return { expression };
     } catch (error) {
       if (!(error instanceof ParseAborted)) throw error;
     }
-    return { mistakes: this.#cursor.mistakes };
+    return { issues: this.#cursor.issues };
   }
 
   #expression(): Expression {
@@ -98,7 +98,7 @@ class Parser {
 
   #stopTooDeep(): never {
     const message = `expression recursion limit exceeded: ${this.#limits.maxDepth}`;
-    this.#cursor.mistakes.push({ at: -1, message });
+    this.#cursor.issues.push({ at: -1, message });
     throw new ParseAborted();
   }
 
@@ -114,7 +114,7 @@ class Parser {
       count++
     ) {
       if (count > this.#limits.maxDepth) {
-        this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
+        this.#cursor.issues.push({ at: -1, message: 'max recursion depth exceeded' });
         throw new ParseAborted();
       }
       const { text, at } = this.#cursor.next();
@@ -149,7 +149,7 @@ class Parser {
       // A method call counts as one more level.
       const depth = operand.type === 'call' && operand.target !== undefined ? count + 1 : count;
       if (depth <= this.#limits.maxDepth) continue;
-      this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
+      this.#cursor.issues.push({ at: -1, message: 'max recursion depth exceeded' });
       throw new ParseAborted();
     }
     return operand;

@@ -9,7 +9,7 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { isParsableUrl } from '../../apimachinery/webhook-url.js';
-import { isDns1035Label } from '../../apimachinery/validation/names.js';
+import { validateDns1035Label } from '../../apimachinery/validation/names.js';
 import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import {
   getObject,
@@ -115,7 +115,7 @@ function checkReviewVersions(
       errors.push(invalid(`${field}[${index}]`, version, 'duplicate version'));
       continue;
     }
-    for (const problem of isDns1035Label(version))
+    for (const problem of validateDns1035Label(version))
       errors.push(invalid(`${field}[${index}]`, version, problem));
   }
   if (!versions.some((version) => reviewVersions.includes(version)))

@@ -11,7 +11,10 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { isDns1035Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import {
+  validateDns1035Label,
+  validateDns1123Subdomain,
+} from '../../apimachinery/validation/names.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { formatCheck } from '../../schema/structural/value-validation/formats.js';
 import {
@@ -85,7 +88,7 @@ function hasMoreObjects(value: Json | undefined, max: number): boolean {
 
 function checkGroup(group: string, errors: FieldError[]): void {
   const field = 'spec.group';
-  const problems = isDns1123Subdomain(group);
+  const problems = validateDns1123Subdomain(group);
   if (group === '') errors.push(required(field));
   else if (problems.length > 0) errors.push(invalid(field, group, problems.join(',')));
   else if (!group.includes('.'))
@@ -102,7 +105,7 @@ function checkScope(scope: string, errors: FieldError[]): void {
 const nameFormat = (messagePrefix = ''): FieldValidator =>
   ifNonEmpty(
     format((name) => {
-      const problems = isDns1035Label(messagePrefix === '' ? name : name.toLowerCase());
+      const problems = validateDns1035Label(messagePrefix === '' ? name : name.toLowerCase());
       return problems.length === 0 ? [] : [messagePrefix + problems.join(',')];
     }),
   );
@@ -138,7 +141,7 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
     const path = `spec.versions[${index}]`;
     if (getObject(version, 'schema', 'openAPIV3Schema') === undefined)
       errors.push(required(`${path}.schema.openAPIV3Schema`, 'schemas are required'));
-    const problems = isDns1035Label(getString(version, 'name'));
+    const problems = validateDns1035Label(getString(version, 'name'));
     if (problems.length > 0)
       errors.push(invalid(`${path}.name`, getString(version, 'name'), problems.join(',')));
     checkDeprecation(version, path, errors);

@@ -64,11 +64,11 @@ const matchesPattern = (name: string, pattern: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
 function describeFlag(name: string, flag: Flag<unknown>, width: number): string {
-  const { letter, value, fallback, help } = flag;
-  const short = letter === undefined ? '' : `-${letter}, `;
+  const { shorthand, value, default: defaultValue = '', help } = flag;
+  const short = shorthand === undefined ? '' : `-${shorthand}, `;
   const left = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
-  const hasDefault = fallback !== undefined && fallback !== '' && value !== '';
-  const text = hasDefault ? `${help} (default ${fallback})` : help;
+  const hasDefault = defaultValue !== '' && value !== '';
+  const text = hasDefault ? `${help} (default ${defaultValue})` : help;
   const lines = wrap(text, Math.max(width, minWidth) - leftColumn);
   const [first = '', ...rest] = lines.map((line) => `${' '.repeat(leftColumn)}${line}`);
   const firstLines =

@@ -6,10 +6,10 @@ import { didYouMean } from './suggest.js';
 export interface Flag<T> {
   /** The placeholder for the value in --help. It is empty for a flag that takes no value. */
   readonly value: string;
-  /** The shorthand, such as `n` for `-n`. */
-  readonly letter?: string;
+  /** The one-letter form, such as `n` for `-n`. */
+  readonly shorthand?: string;
   /** The default in command-line syntax, or undefined if the flag is unset by default. */
-  readonly fallback: string | undefined;
+  readonly default: string | undefined;
   readonly help: string;
   /** If true, repeated values are joined with commas. Otherwise the last value wins. */
   readonly isRepeated?: boolean;
@@ -47,7 +47,7 @@ export function parseArguments<Table extends FlagTable>(
 ): Parsed<Table> {
   const rawValues = new Map<string, string>();
   for (const [name, flag] of Object.entries(table)) {
-    const text = env[envVariableName(name, envPrefix)] ?? flag.fallback;
+    const text = env[envVariableName(name, envPrefix)] ?? flag.default;
     if (text !== undefined) rawValues.set(name, text);
   }
   const positionals = readArguments(table, argv, rawValues);
@@ -120,7 +120,7 @@ function splitFlag(argument: string, table: FlagTable): { name: string; text: st
       ? { name: argument.slice(2), text: undefined }
       : { name: argument.slice(2, equals), text: argument.slice(equals + 1) };
   }
-  const found = Object.entries(table).find(([, { letter }]) => letter === argument.charAt(1));
+  const found = Object.entries(table).find(([, flag]) => flag.shorthand === argument.charAt(1));
   const name = found?.[0] ?? argument.slice(1);
   const rest = argument.slice(2);
   return { name, text: rest === '' ? undefined : rest.replace(/^=/, '') };

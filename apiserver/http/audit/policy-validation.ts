@@ -8,7 +8,7 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
 
 export const levels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
@@ -56,7 +56,7 @@ function checkNonResourceUrl(path: string): string | undefined {
 function validateGroupResources(groupResources: JsonObject, field: string): readonly FieldError[] {
   const group = getString(groupResources, 'group');
   const names = getStrings(groupResources, 'resourceNames');
-  const groupErrors = group === '' || group === '*' ? [] : isDns1123Subdomain(group);
+  const groupErrors = group === '' || group === '*' ? [] : validateDns1123Subdomain(group);
   const lacksResources = names.length > 0 && getStrings(groupResources, 'resources').length === 0;
   const message = 'using resourceNames requires at least one resource';
   return [

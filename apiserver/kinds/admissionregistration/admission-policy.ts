@@ -1,7 +1,7 @@
 // Strategies for ValidatingAdmissionPolicy, MutatingAdmissionPolicy and their bindings. Their CEL
 // expressions are compiled in cel-validation.ts.
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
-import { isQualifiedName } from '../../apimachinery/validation/names.js';
+import { validateQualifiedName } from '../../apimachinery/validation/names.js';
 import {
   column,
   countCell,
@@ -84,7 +84,7 @@ const auditAnnotation = objectValidator<string>({
       if (ctx.scope === '')
         ctx.invalid('', stringOrEmpty(key), 'requires metadata.name be non-empty');
       else
-        for (const detail of isQualifiedName(`${ctx.scope}/${stringOrEmpty(key)}`))
+        for (const detail of validateQualifiedName(`${ctx.scope}/${stringOrEmpty(key)}`))
           ctx.invalid('', `${ctx.scope}/${stringOrEmpty(key)}`, detail);
     },
     unique,

@@ -1,7 +1,7 @@
 // Validates the `paramKind`, `paramRef` and `variables` of admission policies and bindings.
 import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { isIdentifier } from '../../cel/parser/primary-parser.js';
-import { isDns1035Label } from '../../apimachinery/validation/names.js';
+import { validateDns1035Label } from '../../apimachinery/validation/names.js';
 import {
   type FieldValidator,
   objectValidator,
@@ -38,7 +38,7 @@ const apiVersion: FieldValidator = (value, ctx) => {
 };
 
 const kindName = format((kind) =>
-  isDns1035Label(kind.toLowerCase()).map(
+  validateDns1035Label(kind.toLowerCase()).map(
     (detail) => `may have mixed case, but should otherwise match: ${detail}`,
   ),
 );

@@ -2,7 +2,7 @@
 // with one.
 import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
-import { isLabelValue } from '../../apimachinery/validation/names.js';
+import { validateLabelValue } from '../../apimachinery/validation/names.js';
 import {
   ageColumn,
   column,
@@ -64,7 +64,7 @@ const taint = objectValidator(
   {
     key: qualifiedName,
     value: format((value) => {
-      const errors = isLabelValue(value);
+      const errors = validateLabelValue(value);
       return errors.length > 0 ? [errors.join(';')] : [];
     }),
     effect: mustBeNonEmpty(),

@@ -16,7 +16,7 @@ import {
 } from '../validation/validators.js';
 import { getObject, getObjects, getString, getStrings } from '../validation/field-accessors.js';
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
-import { isQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
+import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { withStatus } from '../validation/status.js';
 import { format, alwaysInvalid } from '../validation/value-validators.js';
@@ -39,7 +39,7 @@ function isValidForScope(scope: string, resource: string): boolean {
   return computeNames.test(resource);
 }
 
-const quotaName = format(isQuotaResourceName);
+const quotaName = format(validateQuotaResourceName);
 
 const quotaResourceList: FieldValidator = (list, ctx) => {
   for (const [name, quantity] of quantityEntries(isJsonObject(list) ? list : undefined))

@@ -1,6 +1,6 @@
 // Strategy for EndpointSlice.
 import { ownValue } from '../../apimachinery/json/json.js';
-import { isIpv4, isIpv6 } from '../../apimachinery/ip.js';
+import { validateIpv4, validateIpv6 } from '../../apimachinery/ip.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -45,8 +45,8 @@ const anyIp = ipValidator();
 
 const addressValidators: Readonly<Record<string, FieldValidator>> = {
   FQDN: subdomain,
-  IPv4: ipValidator(format(isIpv4)),
-  IPv6: ipValidator(format(isIpv6)),
+  IPv4: ipValidator(format(validateIpv4)),
+  IPv6: ipValidator(format(validateIpv6)),
 };
 
 /** The scope is the slice's `addressType`. */

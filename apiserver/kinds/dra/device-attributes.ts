@@ -1,7 +1,7 @@
 // Validators shared by the Dynamic Resource Allocation (DRA) kinds: attribute and capacity names,
 // pool names and binding conditions.
 import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { isCIdentifier } from '../../apimachinery/validation/names.js';
+import { validateCIdentifier } from '../../apimachinery/validation/names.js';
 import {
   all,
   type FieldValidator,
@@ -21,7 +21,7 @@ import {
   subdomain,
 } from '../validation/value-validators.js';
 
-const shortName = all(maxBytes(32), format(isCIdentifier));
+const shortName = all(maxBytes(32), format(validateCIdentifier));
 
 /**
  * Validates an attribute or capacity name: `memory` if it is specific to the driver, or

@@ -73,13 +73,13 @@ export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidat
   });
 };
 
-const isObject: FieldValidator = (value, ctx) => {
+const mustBeObject: FieldValidator = (value, ctx) => {
   if (!isJsonObject(value)) ctx.invalid('', '<value omitted>', 'must be a valid JSON object');
 };
 
 export const opaqueDeviceConfig = mustBeSet({
   driver: csiDriverName,
-  parameters: mustBeSet(isObject),
+  parameters: mustBeSet(mustBeObject),
 });
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
@@ -178,7 +178,7 @@ const deviceStatus = objectValidator({
   data: ifSet((data, ctx) => {
     if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes)
       ctx.tooLong('', maxDataBytes);
-    else isObject(data, ctx);
+    else mustBeObject(data, ctx);
   }),
   networkData: {
     interfaceName: maxBytes(256),

@@ -1,6 +1,9 @@
 // Strategy for Ingress, which routes hosts and paths to Service or resource backends.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { isHttpPath, isWildcardDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import {
+  validateHttpPath,
+  validateWildcardDns1123Subdomain,
+} from '../../apimachinery/validation/names.js';
 import { column, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
@@ -75,7 +78,7 @@ const backend = struct(
   ),
 );
 
-const httpPath = format(isHttpPath);
+const httpPath = format(validateHttpPath);
 
 const path = firstError(
   { pathType: mustBeSet('pathType must be specified') },
@@ -95,7 +98,7 @@ const host: FieldValidator = (value, ctx) => {
   const hasWildcard = typeof value === 'string' && value.includes('*');
   (hasWildcard ? wildcardSubdomain : subdomain)(value, ctx);
 };
-const wildcardSubdomain = format(isWildcardDns1123Subdomain);
+const wildcardSubdomain = format(validateWildcardDns1123Subdomain);
 
 const spec = objectValidator(
   (spec, ctx) => {

@@ -1,7 +1,7 @@
 // Strategy for StorageClass. The fields that determine provisioning are immutable.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { isQualifiedName } from '../../apimachinery/validation/names.js';
+import { validateQualifiedName } from '../../apimachinery/validation/names.js';
 import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
@@ -74,7 +74,7 @@ const uniqueTerms: FieldValidator = (value, ctx) => {
 };
 
 const storageClassFields = objectValidator({
-  provisioner: mustBeNonEmpty(format((name) => isQualifiedName(name.toLowerCase()))),
+  provisioner: mustBeNonEmpty(format((name) => validateQualifiedName(name.toLowerCase()))),
   parameters: storageParameters,
   allowedTopologies: [list(topology), uniqueTerms],
 });

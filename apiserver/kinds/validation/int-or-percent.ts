@@ -1,11 +1,11 @@
 // Validators for IntOrString fields that hold a count or a percentage of the replicas, such as
 // maxUnavailable and maxSurge.
 import type { Json } from '../../apimachinery/kube-object.js';
-import { isPercent } from '../../apimachinery/validation/names.js';
+import { validatePercent } from '../../apimachinery/validation/names.js';
 import { skipsAbsent } from './validators.js';
 import { format, notNegative } from './value-validators.js';
 
-const percent = format(isPercent);
+const percent = format(validatePercent);
 
 export const intOrPercent = skipsAbsent((value, ctx) => {
   (typeof value === 'string' ? percent : notNegative)(value, ctx);
@@ -13,7 +13,7 @@ export const intOrPercent = skipsAbsent((value, ctx) => {
 
 /** Returns undefined if the value is not a percentage. */
 const parsePercent = (value: Json | undefined): number | undefined =>
-  typeof value === 'string' && isPercent(value).length === 0
+  typeof value === 'string' && validatePercent(value).length === 0
     ? Number.parseInt(value, 10)
     : undefined;
 

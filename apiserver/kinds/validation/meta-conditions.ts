@@ -1,5 +1,5 @@
 // Validates lists of metav1.Condition, which most newer kinds use for `status.conditions`.
-import { isConditionReason } from '../../apimachinery/validation/names.js';
+import { validateConditionReason } from '../../apimachinery/validation/names.js';
 import {
   createValidator,
   objectValidator,
@@ -15,7 +15,7 @@ const condition = objectValidator({
   status: oneOf('False', 'True', 'Unknown'),
   observedGeneration: atLeast(0, 'must be greater than or equal to zero'),
   lastTransitionTime: mustBeSet(),
-  reason: mustBeNonEmpty(format(isConditionReason), maxBytes(1024)),
+  reason: mustBeNonEmpty(format(validateConditionReason), maxBytes(1024)),
   message: maxBytes(32 * 1024),
 });
 

@@ -10,9 +10,9 @@ import { type FieldValidator, skipsAbsent } from './validators.js';
 import type { ValidationContext } from './validation-context.js';
 import { isNegative, asQuantity } from './quantities.js';
 import {
-  isContainerResourceName,
+  validateContainerResourceName,
   isHugePages,
-  isResourceName,
+  validateResourceName,
   isIntegerResource,
 } from './resource-names.js';
 import { format } from './value-validators.js';
@@ -50,8 +50,8 @@ export const resourceList = (validateName: FieldValidator): FieldValidator =>
     }
   });
 
-export const resourceName = format(isResourceName);
-export const containerResourceName = format(isContainerResourceName);
+export const resourceName = format(validateResourceName);
+export const containerResourceName = format(validateContainerResourceName);
 
 function isMultipleOfPage(name: string, quantity: Quantity): boolean {
   const page = asQuantity(name.slice('hugepages-'.length));

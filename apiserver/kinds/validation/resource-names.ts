@@ -1,5 +1,5 @@
 // Classifies and validates the names of compute and quota resources.
-import { isQualifiedName, type NameCheck } from '../../apimachinery/validation/names.js';
+import { validateQualifiedName, type NameCheck } from '../../apimachinery/validation/names.js';
 
 const containerNames = new Set(['cpu', 'memory', 'ephemeral-storage']);
 
@@ -34,7 +34,7 @@ export const isNativeResource = (name: string): boolean =>
   !name.includes('/') || name.includes('kubernetes.io/');
 
 export const isExtendedResource = (name: string): boolean =>
-  hasExtendedPrefix(name) && isQualifiedName(`requests.${name}`).length === 0;
+  hasExtendedPrefix(name) && validateQualifiedName(`requests.${name}`).length === 0;
 
 const hasExtendedPrefix = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith('requests.');
@@ -52,16 +52,16 @@ export const isStandardQuotaName = (name: string): boolean =>
 const isStandard = (name: string): boolean => isStandardQuotaName(name) || name === 'storage';
 
 /** Validates a resource name, which must be standard or qualified by a domain. */
-export function isResourceName(name: string): readonly string[] {
-  const errors = isQualifiedName(name);
+export function validateResourceName(name: string): readonly string[] {
+  const errors = validateQualifiedName(name);
   if (errors.length > 0 || name.includes('/') || isStandard(name)) return errors;
   return ['must be a standard resource type or fully qualified'];
 }
 
 /** Validates a resource name in a container's requests or limits. */
-export function isContainerResourceName(name: string): readonly string[] {
+export function validateContainerResourceName(name: string): readonly string[] {
   if (containerNames.has(name)) return [];
-  const errors = isResourceName(name);
+  const errors = validateResourceName(name);
   if (!name.includes('/'))
     return isHugePages(name) ? errors : [...errors, 'must be a standard resource for containers'];
   const isValid =
@@ -72,8 +72,8 @@ export function isContainerResourceName(name: string): readonly string[] {
   return isValid ? errors : [...errors, "doesn't follow extended resource name standard"];
 }
 
-export const isQuotaResourceName: NameCheck = (name) => [
-  ...isResourceName(name),
+export const validateQuotaResourceName: NameCheck = (name) => [
+  ...validateResourceName(name),
   ...(name.includes('/') || isStandardQuotaName(name)
     ? []
     : ['must be a standard resource for quota']),

@@ -1,6 +1,9 @@
 // Validates signer names such as `example.com/signer`: a domain of at least two labels, and a path.
 import { stringOrEmpty } from '../../apimachinery/kube-object.js';
-import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import {
+  validateDns1123Label,
+  validateDns1123Subdomain,
+} from '../../apimachinery/validation/names.js';
 import { type FieldValidator, mustBeNonEmpty } from './validators.js';
 
 /** The signer of kubelet client certificates, which a controller may approve automatically. */
@@ -24,9 +27,9 @@ export const signerName: FieldValidator = mustBeNonEmpty((value, ctx) => {
       ctx.invalid('', part, `validating label ${JSON.stringify(label)}: ${detail}`);
   };
   for (const label of domain.split('.', maxSignerNameBytes))
-    reject(domain, label, isDns1123Label(label));
+    reject(domain, label, validateDns1123Label(label));
   if (!domain.includes('.'))
     ctx.invalid('', domain, 'should be a domain with at least two segments separated by dots');
-  reject(path, path, isDns1123Subdomain(path));
+  reject(path, path, validateDns1123Subdomain(path));
   if (Buffer.byteLength(signer) > maxSignerNameBytes) ctx.tooLong('', maxSignerNameBytes);
 });

@@ -1,11 +1,11 @@
 // Validators for single values: formats, ranges, enums, sizes and selectors. The messages for name
 // formats come from apiserver/apimachinery/validation/names.ts.
 import {
-  isCanonicalCidr,
-  isCanonicalIp,
-  isCidr,
-  isInterfaceAddress,
-  isIp,
+  validateCanonicalCidr,
+  validateCanonicalIp,
+  validateCidr,
+  validateInterfaceAddress,
+  validateIp,
 } from '../../apimachinery/ip.js';
 import { stringOrEmpty, type Json } from '../../apimachinery/kube-object.js';
 import { validateAnnotations, validateLabels } from '../../apimachinery/validation/object-meta.js';
@@ -25,21 +25,21 @@ export function format(check: names.NameCheck): FieldValidator {
   return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
 
-export const dnsLabel = format(names.isDns1123Label);
-export const dns1035Label = format(names.isDns1035Label);
-export const subdomain = format(names.isDns1123Subdomain);
-export const qualifiedName = format(names.isQualifiedName);
-export const domainPath = format(names.isDomainPrefixedPath);
-export const pathSegment = format(names.isPathSegment);
-export const labelValue = format(names.isLabelValue);
-export const portName = format(names.isPortName);
-export const envVarName = format(names.isEnvVarName);
-export const configMapKey = format(names.isConfigMapKey);
-export const ip = format(isIp);
-export const cidr = format(isCidr);
-export const canonicalIp = format(isCanonicalIp);
-export const canonicalCidr = format(isCanonicalCidr);
-export const interfaceAddress = format(isInterfaceAddress);
+export const dnsLabel = format(names.validateDns1123Label);
+export const dns1035Label = format(names.validateDns1035Label);
+export const subdomain = format(names.validateDns1123Subdomain);
+export const qualifiedName = format(names.validateQualifiedName);
+export const domainPath = format(names.validateDomainPrefixedPath);
+export const pathSegment = format(names.validatePathSegment);
+export const labelValue = format(names.validateLabelValue);
+export const portName = format(names.validatePortName);
+export const envVarName = format(names.validateEnvVarName);
+export const configMapKey = format(names.validateConfigMapKey);
+export const ip = format(validateIp);
+export const cidr = format(validateCidr);
+export const canonicalIp = format(validateCanonicalIp);
+export const canonicalCidr = format(validateCanonicalCidr);
+export const interfaceAddress = format(validateInterfaceAddress);
 
 /**
  * Creates a factory for validators that consist of a predicate and an error message. An unset field
@@ -128,7 +128,7 @@ export const maxItems = (max: number): FieldValidator =>
 export const csiDriverName = all(
   mustBeNonEmpty(),
   maxBytes(63),
-  format((name) => names.isDns1123Subdomain(name.toLowerCase())),
+  format((name) => names.validateDns1123Subdomain(name.toLowerCase())),
 );
 
 export const quantityNotNegative: FieldValidator = (value, ctx) => {

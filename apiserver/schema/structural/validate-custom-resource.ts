@@ -14,7 +14,7 @@ import {
   type ObjectMeta,
 } from '../../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
-import { isDns1035Label } from '../../apimachinery/validation/names.js';
+import { validateDns1035Label } from '../../apimachinery/validation/names.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { objectMeta } from '../compile-type.js';
 import { findDecodeError } from '../decode-error.js';
@@ -184,7 +184,7 @@ export function validateEmbeddedResource(resource: JsonObject, path: string): Fi
       ),
     );
   if (typeof kind === 'string' && kind !== '') {
-    const problems = isDns1035Label(kind.toLowerCase());
+    const problems = validateDns1035Label(kind.toLowerCase());
     if (problems.length > 0) {
       const what = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
       errors.push(invalid(join(path, 'kind'), kind, what));

@@ -71,7 +71,7 @@ export async function watchAuthenticationConfig(
     `--authentication-config ${path}`,
     () => new ReloadingJwtAuthenticator(text, config, deps),
   );
-  if (followed.anonymous !== undefined && config.signIn.isAnonymousFlagSet)
+  if (followed.anonymous !== undefined && config.authentication.isAnonymousFlagSet)
     throw new UsageError(
       `--authentication-config ${path}: ${formatFieldErrors([anonymousFlagConflictError])}`,
     );

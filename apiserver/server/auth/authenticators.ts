@@ -23,7 +23,7 @@ export async function createAuthenticators(
   deps: AuthenticatorsDeps,
 ): Promise<Authenticators> {
   const jwtAuthenticators = await openIssuers(config, deps);
-  const { webhook } = config.signIn;
+  const { webhook } = config.authentication;
   if (webhook === undefined) return jwtAuthenticators;
   return {
     ...jwtAuthenticators,
@@ -35,7 +35,7 @@ export async function createAuthenticators(
 }
 
 async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Authenticators> {
-  const { file, oidc } = config.signIn;
+  const { file, oidc } = config.authentication;
   const { anonymous } = config;
   const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
   if (file === undefined && oidc === undefined) return withoutFile;
@@ -56,7 +56,7 @@ async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Au
 
 async function openWebhook(
   { accountTokens: { audiences } }: Config,
-  { file, version, rememberedMs }: TokenWebhookConfig,
+  { file, version, cacheTtlMs }: TokenWebhookConfig,
   { clock, lifetime: { signal } }: AuthenticatorsDeps,
 ): Promise<AudienceAwareAuthenticator> {
   const [
@@ -81,7 +81,7 @@ async function openWebhook(
     client,
     version,
     audiences,
-    cacheTtlMs: rememberedMs,
+    cacheTtlMs,
     clock,
     signal,
   });

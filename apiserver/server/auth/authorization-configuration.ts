@@ -11,7 +11,7 @@ import {
   type ConfigKind,
 } from '../../apimachinery/config-file.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import { webhookSettingsFromFile } from './webhook-authorizer-config.js';
 
 export interface AuthorizerSpec {
@@ -67,7 +67,7 @@ async function parseAuthorizer(
   if (type !== 'Webhook' && before.some((other) => other.type === type))
     throw new Error(`type: Duplicate value: ${JSON.stringify(type)}`);
   const name = getString(authorizer, 'name');
-  const [problem] = isDns1123Subdomain(name);
+  const [problem] = validateDns1123Subdomain(name);
   if (problem !== undefined) throw new Error(`name: authorizer name is invalid: ${problem}`);
   if (before.some((other) => other.name === name))
     throw new Error(`name: Duplicate value: ${JSON.stringify(name)}`);

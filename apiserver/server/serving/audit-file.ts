@@ -38,8 +38,8 @@ async function open(
     policyFile === undefined
       ? compileAuditPolicy(defaultPolicy)
       : await readFlagFile('audit-policy-file', policyFile, (source) =>
-          parseAuditPolicy(source, (mistakes) => {
-            logger('audit policy has errors', { file: policyFile, mistakes: mistakes.join(', ') });
+          parseAuditPolicy(source, (errors) => {
+            logger('audit policy has errors', { file: policyFile, mistakes: errors.join(', ') });
           }),
         );
   if (path === undefined) return undefined;

@@ -7,14 +7,14 @@ import type { RequestMetrics } from '../../http/filters/request-metrics.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 
 export function createFlowControl(
-  { inFlight, isFair }: Config,
+  { inFlight, isApfEnabled }: Config,
   { resources, caches, admission, clock }: RestDeps,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {
   const fairness = new FlowController({
     ...inFlight,
-    isApfEnabled: isFair,
+    isApfEnabled,
     bootstrap: bootstrapFlowControlObjects(''),
     pendingExternalCalls: () => admission.pendingExternalCalls,
     workStats: {

@@ -24,7 +24,7 @@ interface EncryptionDeps {
  * @throws UsageError if the file is unreadable or invalid.
  */
 export async function openEncryption(
-  { encryption: { path, isReloaded } }: Pick<Config, 'encryption'>,
+  { encryption: { path, automaticReload } }: Pick<Config, 'encryption'>,
   { clock, log, signal }: EncryptionDeps,
 ): Promise<EncryptionWrapper | undefined> {
   if (path === undefined) return undefined;
@@ -39,7 +39,7 @@ export async function openEncryption(
   const changed = (now: typeof keys): void => {
     keys = now;
   };
-  if (isReloaded)
+  if (automaticReload)
     void watchFiles({ paths: [path], flag, clock, signal, log, read, changed }, [text]);
   return (store, resourceOf) => new SealedStore(store, { keys: () => keys, resourceOf });
 }

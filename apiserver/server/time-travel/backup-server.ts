@@ -66,7 +66,7 @@ export async function startBackupServer(
     port,
     keyRoot,
     storageLayout: await detectLayout(store, keyRoot, 'kubernetes'),
-    encryption: { path: encryptionConfigFile, isReloaded: false },
+    encryption: { path: encryptionConfigFile, automaticReload: false },
   };
   const lifetime = new ShutdownStack();
   const { signal } = lifetime;
@@ -74,11 +74,11 @@ export async function startBackupServer(
     const context = await createContext(config, store, lifetime, log);
     const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
     const accountTokens = new ServiceAccountTokens(config.accountTokens, systemClock);
-    const signIn = await createAuthenticators(config, context);
+    const auth = await createAuthenticators(config, context);
     const access: AccessControl = {
-      authenticator: new Authenticator([], accountTokens, undefined, signIn.tokenAuthenticators),
+      authenticator: new Authenticator([], accountTokens, undefined, auth.tokenAuthenticators),
       accountTokens,
-      authenticators: signIn,
+      authenticators: auth,
       authorizer: authorizers.authorizer,
       rbac: authorizers.rbac,
       authorizationMetrics: authorizers.metrics,

@@ -8,7 +8,7 @@ import {
   readManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { isDns1123Label } from '../../../apiserver/apimachinery/validation/names.js';
+import { validateDns1123Label } from '../../../apiserver/apimachinery/validation/names.js';
 import { expandGlob, findManifestFiles } from '../../../apiserver/server/initial-objects/glob.js';
 import type { Rule } from '../../../apiserver/simulated-nodes/behaviors/parse.js';
 import { containersOf, matchesRule } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
@@ -116,7 +116,10 @@ export function* checkBehaviorRules(rules: readonly Rule[], history: History): I
     let problem = 'matched no Pod';
     if (unknown !== undefined && names.length > 0)
       problem = `matched no container named "${unknown}"${suggest(unknown, names, 'there are')}`;
-    else if (namespace !== undefined && isDns1123Label(namespace.replaceAll('*', 'a')).length > 0)
+    else if (
+      namespace !== undefined &&
+      validateDns1123Label(namespace.replaceAll('*', 'a')).length > 0
+    )
       problem += `, because "${namespace}" is not a valid namespace name`;
     else {
       const otherThan = (value: string, values: string[]) =>

@@ -98,9 +98,9 @@ const setColorSpec = {
 it('a mutating policy can set a field that only the storage version has', async () => {
   const admin = cluster.client();
   await policy('MutatingAdmissionPolicy', 'boxes', setColorSpec);
-  const made = await admin.create(box('v1', 'a', { size: 'L' }));
-  expect(made).toMatchObject({ apiVersion: 'example.com/v1', spec: { size: 'L' } });
-  expect(made['spec']).not.toHaveProperty('colour');
+  const created = await admin.create(box('v1', 'a', { size: 'L' }));
+  expect(created).toMatchObject({ apiVersion: 'example.com/v1', spec: { size: 'L' } });
+  expect(created['spec']).not.toHaveProperty('colour');
   const tried = await admin.create(box('v1', 'b', { size: 'L' }), { dryRun: true });
   expect(tried['spec']).toEqual({ size: 'L' });
   expect(await admin.get(box('v2', 'a'))).toMatchObject({ spec: { size: 'L', colour: 'red' } });
@@ -137,8 +137,8 @@ it.each(['Box', 'Crate'])(
       ],
     });
     try {
-      const made = await admin.create(box('v1', 'a', { size: 'L' }, kind));
-      expect(made['spec']).toEqual({ size: 'L' });
+      const created = await admin.create(box('v1', 'a', { size: 'L' }, kind));
+      expect(created['spec']).toEqual({ size: 'L' });
       const { spec } = await admin.get(box('v2', 'a', {}, kind));
       expect(spec).toEqual({ size: 'L', colour: 'red' });
     } finally {
@@ -152,8 +152,8 @@ it('a policy applies even if the version it matches is not served', async () => 
   const validations = [{ expression: 'false', messageExpression: message }];
   await policy('ValidatingAdmissionPolicy', 'boxes', { validations }, 'v1beta1');
   const warnings: string[] = [];
-  const made = box('v2', 'a', { size: 'L' });
-  await cluster.client().create(made, { onWarning: (text) => warnings.push(text) });
+  const created = box('v2', 'a', { size: 'L' });
+  await cluster.client().create(created, { onWarning: (text) => warnings.push(text) });
   expect(warnings).toEqual([expect.stringContaining('example.com/v1beta1 L')]);
 });
 

@@ -278,8 +278,8 @@ it('skips a JSONPatch whose test fails and denies a request if a patch is invali
   await admin.create(patched('p', test, `JSONPatch{op: 'add', path: '/data/c', value: 'd'}`));
   await admin.create(binding({}, 'MutatingAdmissionPolicyBinding'));
   expect(await admin.create(configMap('a', { a: 'x' }))).toMatchObject({ data: { a: 'x' } });
-  const made = await admin.create(configMap('b', { a: 'b' }));
-  expect(made).toMatchObject({ data: { a: 'b', c: 'd' } });
+  const created = await admin.create(configMap('b', { a: 'b' }));
+  expect(created).toMatchObject({ data: { a: 'b', c: 'd' } });
   await admin.create(patched('q', `JSONPatch{op: 'remove', path: '/data/none'}`));
   const second = binding({ policyName: 'q' }, 'MutatingAdmissionPolicyBinding');
   await admin.create({ ...second, metadata: { name: 'c' } });

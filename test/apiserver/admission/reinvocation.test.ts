@@ -70,13 +70,13 @@ it('sends a mutating webhook a new object without generated name, UID or creatio
   await admin.create(webhooks('Mutating', {}));
   const clientConfig = { url: `${hook.url}/1`, caBundle: hook.caBundle };
   await admin.create(webhooks('Validating', { clientConfig }));
-  const made = await admin.create(configMap({ generateName: 'old-' }));
+  const created = await admin.create(configMap({ generateName: 'old-' }));
   const [before, after] = hook.reviews.map(({ request }) => request);
   expect(before?.name).toBeUndefined();
   expect(before?.object?.metadata).toMatchObject({ generateName: 'old-', namespace: 'default' });
   for (const field of ['name', 'uid', 'creationTimestamp'])
     expect(before?.object?.metadata[field]).toBeUndefined();
-  const { name, uid, creationTimestamp } = made.metadata;
+  const { name, uid, creationTimestamp } = created.metadata;
   expect(name).toMatch(/^new-.{5}$/);
   expect(after).toMatchObject({ name, object: { metadata: { name, uid, creationTimestamp } } });
 });
@@ -170,8 +170,8 @@ it('reinvokes a policy after a webhook mutation, and then the webhook', async ()
     await admin.create(policy(name, again));
     await admin.create(binding(name));
   }
-  const made = await admin.create(configMap());
-  expect(made).toMatchObject({ data: { a: 'b', x: 'y', often: '4' } });
+  const created = await admin.create(configMap());
+  expect(created).toMatchObject({ data: { a: 'b', x: 'y', often: '4' } });
   expect(calls).toEqual(['hook0', 'hook0']);
 });
 
@@ -182,15 +182,15 @@ it('evaluates the match conditions of a policy after earlier mutations', async (
   await admin.create(policy('first', 'Never'));
   await admin.create({ ...second, spec: { ...second.spec, matchConditions } });
   for (const name of ['first', 'second']) await admin.create(binding(name));
-  const made = await admin.create(configMap());
-  expect(made).toMatchObject({ data: { first: '1', second: '2' } });
+  const created = await admin.create(configMap());
+  expect(created).toMatchObject({ data: { first: '1', second: '2' } });
 });
 
 it('exposes params to match conditions only if the policy has a paramKind', async () => {
   const admin = cluster.client();
   const matchConditions = [{ name: 'a', expression: `params.data.a == 'b'` }];
-  const made = policy('p', 'Never');
-  const unknown = { ...made, spec: { ...made.spec, matchConditions } };
+  const created = policy('p', 'Never');
+  const unknown = { ...created, spec: { ...created.spec, matchConditions } };
   await expect(admin.create(unknown)).rejects.toThrow("undeclared reference to 'params'");
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
   await admin.create({ ...unknown, spec: { ...unknown.spec, paramKind } });

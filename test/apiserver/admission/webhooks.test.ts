@@ -123,9 +123,9 @@ it('applies a mutating patch and defaults before calling validating webhooks', a
     metadata: { name: 'p' },
     spec: { containers: [{ name: 'main', image: 'a' }] },
   };
-  const made = await admin.create(pod, { onWarning: (text) => warnings.push(text) });
+  const created = await admin.create(pod, { onWarning: (text) => warnings.push(text) });
   const sidecar = { name: 'sidecar', image: 'proxy', imagePullPolicy: 'Always' };
-  expect(made).toMatchObject({ spec: { containers: [{ name: 'main' }, sidecar] } });
+  expect(created).toMatchObject({ spec: { containers: [{ name: 'main' }, sidecar] } });
   expect(hook.reviews[1]?.request.object).toMatchObject({
     spec: { containers: [{ name: 'main' }, sidecar] },
   });
@@ -151,8 +151,8 @@ it('does not bypass the webhook when the client disconnects, even with failurePo
       abortController.abort();
       return undefined;
     };
-    const made = admin.create(configMap('left'), { signal: abortController.signal });
-    await expect(made).rejects.toThrow('aborted');
+    const created = admin.create(configMap('left'), { signal: abortController.signal });
+    await expect(created).rejects.toThrow('aborted');
     await admin.delete(configured);
   }
   await expect(admin.get(configMap('left'))).rejects.toMatchObject({ code: 404 });
@@ -280,8 +280,8 @@ it('restores the namespace and managedFields if a webhook removes or corrupts th
       { op: 'replace', path: '/metadata/managedFields', value: [{ manager: 'old' }] },
     );
   const warnings: string[] = [];
-  const made = await admin.create(configMap('a'), { onWarning: (text) => warnings.push(text) });
-  expect(made.metadata.namespace).toBe('default');
+  const created = await admin.create(configMap('a'), { onWarning: (text) => warnings.push(text) });
+  expect(created.metadata.namespace).toBe('default');
   expect(warnings).toEqual([expect.stringContaining('managedFields was in an invalid state')]);
 });
 
@@ -324,15 +324,15 @@ it('exempts webhook configurations from webhooks and sends dry runs to NoneOnDry
     operations: ['*'],
     resources: ['*/*'],
   };
-  const made = {
+  const created = {
     ...configuration('Validating'),
     webhooks: [{ ...configuration('Validating').webhooks[0], rules: [everything] }],
   };
-  await admin.create(made);
+  await admin.create(created);
   await expect(admin.create(configMap('a'))).rejects.toThrow(
     'denied the request without explanation',
   );
-  await admin.delete(made);
+  await admin.delete(created);
   hook.respond = () => ({ allowed: true });
   await admin.create(configuration('Validating', { sideEffects: 'NoneOnDryRun' }));
   await admin.create(configMap('a'), { dryRun: true });

@@ -1,7 +1,7 @@
 // Tests that client-controlled strings are parsed in linear time. With a backtracking regular
 // expression, each of these inputs would take minutes or far longer.
 import { describe, expect, it } from '@jest/globals';
-import { isIp } from '../../../apiserver/apimachinery/ip.js';
+import { validateIp } from '../../../apiserver/apimachinery/ip.js';
 import { parseGoDuration } from '../../../apiserver/apimachinery/duration.js';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
 import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
@@ -24,8 +24,8 @@ describe('parsing a 1 MB string', () => {
   });
 
   it('rejects repeated IPv6 groups as an IP address', () => {
-    expect(isIp('1:'.repeat(longest / 2))).toHaveLength(1);
-    expect(isIp('0000:0000:0000:0000:0000:1111:255.255.255.255')).toEqual([]);
+    expect(validateIp('1:'.repeat(longest / 2))).toHaveLength(1);
+    expect(validateIp('0000:0000:0000:0000:0000:1111:255.255.255.255')).toEqual([]);
   });
 
   it('finds no certificate in repeated PEM BEGIN lines', () => {

@@ -27,12 +27,12 @@ const rbac = 'rbac.authorization.k8s.io';
 const users = { apiGroups: ['authentication.k8s.io'], resources: ['users'] };
 
 async function bind(name: string, role: string): Promise<void> {
-  const made = await server.post(`/apis/${rbac}/v1/clusterrolebindings`, {
+  const created = await server.post(`/apis/${rbac}/v1/clusterrolebindings`, {
     metadata: { name },
     roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: role },
     subjects: [{ kind: 'User', apiGroup: rbac, name }],
   });
-  expect(made.code).toBe(201);
+  expect(created.code).toBe(201);
 }
 
 let server: TestServer;
@@ -47,11 +47,11 @@ beforeAll(async () => {
     { ...users, resourceNames: ['boss'], verbs: ['impersonate:user-info'] },
     { apiGroups: [''], resources: ['pods'], verbs: ['impersonate-on:user-info:list'] },
   ];
-  const made = await server.post(`/apis/${rbac}/v1/clusterroles`, {
+  const created = await server.post(`/apis/${rbac}/v1/clusterroles`, {
     metadata: { name: 'deputy' },
     rules,
   });
-  expect(made.code).toBe(201);
+  expect(created.code).toBe(201);
   await bind('deputy', 'deputy');
   await bind('boss', 'cluster-admin');
 });

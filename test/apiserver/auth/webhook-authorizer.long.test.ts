@@ -210,7 +210,7 @@ it('CSR auto-approval sends the extra values of the requester to the webhook', a
   const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
   const signerName = 'kubernetes.io/kube-apiserver-client-kubelet';
   const { request } = certificateRequest(node, 'system:nodes');
-  const made = await api.post(
+  const created = await api.post(
     '/apis/certificates.k8s.io/v1/certificatesigningrequests',
     {
       metadata: { name: 'n1' },
@@ -219,7 +219,7 @@ it('CSR auto-approval sends the extra values of the requester to the webhook', a
     { headers: { 'Impersonate-User': node, 'Impersonate-Extra-Scopes': 'few' } },
   );
   api.close();
-  expect(made.code).toBe(201);
+  expect(created.code).toBe(201);
   expect(await received).toMatchObject({ user: node, extra: { scopes: ['few'] } });
 });
 

@@ -114,7 +114,7 @@ function environmentOf({ typeEnv = [] }: Case): Environment {
 
 const unchecked = (checked: CheckedAst): CheckedAst => ({
   ...checked,
-  mistakes: [],
+  issues: [],
   overloads: new Map(),
   types: new Map(),
   names: new Map(),
@@ -136,10 +136,10 @@ function evaluate(testCase: Case) {
   const environment = environmentOf(testCase);
   const source = new Source(testCase.expr);
   const parsed = parse(source);
-  if ('mistakes' in parsed) return { problem: source.formatIssues(parsed.mistakes, '') };
+  if ('issues' in parsed) return { problem: source.formatIssues(parsed.issues, '') };
   const found = typeCheck(parsed.expression, environment);
   const checked = testCase.disableCheck === true ? unchecked(found) : found;
-  if (checked.mistakes.length > 0) return { problem: source.formatIssues(checked.mistakes) };
+  if (checked.issues.length > 0) return { problem: source.formatIssues(checked.issues) };
   const names = [
     ...new Set([...environment.variables.keys(), ...Object.keys(testCase.bindings ?? {})]),
   ];
@@ -155,15 +155,15 @@ function evaluate(testCase: Case) {
 }
 
 function problemOf(testCase: Case): string | undefined {
-  const made = evaluate(testCase);
+  const created = evaluate(testCase);
   const expectsError = testCase.evalError !== undefined;
-  if ('problem' in made) return expectsError ? undefined : made.problem;
+  if ('problem' in created) return expectsError ? undefined : created.problem;
   const { typedResult } = testCase;
   if (typedResult?.deducedType !== undefined && typedResult.result === undefined) {
     const expected = formatCelType(parseSpecType(typedResult.deducedType));
-    return made.type === expected ? undefined : `type ${made.type}, not ${expected}`;
+    return created.type === expected ? undefined : `type ${created.type}, not ${expected}`;
   }
-  const result = made.run();
+  const result = created.run();
   if (expectsError) return result instanceof CelError ? undefined : 'it does not fail';
   if (result instanceof CelError) return result.message;
   const expected = valueOf(testCase.value ?? typedResult?.result ?? { boolValue: true });
@@ -219,8 +219,8 @@ describe('error messages match cel-go', () => {
       const source = new Source(original.expr);
       const parsed = parse(source);
       return (
-        'mistakes' in parsed &&
-        firstError(source.formatIssues(parsed.mistakes, '')) === firstError(error)
+        'issues' in parsed &&
+        firstError(source.formatIssues(parsed.issues, '')) === firstError(error)
       );
     });
     // ANTLR's expected-token lists vary with the parser state, which this parser does not
@@ -234,8 +234,8 @@ describe('error messages match cel-go', () => {
       const { original, error } = each;
       if (error === undefined || !isSupported(each)) return [];
       try {
-        const made = evaluate(original);
-        const actual = 'problem' in made ? made.problem : 'none';
+        const created = evaluate(original);
+        const actual = 'problem' in created ? created.problem : 'none';
         return actual.trim() === error.trim() ? [] : [`${original.expr}: ${actual}`];
       } catch (failure) {
         if (failure instanceof UnsupportedCaseError) return [];

@@ -421,7 +421,7 @@ it('estimates the maximum cost from the bounds in the schema', () => {
 
 const doubled = (text: string): string =>
   Array.from({ length: 60 }, (_, index) => `x${index}`).reduce(
-    (made, name) => `${made}.map(${name}, [${name}, ${name}])`,
+    (created, name) => `${created}.map(${name}, [${name}, ${name}])`,
     text,
   );
 

@@ -111,7 +111,7 @@ const makeType: Readonly<Record<string, (type: never) => Type | undefined>> = {
 
 export function parseSpecType(json: SpecJson): Type {
   const [kind, value] = singleEntry(json);
-  const made = makeType[kind]?.(value as never); // Safe because the converter was selected by kind.
-  if (made === undefined) throw new UnsupportedCaseError(kind);
-  return made;
+  const created = makeType[kind]?.(value as never); // Safe because the converter was selected by kind.
+  if (created === undefined) throw new UnsupportedCaseError(kind);
+  return created;
 }

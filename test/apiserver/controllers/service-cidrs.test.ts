@@ -36,8 +36,8 @@ it('allocates from every ServiceCIDR and blocks its deletion while its IPs are i
   );
   const second = range('second', '10.9.1.0/30');
   await admin.create(second);
-  const made = await until(admin, second, ready);
-  expect(made.metadata).toMatchObject({ finalizers });
+  const created = await until(admin, second, ready);
+  expect(created.metadata).toMatchObject({ finalizers });
   const { spec } = await admin.create(service('b'));
   expect(spec).toMatchObject({ clusterIP: expect.stringMatching(/^10\.9\.1\.[12]$/) });
 

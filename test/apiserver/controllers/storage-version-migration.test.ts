@@ -56,7 +56,7 @@ it('migrates objects through a conversion webhook, so that the old version can b
   const admin = cluster.client();
   const old = await admin.create(host('v1', 'old', { host: 'a', port: '1' }));
   await admin.patch(crd, { spec: { versions: hostVersions('v2') } });
-  const made = await admin.create(host('v2', 'new', { address: 'b:2' }));
+  const created = await admin.create(host('v2', 'new', { address: 'b:2' }));
   const stored = await admin.list({ apiVersion: 'example.com/v2', kind: 'Host' });
   expect(stored.items.map(({ apiVersion, spec }) => [apiVersion, spec])).toEqual([
     ['example.com/v2', { address: 'b:2' }],
@@ -74,7 +74,7 @@ it('migrates objects through a conversion webhook, so that the old version can b
   expect(moved.metadata.resourceVersion).not.toBe(old.metadata.resourceVersion);
   expect(moved.metadata.generation).toBe(old.metadata.generation);
   const untouched = await admin.get(host('v2', 'new'));
-  expect(untouched.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
+  expect(untouched.metadata.resourceVersion).toBe(created.metadata.resourceVersion);
 
   const { conditions = [], storedVersions } = statusOf(await admin.get(crd));
   expect(storedVersions).toEqual(['v2']);

@@ -37,10 +37,10 @@ describe('built in names', () => {
   it('deleting a CRD named after a built-in resource keeps the built-in objects', async () => {
     const admin = cluster.client();
     const before = (await admin.list(roles)).items.length;
-    const made = await admin.create(makeCrd('clusterroles', rbac, 'ClusterRole'));
-    await cluster.until(made, isEstablished);
-    await admin.delete(made);
-    await cluster.untilGone(made);
+    const created = await admin.create(makeCrd('clusterroles', rbac, 'ClusterRole'));
+    await cluster.until(created, isEstablished);
+    await admin.delete(created);
+    await cluster.untilGone(created);
     expect((await admin.list(roles)).items).toHaveLength(before);
   });
 
@@ -48,8 +48,8 @@ describe('built in names', () => {
     const admin = cluster.client();
     const subject = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
     const subjects = { type: 'array', items: subject, default: [eve] };
-    const made = makeCrd('others', 'rbac.api.k8s.io', 'ClusterRoleBinding', { subjects });
-    await cluster.until(await admin.create(made), isEstablished);
+    const created = makeCrd('others', 'rbac.api.k8s.io', 'ClusterRoleBinding', { subjects });
+    await cluster.until(await admin.create(created), isEstablished);
     const roleRef = { apiGroup: rbac, kind: 'ClusterRole', name: 'cluster-admin' };
     const binding = await admin.create({ ...bindings, metadata: { name: 'later' }, roleRef });
     expect(binding).not.toHaveProperty('subjects');
@@ -134,16 +134,16 @@ describe('storage keys', () => {
     const [, group, kind] = names;
     const bystander = await admin.create(makeCrd('widgets', 'example.com', 'Widget'));
     await cluster.until(bystander, isEstablished);
-    const made = await admin.create(makeCrd(...names));
-    await cluster.until(made, isEstablished);
+    const created = await admin.create(makeCrd(...names));
+    await cluster.until(created, isEstablished);
     const builtIn = { apiVersion: `${group}/v1`, kind };
     const before = (await admin.list(builtIn)).items.map(({ metadata }) => metadata.name);
     await admin.create({ apiVersion: `${group}/v2`, kind, metadata: { name: 'other' } });
     await expect(admin.get({ ...builtIn, name: 'other' })).rejects.toThrow('not found');
-    await admin.delete(made);
-    await cluster.untilGone(made);
+    await admin.delete(created);
+    await cluster.untilGone(created);
     const left = (await admin.list(builtIn)).items.map(({ metadata }) => metadata.name);
-    const ownNames = [made.metadata.name, `v2.${group}`];
+    const ownNames = [created.metadata.name, `v2.${group}`];
     expect(left).toEqual(expect.arrayContaining(before.filter((name) => !ownNames.includes(name))));
   });
 });

@@ -34,12 +34,12 @@ it('charges the serialization cache for each version of an object enlarged by de
   const { respond } = hook;
   hook.respond = (review) => converted(review).replaceAll('"address":"', `$&${'y'.repeat(9_000)}`);
   const before = serializationCache.sizeBytes;
-  const made = await admin.get(host('v2', 'small'));
-  expect(JSON.stringify(made)).toContain('yyy');
+  const created = await admin.get(host('v2', 'small'));
+  expect(JSON.stringify(created)).toContain('yyy');
   expect(serializationCache.sizeBytes).toBeGreaterThan(before + 18_000);
   hook.respond = respond;
   await admin.patch(hosts, [{ op: 'remove', path: at }], { type: 'json' });
-  await admin.delete(made);
+  await admin.delete(created);
 });
 
 itSlow('queues conversions fairly, so that one user cannot starve others', async () => {
@@ -75,8 +75,8 @@ it('serves get, list and watch in both versions', async () => {
   const first = next();
   await admin.create(host('v1', 'one', { host: 'a', port: '1' }));
   expect(await first).toBe('ADDED {"address":"a:1"}');
-  const made = await admin.create(host('v2', 'two', { address: 'b:2' }));
-  expect(made).toMatchObject({ apiVersion: 'example.com/v2', spec: { address: 'b:2' } });
+  const created = await admin.create(host('v2', 'two', { address: 'b:2' }));
+  expect(created).toMatchObject({ apiVersion: 'example.com/v2', spec: { address: 'b:2' } });
   expect(await next()).toBe('ADDED {"address":"b:2"}');
   expect(await admin.get(host('v1', 'two'))).toMatchObject({ spec: { host: 'b', port: '2' } });
   const { items } = await admin.list(kind);
@@ -92,11 +92,11 @@ it('charges the serialization cache for an object that the webhook enlarges', as
   hook.respond = (review) => converted(review).replaceAll('"address":"', much);
   await admin.create(host('v1', 'little', { host: 'a', port: '1' }));
   const before = serializationCache.sizeBytes;
-  const made = await admin.get(host('v2', 'little'));
-  expect(JSON.stringify(made)).toContain(much);
+  const created = await admin.get(host('v2', 'little'));
+  expect(JSON.stringify(created)).toContain(much);
   expect(serializationCache.sizeBytes).toBeGreaterThan(before + 9_000);
   hook.respond = respond;
-  await admin.delete(made);
+  await admin.delete(created);
 });
 
 it('supports patch, apply and delete in the non-storage version', async () => {
@@ -248,8 +248,8 @@ it('converts write responses back from the storage version, and converts /status
       metadata.annotations = { ...metadata.annotations, from: apiVersion };
     return converted(review);
   };
-  const made = await admin.create(host('v2', 'six', { address: 'a:1' }));
-  expect(made.metadata).toMatchObject({ annotations: { from: 'example.com/v1' } });
+  const created = await admin.create(host('v2', 'six', { address: 'a:1' }));
+  expect(created.metadata).toMatchObject({ annotations: { from: 'example.com/v1' } });
   hook.respond = () => '{}';
   const status = admin.subresource(host('v2', 'six'), 'status');
   await admin.patch(host('v1', 'six'), { spec: { port: '2' } });
@@ -312,8 +312,8 @@ it('fails a delete in a version that the object cannot be converted to', async (
 it('lists objects in another version when one has a long string of commas', async () => {
   const admin = cluster.client();
   const long = ','.repeat(300_000);
-  const made = await admin.create(host('v1', 'long', { host: long, port: '1' }));
+  const created = await admin.create(host('v1', 'long', { host: long, port: '1' }));
   const { items } = await admin.list({ apiVersion: 'example.com/v2', kind: 'Host' });
   expect(items).toContainEqual(expect.objectContaining({ spec: { address: `${long}:1` } }));
-  await admin.delete(made);
+  await admin.delete(created);
 });

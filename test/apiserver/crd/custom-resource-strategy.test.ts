@@ -40,9 +40,9 @@ describe('a custom resource', () => {
   it('is pruned and defaulted, and increments its generation on spec changes', async () => {
     const schema = specOf({ size: { type: 'integer' }, color: { type: 'string', default: 'red' } });
     await fixture.createCrd(crd([{ schema, subresources: { status: {} } }]));
-    const made = await fixture.create(fixture.widget('a', { size: 1, extra: true }));
-    expect(made['spec']).toEqual({ size: 1, color: 'red' });
-    expect(made.metadata.generation).toBe(1);
+    const created = await fixture.create(fixture.widget('a', { size: 1, extra: true }));
+    expect(created['spec']).toEqual({ size: 1, color: 'red' });
+    expect(created.metadata.generation).toBe(1);
     expect(fixture.warnings).toContain('unknown field "spec.extra"');
     expect(await patch('a', { metadata: { labels: { a: 'b' } } })).toMatchObject({
       metadata: { generation: 1 },
@@ -85,9 +85,9 @@ describe('a custom resource', () => {
     });
     const versions = (spec: number): JsonObject[] => {
       const schema = { properties: { spec: number(spec), status: number(10) } };
-      const made = crd([{ schema, subresources: { status: {} } }]);
+      const created = crd([{ schema, subresources: { status: {} } }]);
       // Safe because the helper builds an array of objects.
-      return made.spec['versions'] as JsonObject[];
+      return created.spec['versions'] as JsonObject[];
     };
     await fixture.createCrd(crd([], {}, { versions: versions(10) }));
     await fixture.create(fixture.widget('a', { num: 10 }));

@@ -27,8 +27,8 @@ describe('CRD versions', () => {
     expect(read).toMatchObject({ apiVersion: 'example.com/v2', spec: { a: '1' } });
     expect(read['spec']).not.toHaveProperty('b');
     expect((await fixture.get(fixture.widget('x')))['spec']).toEqual({ a: '1', b: '2' });
-    const made = await fixture.create(fixture.widget('y', { a: '3' }, 'v2'));
-    expect(made.apiVersion).toBe('example.com/v2');
+    const created = await fixture.create(fixture.widget('y', { a: '3' }, 'v2'));
+    expect(created.apiVersion).toBe('example.com/v2');
     expect((await fixture.list(fixture.widget('x'))).items.map((item) => item.apiVersion)).toEqual([
       'example.com/v1',
       'example.com/v1',
@@ -112,8 +112,8 @@ describe('CRD versions', () => {
 
   it('persist only the fields in the schema of the storage version', async () => {
     await fixture.createCrd(crd([{ schema: narrow }, { name: 'v2', schema: specOf(properties) }]));
-    const made = await fixture.create(fixture.widget('x', { a: '1', b: '2' }, 'v2'));
-    expect(made['spec']).toEqual({ a: '1' });
+    const created = await fixture.create(fixture.widget('x', { a: '1', b: '2' }, 'v2'));
+    expect(created['spec']).toEqual({ a: '1' });
     const { kvs } = await fixture.store.range({
       key: Buffer.from('/registry/example.com/widgets/default/x'),
     });
@@ -183,9 +183,9 @@ describe('CRD versions', () => {
     });
     await fixture.createCrd(crd([{ schema }]));
     const pod = { apiVersion: 'v1', kind: 'Pod' };
-    const made = await fixture.create(fixture.widget('x', { a: pod, b: pod }));
+    const created = await fixture.create(fixture.widget('x', { a: pod, b: pod }));
     const expected = { ...pod, metadata: { name: 'Bar' } };
-    expect(made['spec']).toEqual({ a: expected, b: expected, c: expected });
+    expect(created['spec']).toEqual({ a: expected, b: expected, c: expected });
   });
 
   it('warn when they are deprecated', async () => {

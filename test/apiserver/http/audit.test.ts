@@ -56,11 +56,11 @@ describe('without a policy', () => {
       await post(other, pods, '{"apiVersion": "v1", "kind": "Secret", "data": {"a": "aGlkZGVu"}}');
       await other.request(`${pods}/none`);
     });
-    const [made, hidden, unread, misplaced, missing] = events.filter(
+    const [created, hidden, unread, misplaced, missing] = events.filter(
       ({ requestURI }) =>
         requestURI === pods || requestURI === configmaps || String(requestURI).endsWith('none'),
     );
-    expect(made).toMatchObject({
+    expect(created).toMatchObject({
       kind: 'Event',
       apiVersion: 'audit.k8s.io/v1',
       level: 'RequestResponse',
@@ -290,9 +290,9 @@ it('logs the resourceVersion of an update and the status of a forbidden watch', 
     { stage: 'ResponseStarted', ...rejected },
     { stage: 'ResponseComplete', ...rejected },
   ]);
-  const made = events.find(({ requestURI }) => requestURI === '/api/v1/nodes');
-  expect(made).toMatchObject({ responseStatus: { details: { kind: 'users', name: 'anna' } } });
-  expect(made?.['objectRef']).toEqual({ resource: 'nodes', apiVersion: 'v1' });
+  const created = events.find(({ requestURI }) => requestURI === '/api/v1/nodes');
+  expect(created).toMatchObject({ responseStatus: { details: { kind: 'users', name: 'anna' } } });
+  expect(created?.['objectRef']).toEqual({ resource: 'nodes', apiVersion: 'v1' });
 });
 
 describe('a policy', () => {

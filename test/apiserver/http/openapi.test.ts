@@ -219,7 +219,7 @@ describe('a document with large CRDs', () => {
 
   /** Returns the number of event-loop iterations per MiB while a document is built. */
   async function iterationsPerMebibyte(
-    made: Promise<{ body: Uint8Array } | undefined>,
+    created: Promise<{ body: Uint8Array } | undefined>,
   ): Promise<number> {
     let iterations = 0;
     let isDone = false;
@@ -228,7 +228,7 @@ describe('a document with large CRDs', () => {
       if (!isDone) setImmediate(count);
     };
     setImmediate(count);
-    const reply = await made;
+    const reply = await created;
     isDone = true;
     return iterations / (reply!.body.length / 2 ** 20);
   }

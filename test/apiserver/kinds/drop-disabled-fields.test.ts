@@ -43,9 +43,9 @@ it('drops disabled fields from a Pod and a Pod template', async () => {
     },
   };
   // Safe because the assertions below check the shape.
-  const made = (await cluster.client().create(set)) as JsonObject;
-  expect(made).toHaveProperty('spec.updateStrategy.rollingUpdate', { partition: 1 });
-  const ofSet = (made['spec'] as JsonObject)['template'];
+  const created = (await cluster.client().create(set)) as JsonObject;
+  expect(created).toHaveProperty('spec.updateStrategy.rollingUpdate', { partition: 1 });
+  const ofSet = (created['spec'] as JsonObject)['template'];
   for (const { spec: left } of [await cluster.client().create(pod), ofSet] as JsonObject[]) {
     expect(left).not.toHaveProperty('schedulingGroup');
     expect(left).not.toHaveProperty('containers.0.lifecycle');
@@ -69,15 +69,15 @@ it.each([
         dataSourceRef: { kind: 'PersistentVolumeClaim', name: 'x', namespace },
       },
     });
-    const made = await client.create(claim);
-    expect(made).toHaveProperty('spec.dataSource', {
+    const created = await client.create(claim);
+    expect(created).toHaveProperty('spec.dataSource', {
       apiGroup: null,
       kind: 'PersistentVolumeClaim',
       name: 'x',
     });
-    expect(made).toHaveProperty('spec.dataSourceRef.name', 'x');
-    made.metadata.labels = { a: 'b' };
-    expect((await client.update(made))['spec']).toEqual(made['spec']);
+    expect(created).toHaveProperty('spec.dataSourceRef.name', 'x');
+    created.metadata.labels = { a: 'b' };
+    expect((await client.update(created))['spec']).toEqual(created['spec']);
   },
 );
 
@@ -99,27 +99,27 @@ it.each<[string, string, JsonObject, JsonObject]>([
     slice({ attributes: { a: { int: 1 } } }),
   ],
 ])('%s: drops disabled fields from a %s', async (apiVersion, kind, inputSpec, left) => {
-  const made = await cluster
+  const created = await cluster
     .client()
     .create(objectOf(kind, 'a.b', { apiVersion, spec: inputSpec }));
-  expect(made['spec']).toMatchObject(left);
+  expect(created['spec']).toMatchObject(left);
   for (const field of Object.keys(inputSpec))
-    if (!Object.hasOwn(left, field)) expect(made['spec']).not.toHaveProperty(field);
-  expect(JSON.stringify(made)).not.toMatch(/Mappings|"ints"/);
+    if (!Object.hasOwn(left, field)) expect(created['spec']).not.toHaveProperty(field);
+  expect(JSON.stringify(created)).not.toMatch(/Mappings|"ints"/);
 });
 
 it('drops disabled fields from Pod status and ephemeral containers', async () => {
   const client = cluster.client();
-  const made = await client.create(objectOf('Pod', 'p', { spec }));
+  const created = await client.create(objectOf('Pod', 'p', { spec }));
   const added = { ephemeralContainers: [{ ...container, name: 'e' }] };
   const debugged = await client
-    .subresource(made, 'ephemeralcontainers')
+    .subresource(created, 'ephemeralcontainers')
     .patch({ spec: added }, { type: 'strategic' });
   expect(debugged).toHaveProperty('spec.ephemeralContainers.0.name', 'e');
   expect(debugged).not.toHaveProperty('spec.ephemeralContainers.0.lifecycle');
   const volumeMounts = [{ name: 'v', mountPath: '/v', volumeStatus: { image: { imageRef: 'x' } } }];
   const status = { containerStatuses: [{ name: 'a', volumeMounts }] };
-  const patched = await client.subresource(made, 'status').patch({ status });
+  const patched = await client.subresource(created, 'status').patch({ status });
   expect(patched).toHaveProperty('status.containerStatuses.0.volumeMounts.0', {
     name: 'v',
     mountPath: '/v',
@@ -128,10 +128,10 @@ it('drops disabled fields from Pod status and ephemeral containers', async () =>
 
 it('drops configSource from a Node', async () => {
   const configMap = { name: 'a', namespace: 'b', kubeletConfigKey: 'c' };
-  const made = await cluster
+  const created = await cluster
     .client()
     .create(objectOf('Node', 'n', { spec: { configSource: { configMap } } }));
-  expect(made).not.toHaveProperty('spec.configSource');
+  expect(created).not.toHaveProperty('spec.configSource');
 });
 
 it('keeps disabled fields that the old object already has', () => {

@@ -128,8 +128,8 @@ it('Object.prototype property names get the same responses as other names', asyn
     ];
     const object = { metadata: { name }, ...kind.body };
     expect(await differences('create', target, object, paths)).toEqual([]);
-    const made = await fixture.create({ ...target, body: object });
-    expect(await differences('update', { ...target, name }, made, paths)).toEqual([]);
+    const created = await fixture.create({ ...target, body: object });
+    expect(await differences('update', { ...target, name }, created, paths)).toEqual([]);
     await fixture.request('delete', { ...target, name });
   }
 }, 120_000);

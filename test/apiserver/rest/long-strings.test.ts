@@ -38,8 +38,8 @@ it('CEL trim() handles a long run of inner whitespace', async () => {
 });
 
 it('CEL double() rejects a long digit string with an invalid suffix', async () => {
-  const made = create(withRule('double(self) > 0.0'), `${'1'.repeat(500_000)}!`);
-  await expect(made).rejects.toMatchObject({ code: 422 });
+  const created = create(withRule('double(self) > 0.0'), `${'1'.repeat(500_000)}!`);
+  await expect(created).rejects.toMatchObject({ code: 422 });
 });
 
 it('the uri format handles a host with many combining marks', async () => {
@@ -47,7 +47,7 @@ it('the uri format handles a host with many combining marks', async () => {
 });
 
 it('rejects a webhook URL whose host has many combining marks', async () => {
-  const made = cluster.client().create({
+  const created = cluster.client().create({
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',
     metadata: { name: 'a' },
@@ -60,7 +60,7 @@ it('rejects a webhook URL whose host has many combining marks', async () => {
       },
     ],
   });
-  await expect(made).rejects.toThrow('url must be a valid URL');
+  await expect(created).rejects.toThrow('url must be a valid URL');
 });
 
 it('rejects a long invalid key that resembles a field path', async () => {

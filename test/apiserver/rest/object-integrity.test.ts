@@ -79,6 +79,6 @@ it.each([
 ])('rejects a timestamp that clients could not parse back: %s', async (renewTime) => {
   const metadata = { name: 'l', namespace: 'default' };
   const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
-  const made = cluster.client().create({ ...lease, spec: { renewTime } });
-  await expect(made).rejects.toMatchObject({ code: 400 });
+  const created = cluster.client().create({ ...lease, spec: { renewTime } });
+  await expect(created).rejects.toMatchObject({ code: 400 });
 });

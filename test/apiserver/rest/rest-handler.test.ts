@@ -18,25 +18,25 @@ describe('an object', () => {
   afterEach(() => fixture.close());
 
   it('is created with UID, creationTimestamp, namespace and resourceVersion under its storage key', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
-    expect(made.metadata).toMatchObject({
+    const created = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    expect(created.metadata).toMatchObject({
       name: 'a',
       namespace: 'default',
       creationTimestamp: '2026-01-01T00:00:00Z',
     });
-    expect(made.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
+    expect(created.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
     const { kvs } = await fixture.store.range({
       key: Buffer.from('/registry/configmaps/default/a'),
     });
-    expect(String(kvs[0]!.modRevision)).toBe(made.metadata.resourceVersion);
+    expect(String(kvs[0]!.modRevision)).toBe(created.metadata.resourceVersion);
     expect(Buffer.from(kvs[0]!.value).toString()).not.toContain('resourceVersion');
-    expect(await fixture.get({ ...configMaps, name: 'a' })).toEqual(made);
+    expect(await fixture.get({ ...configMaps, name: 'a' })).toEqual(created);
   });
 
   it('gets a name from generateName', async () => {
     const body = { metadata: { generateName: 'job-' } };
-    const made = await fixture.create({ ...configMaps, body });
-    expect(made.metadata.name).toMatch(/^job-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
+    const created = await fixture.create({ ...configMaps, body });
+    expect(created.metadata.name).toMatch(/^job-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
   });
 
   it('cannot be created twice', async () => {
@@ -79,11 +79,11 @@ describe('an object', () => {
   });
 
   it('is replaced, and a stale resourceVersion conflicts', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
-    const body = { ...made, data: { x: '2' } };
+    const created = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    const body = { ...created, data: { x: '2' } };
     const { object } = await fixture.request('update', { ...configMaps, name: 'a', body });
     expect(object['data']).toEqual({ x: '2' });
-    expect(object.metadata.uid).toBe(made.metadata.uid);
+    expect(object.metadata.uid).toBe(created.metadata.uid);
     const error = await fixture.refusal('update', { ...configMaps, name: 'a', body });
     expect(error.message).toBe(
       'Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again',
@@ -91,21 +91,21 @@ describe('an object', () => {
   });
 
   it('keeps its resourceVersion when nothing changes', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    const created = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
     fixture.clock.advance(60_000);
     const put = await fixture.request('update', {
       ...configMaps,
       name: 'a',
       body: map('a', { x: '1' }),
     });
-    expect(put.object.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
+    expect(put.object.metadata.resourceVersion).toBe(created.metadata.resourceVersion);
     const patch = await fixture.request('patch', {
       ...configMaps,
       name: 'a',
       body: { data: { x: '1' } },
       contentType: 'application/merge-patch+json',
     });
-    expect(patch.object).toEqual(made);
+    expect(patch.object).toEqual(created);
   });
 
   it('is rejected if its name or namespace differs from the URL', async () => {
@@ -122,7 +122,7 @@ describe('an object', () => {
   });
 
   it('is not changed by a dry run', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
+    const created = await fixture.create({ ...configMaps, body: map('a', { x: '1' }) });
     await fixture.create({ ...configMaps, query: 'dryRun=All', body: map('b') });
     const patch = { body: { data: { x: '2' } }, contentType: 'application/merge-patch+json' };
     const query = 'dryRun=All';
@@ -134,21 +134,21 @@ describe('an object', () => {
     });
     expect(object['data']).toEqual({ x: '2' });
     await fixture.request('delete', { ...configMaps, name: 'a', query });
-    expect((await fixture.list(configMaps)).items).toEqual([made]);
+    expect((await fixture.list(configMaps)).items).toEqual([created]);
     const exists = await fixture.refusal('create', { ...configMaps, query, body: map('a') });
     expect(exists.reason).toBe('AlreadyExists');
   });
 
   it('may have a resourceVersion on create only in a dry run', async () => {
     const versioned = { ...map('a'), metadata: { name: 'a', resourceVersion: '5' } };
-    const made = await fixture.create({ ...configMaps, query: 'dryRun=All', body: versioned });
-    expect(made.metadata.name).toBe('a');
+    const created = await fixture.create({ ...configMaps, query: 'dryRun=All', body: versioned });
+    expect(created.metadata.name).toBe('a');
     const rejection = await fixture.refusal('create', { ...configMaps, body: versioned });
     expect(rejection.message).toBe('resourceVersion should not be set on objects to be created');
   });
 
   it('without finalizers is deleted immediately, with a Status that identifies it', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a') });
+    const created = await fixture.create({ ...configMaps, body: map('a') });
     const { code, object } = await fixture.request('delete', { ...configMaps, name: 'a' });
     expect([code, object]).toEqual([
       200,
@@ -157,7 +157,7 @@ describe('an object', () => {
         apiVersion: 'v1',
         metadata: {},
         status: 'Success',
-        details: { name: 'a', kind: 'configmaps', uid: made.metadata.uid },
+        details: { name: 'a', kind: 'configmaps', uid: created.metadata.uid },
       },
     ]);
     expect((await fixture.list(configMaps)).names).toEqual([]);
@@ -179,7 +179,7 @@ describe('an object', () => {
   });
 
   it('is not deleted if a precondition fails', async () => {
-    const made = await fixture.create({ ...configMaps, body: map('a') });
+    const created = await fixture.create({ ...configMaps, body: map('a') });
     const error = await fixture.refusal('delete', {
       ...configMaps,
       name: 'a',
@@ -187,7 +187,7 @@ describe('an object', () => {
     });
     expect([error.code, error.message]).toEqual([
       409,
-      `Operation cannot be fulfilled on ConfigMap "a": the UID in the precondition (other) does not match the UID in record (${made.metadata.uid ?? ''}). The object might have been deleted and then recreated`,
+      `Operation cannot be fulfilled on ConfigMap "a": the UID in the precondition (other) does not match the UID in record (${created.metadata.uid ?? ''}). The object might have been deleted and then recreated`,
     ]);
   });
 
@@ -217,13 +217,13 @@ describe('an object', () => {
   });
 
   it('is returned by deletecollection in its state before deletion', async () => {
-    const made = await fixture.create({
+    const created = await fixture.create({
       ...configMaps,
       body: { metadata: { name: 'a', finalizers: ['example.com/hold'] } },
     });
     const reply = await fixture.handle('deletecollection', configMaps);
     const [entry] = reply.type === 'list' ? reply.page.entries : [];
-    expect(JSON.parse(Buffer.from(entry!.bytes).toString())).toEqual(made);
+    expect(JSON.parse(Buffer.from(entry!.bytes).toString())).toEqual(created);
     expect(
       (await fixture.get({ ...configMaps, name: 'a' })).metadata.deletionTimestamp,
     ).toBeDefined();
@@ -297,18 +297,18 @@ describe('an object', () => {
       contentType: 'application/apply-patch+yaml',
     };
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { x: '1' } };
-    const made = await fixture.request('patch', {
+    const created = await fixture.request('patch', {
       ...applyRequest,
       query: 'fieldManager=one',
       body,
     });
-    expect(made.code).toBe(201);
+    expect(created.code).toBe(201);
     const again = await fixture.request('patch', {
       ...applyRequest,
       query: 'fieldManager=one',
       body,
     });
-    expect([again.code, again.object]).toEqual([200, made.object]);
+    expect([again.code, again.object]).toEqual([200, created.object]);
     const other = { ...body, data: { x: '2' } };
     const error = await fixture.refusal('patch', {
       ...applyRequest,
@@ -348,12 +348,12 @@ describe('kind strategies', () => {
       const error = await fixture.refusal('update', { ...leases, name: 'a', body: held });
       expect(error).toMatchObject({ code: 409, reason: 'Conflict' });
       const { uid, ...metadata } = held.metadata;
-      const made = await fixture.request('update', {
+      const created = await fixture.request('update', {
         ...leases,
         name: 'a',
         body: { ...held, metadata },
       });
-      expect([made.code, uid]).toEqual([201, expect.any(String)]);
+      expect([created.code, uid]).toEqual([201, expect.any(String)]);
     });
 
     it('returns 404 for most kinds', async () => {
@@ -380,9 +380,9 @@ describe('kind strategies', () => {
     });
 
     it('default to value 0 and do not increment their generation', async () => {
-      const made = await fixture.create({ ...classes, body: { metadata: { name: 'low' } } });
-      expect(made).toMatchObject({ value: 0, metadata: { generation: 1 } });
-      const body = { ...made, description: 'for the night' };
+      const created = await fixture.create({ ...classes, body: { metadata: { name: 'low' } } });
+      expect(created).toMatchObject({ value: 0, metadata: { generation: 1 } });
+      const body = { ...created, description: 'for the night' };
       const { object } = await fixture.request('update', { ...classes, name: 'low', body });
       expect(object).toMatchObject({ description: 'for the night', metadata: { generation: 1 } });
     });
@@ -411,9 +411,9 @@ describe('kind strategies', () => {
       accessModes: ['ReadWriteOnce'],
       hostPath: { path: '/a' },
     };
-    const made = await fixture.create({ ...volumes, body: { metadata: { name: 'v' }, spec } });
+    const created = await fixture.create({ ...volumes, body: { metadata: { name: 'v' }, spec } });
     const first = '2026-01-01T00:00:00Z';
-    expect(made['status']).toEqual({ phase: 'Pending', lastPhaseTransitionTime: first });
+    expect(created['status']).toEqual({ phase: 'Pending', lastPhaseTransitionTime: first });
     const updateStatus = async (status: JsonObject): Promise<unknown> => {
       const target = { ...volumes, name: 'v', subresource: 'status' };
       return (

@@ -17,7 +17,7 @@ const pod = (name: string, spec: object = {}): Promise<KubeObject> =>
 
 describe('/status', () => {
   it('changes status and annotations, never spec; the main endpoint never changes status', async () => {
-    const made = await pod('p');
+    const created = await pod('p');
     const input = {
       metadata: { annotations: { seen: 'yes' } },
       spec: { nodeName: 'n' },
@@ -31,7 +31,7 @@ describe('/status', () => {
       contentType: merge,
     });
     expect(object['status']).toMatchObject({ phase: 'Running' });
-    expect(object['spec']).toEqual(made['spec']);
+    expect(object['spec']).toEqual(created['spec']);
     expect(object.metadata.annotations).toEqual({ seen: 'yes' });
     expect(object.metadata.generation).toBe(1);
     const put = await fixture.request('update', {
@@ -356,12 +356,12 @@ describe('reviews', () => {
 describe('namespaces/finalize', () => {
   it('updates spec.finalizers and deletes a terminating namespace when the last is removed', async () => {
     const namespaces = { resource: 'namespaces', name: 'work' };
-    const made = await fixture.create({
+    const created = await fixture.create({
       ...namespaces,
       body: { metadata: { name: 'work' }, spec: { finalizers: ['kubernetes'] } },
     });
     const finalize = { ...namespaces, subresource: 'finalize' };
-    const extra = { ...made, spec: { finalizers: ['kubernetes', 'example.com/x'] } };
+    const extra = { ...created, spec: { finalizers: ['kubernetes', 'example.com/x'] } };
     const put = await fixture.request('update', { ...finalize, body: extra });
     expect(put.object['spec']).toEqual(extra.spec);
     const { object } = await fixture.request('delete', namespaces);

@@ -93,7 +93,7 @@ export class EventScript {
   }
 
   #changes(changes: readonly Omit<KeyChange, 'version' | 'type' | 'bytes'>[], id?: string): void {
-    const made = changes.map((change) => {
+    const created = changes.map((change) => {
       const version = (this.#versions.get(change.key) ?? 0) + 1;
       this.#versions.set(change.key, version);
       return { ...change, version, type: 'put' as const, bytes: 2500 };
@@ -103,7 +103,7 @@ export class EventScript {
       type: 'changed',
       member,
       revision,
-      changes: made,
+      changes: created,
       more: 0,
       ...(id && { id }),
     });

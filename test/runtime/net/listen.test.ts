@@ -129,8 +129,8 @@ describe('listener', () => {
 
   it('rejects a disallowed client certificate and reports the address and reason', async () => {
     const certificateOf = (commonName: string): ConnectionOptions => {
-      const made = createClientCertificate(authority, 'ca', { commonName }, valid);
-      return { cert: made.certificate, key: made.key };
+      const created = createClientCertificate(authority, 'ca', { commonName }, valid);
+      return { cert: created.certificate, key: created.key };
     };
     const rejected: string[] = [];
     const [url = ''] = await listen(['https://127.0.0.1:0'], {

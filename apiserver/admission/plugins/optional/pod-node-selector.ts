@@ -8,7 +8,10 @@ import {
 import { notFound, quote } from '../../../apimachinery/api-error.js';
 import { ownValue, setKey } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { isLabelValue, isQualifiedName } from '../../../apimachinery/validation/names.js';
+import {
+  validateLabelValue,
+  validateQualifiedName,
+} from '../../../apimachinery/validation/names.js';
 import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import type { EntryGetter } from '../../listers.js';
@@ -101,7 +104,7 @@ function parseSelector(raw: string): Labels {
     const pair = part.split('=').map((side) => side.trim());
     const [key = '', value = ''] = pair;
     if (pair.length !== 2) throw new Error(`invalid selector: [${part.split('=').join(' ')}]`);
-    const [message] = [...isQualifiedName(key), ...isLabelValue(value)];
+    const [message] = [...validateQualifiedName(key), ...validateLabelValue(value)];
     if (message !== undefined) throw new Error(`invalid selector: ${quote(part)}: ${message}`);
     labels.set(key, value);
   }

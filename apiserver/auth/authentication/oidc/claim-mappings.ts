@@ -14,7 +14,7 @@ import {
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isDomainPrefixedPath } from '../../../apimachinery/validation/names.js';
+import { validateDomainPrefixedPath } from '../../../apimachinery/validation/names.js';
 import type { AuthExpression } from '../../cel-expression.js';
 import { compileExpression, usesClaim, type CompileOptions } from './expressions.js';
 import { DuplicateChecker } from './duplicate-checker.js';
@@ -36,7 +36,7 @@ export interface ClaimRules {
   /** The expression for each extra key. */
   readonly extra: ReadonlyMap<string, AuthExpression>;
   /** Required claims and their values. */
-  readonly demanded: ReadonlyMap<string, string>;
+  readonly requiredClaims: ReadonlyMap<string, string>;
   readonly claimConditions: readonly JwtValidationRule[];
   readonly userConditions: readonly JwtValidationRule[];
 }
@@ -138,7 +138,7 @@ function parseSource(
 const reserved = /^([^/]+\.)?(k8s|kubernetes)\.io\//;
 
 const validateExtraKey = (key: string): readonly string[] => [
-  ...isDomainPrefixedPath(key),
+  ...validateDomainPrefixedPath(key),
   ...(key === key.toLowerCase() ? [] : ['must be lowercase']),
   ...(reserved.test(key)
     ? ['k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use']
@@ -185,8 +185,8 @@ function parseClaimValidationRules(
   entry: JsonObject,
   field: string,
   errors: FieldError[],
-): Pick<ClaimRules, 'demanded' | 'claimConditions'> {
-  const demanded = new Map<string, string>();
+): Pick<ClaimRules, 'requiredClaims' | 'claimConditions'> {
+  const requiredClaims = new Map<string, string>();
   const claims = new DuplicateChecker(errors);
   const read = createRuleParser('claims', errors);
   const claimConditions = getObjects(entry, 'claimValidationRules').flatMap((rule, index) => {
@@ -194,10 +194,10 @@ function parseClaimValidationRules(
     const sourceKind = validateEntry('condition', rule, fieldPath, errors);
     const claim = getString(rule, 'claim');
     if (sourceKind === 'claim' && claims.isNew(claim, `${fieldPath}.claim`))
-      demanded.set(claim, getString(rule, 'requiredValue'));
+      requiredClaims.set(claim, getString(rule, 'requiredValue'));
     return sourceKind === 'expression' ? read(rule, fieldPath) : [];
   });
-  return { demanded, claimConditions };
+  return { requiredClaims, claimConditions };
 }
 
 const usesEmailVerified = ({ expression }: AuthExpression): boolean =>
@@ -233,7 +233,7 @@ export function parseClaimRules(
   field: string,
   errors: FieldError[],
 ): ClaimRules {
-  const { demanded, claimConditions } = parseClaimValidationRules(entry, field, errors);
+  const { requiredClaims, claimConditions } = parseClaimValidationRules(entry, field, errors);
   const mappings = getObject(entry, 'claimMappings');
   const fieldPath = `${field}.claimMappings`;
   const errorsBefore = errors.length;
@@ -255,7 +255,7 @@ export function parseClaimRules(
     groups,
     uid,
     extra,
-    demanded,
+    requiredClaims,
     claimConditions,
     userConditions,
   };

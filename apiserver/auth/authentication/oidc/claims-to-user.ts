@@ -19,7 +19,7 @@ export async function claimsToUser(claims: JsonObject, rules: ClaimRules): Promi
   const groups = await mapGroups(token, rules.groups);
   const uid = rules.uid === undefined ? '' : await mapString(token, rules.uid, 'uid');
   const extra = await mapExtra(token, rules.extra);
-  for (const [claim, expected] of rules.demanded) checkRequiredClaim(claims, claim, expected);
+  for (const [claim, expected] of rules.requiredClaims) checkRequiredClaim(claims, claim, expected);
   await checkValidationRules(rules.claimConditions, token.variables, 'claim validation expression');
   const user = jsonToCel({ username, uid, groups: [...groups], extra });
   await checkValidationRules(rules.userConditions, { user }, 'user info validation rule');

@@ -57,8 +57,8 @@ export class WebhookAuthorizer implements Mode {
     const cached = this.#authorizedCache.get(cacheKey) ?? this.#unauthorizedCache.get(cacheKey);
     if (cached !== undefined) return cached;
     try {
-      const { user, asker = fairnessKey(user) } = attributes;
-      const response = await this.#callWebhook(spec, asker, attributes.waiter);
+      const key = attributes.fairnessKey ?? fairnessKey(attributes.user);
+      const response = await this.#callWebhook(spec, key, attributes.waiter);
       const decision = parseDecision(response, this.#settings.version);
       const { length } = decision.reason;
       if (decision.allowed) this.#authorizedCache.add(cacheKey, decision, authorizedTtlMs, length);

@@ -1,7 +1,7 @@
 // Strategy for Job. The selector is generated from the Job's UID, so that two Jobs never select the
 // same Pods.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { isDns1123Label } from '../../../apimachinery/validation/names.js';
+import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
 import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
 import { column, workloadWideColumns, scalarOr, withNameAndAge } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
@@ -118,7 +118,7 @@ const checkPodNames: ObjectValidator = (job, ctx) => {
   const name = getString(job, 'metadata', 'name');
   const host = `${name}-${completions - 1}`;
   if (getString(spec, 'completionMode') !== 'Indexed' || completions <= 0) return;
-  if (isDns1123Label(host).length > 0)
+  if (validateDns1123Label(host).length > 0)
     ctx.invalid(
       'metadata.name',
       name,

@@ -1,6 +1,6 @@
 // Validates a Pod's hostname, subdomain, host aliases and DNS configuration.
 import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { isDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
+import { validateDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
 import {
   type FieldValidator,
   ifAnySet,
@@ -50,7 +50,7 @@ const maxSearchListLength = 2048;
 const atMostItems = (max: number, noun: string): FieldValidator =>
   listWhere((items) => items.length <= max, `must not have more than ${max} ${noun}`);
 
-const searchDomain = format(isDns1123SubdomainWithUnderscore);
+const searchDomain = format(validateDns1123SubdomainWithUnderscore);
 
 const dnsConfig = objectValidator({
   nameservers: [atMostItems(maxNameservers, 'nameservers'), list(ip)],

@@ -1,6 +1,6 @@
 // Validates probes and lifecycle hooks.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isHttpHeaderName } from '../../../apimachinery/validation/names.js';
+import { validateHttpHeaderName } from '../../../apimachinery/validation/names.js';
 import { exactlyOneOf } from '../../validation/union-validators.js';
 import {
   reportAtList,
@@ -21,7 +21,7 @@ import {
 } from '../../validation/value-validators.js';
 import type { PodScope } from './validation-context.js';
 
-const headerName = format(isHttpHeaderName);
+const headerName = format(validateHttpHeaderName);
 
 const actions = {
   exec: objectValidator({ command: mustBeNonEmpty() }),

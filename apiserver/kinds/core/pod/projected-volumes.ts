@@ -1,7 +1,7 @@
 // Validates projected volumes. Their sources share one directory, so paths must be unique.
 import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { invalid } from '../../../apimachinery/validation/field-error.js';
-import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import {
   reportAbove,
   type FieldValidator,
@@ -71,7 +71,7 @@ const serviceAccountToken = objectValidator(
 const namedBundle = objectValidator({
   name: mustBeNonEmpty(
     'must be a valid object name',
-    format((name) => (name.includes(':') ? [] : isDns1123Subdomain(name))),
+    format((name) => (name.includes(':') ? [] : validateDns1123Subdomain(name))),
   ),
   labelSelector: ifSet(alwaysInvalid('labelSelector must be unset if name is specified')),
 });

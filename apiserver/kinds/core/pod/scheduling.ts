@@ -1,7 +1,7 @@
 // Validates a Pod's affinity, tolerations, topology spread constraints, and scheduling and
 // readiness gates.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isLabelValue } from '../../../apimachinery/validation/names.js';
+import { validateLabelValue } from '../../../apimachinery/validation/names.js';
 import {
   reportAtList,
   ifAnySet,
@@ -126,7 +126,7 @@ export const toleration = objectValidator((toleration, ctx) => {
   if (isSet(toleration, 'tolerationSeconds') && effect !== 'NoExecute')
     ctx.invalid('effect', effect, "effect must be 'NoExecute' when `tolerationSeconds` is set");
   if (operator === 'Equal' || operator === '') {
-    const errors = isLabelValue(value);
+    const errors = validateLabelValue(value);
     if (errors.length > 0) ctx.invalid('operator', value, errors.join(';'));
   } else if (operator === 'Exists' && value !== '')
     ctx.invalid('operator', value, "value must be empty when `operator` is 'Exists'");

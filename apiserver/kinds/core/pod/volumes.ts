@@ -1,6 +1,6 @@
 // Validates a Pod's volumes. Each needs a unique name and exactly one source.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import { pvcTemplate } from '../persistent-volume-claim/claim-spec.js';
 import { exactlyOneOf } from '../../validation/union-validators.js';
 import {
@@ -92,7 +92,7 @@ const volume = objectValidator<PodIdentity>(
       );
     const pvcName = `${ctx.scope.name}-${name}`;
     if (isSet(volume, 'ephemeral') && ctx.scope.name !== '' && name !== '')
-      for (const detail of isDns1123Subdomain(pvcName))
+      for (const detail of validateDns1123Subdomain(pvcName))
         ctx.invalid('name', name, `PVC name ${JSON.stringify(pvcName)}: ${detail}`);
     if (ctx.scope.isPod) ctx.check('image', volume['image'], podImage);
   }),

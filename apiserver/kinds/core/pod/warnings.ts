@@ -1,7 +1,7 @@
 // Warnings for Pods and Pod templates about fields that are valid but deprecated, duplicated or
 // ineffective.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { isDns1123Label } from '../../../apimachinery/validation/names.js';
+import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
 import {
   getObject,
   getObjects,
@@ -27,7 +27,7 @@ import { containersWithPaths } from './spec.js';
 export function podWarnings(pod: KubeObject, old: KubeObject | undefined): string[] {
   if (old !== undefined) return [];
   const warnings: string[] = [];
-  const errors = isDns1123Label(pod.metadata.name ?? '');
+  const errors = validateDns1123Label(pod.metadata.name ?? '');
   if (errors.length > 0)
     warnings.push(
       `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${errors.join(' ')}]`,

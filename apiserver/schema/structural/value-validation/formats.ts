@@ -1,7 +1,10 @@
 // String formats that custom resources' schemas may ask for; a format that is not here is not checked, as upstream.
 // Source of the list: kube-openapi's strfmt and apiextensions' supported formats.
 import { parseCidr, parseIp } from '../../../apimachinery/ip.js';
-import { isDns1123Label, isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
+import {
+  validateDns1123Label,
+  validateDns1123Subdomain,
+} from '../../../apimachinery/validation/names.js';
 import { isRfc3339 } from '../../../apimachinery/time.js';
 import { isRequestUri } from '../../../apimachinery/go-url.js';
 
@@ -86,8 +89,8 @@ const formats: Readonly<Record<string, Check>> = {
   isbn: (text) => isbn10(text) || isbn13(text),
   isbn10,
   isbn13,
-  'k8s-long-name': (text) => isDns1123Subdomain(text).length === 0,
-  'k8s-short-name': (text) => isDns1123Label(text).length === 0,
+  'k8s-long-name': (text) => validateDns1123Subdomain(text).length === 0,
+  'k8s-short-name': (text) => validateDns1123Label(text).length === 0,
   mac: shape(/^([0-9a-f]{2}([:-])[0-9a-f]{2}(\2[0-9a-f]{2}){4}|[0-9a-f]{4}(\.[0-9a-f]{4}){2})$/i),
   password: () => true,
   rgbcolor: shape(

@@ -36,8 +36,8 @@ describe('a Pod', () => {
       '(5) must not be provided in pod spec',
     );
     const two = ['a', 'b'].map((name) => priorityClass(name, 7, { globalDefault: true }));
-    const made = await Promise.allSettled(two);
-    expect(made.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+    const created = await Promise.allSettled(two);
+    expect(created.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     expect((await pod('usual'))['spec']).toMatchObject({ priority: 7 });
   });
 
@@ -88,10 +88,10 @@ describe('a Pod on a node', () => {
     await makeNode();
     const resources = { requests: { cpu: '1' } };
     const containers = [{ name: 'c', image: 'i:1', resources }];
-    const made = await pod('a', { nodeName: 'n', containers });
+    const created = await pod('a', { nodeName: 'n', containers });
     const resize = (cpu: string) =>
       client()
-        .subresource(made, 'resize')
+        .subresource(created, 'resize')
         .patch(
           { spec: { containers: [{ name: 'c', resources: { requests: { cpu } } }] } },
           { type: 'strategic' },
@@ -107,13 +107,13 @@ describe('a Pod on a node', () => {
   it('cannot be resized if the node has not declared the required features', async () => {
     const node = await makeNode();
     const resources = { requests: { cpu: '1' } };
-    const made = await pod('a', {
+    const created = await pod('a', {
       nodeName: 'n',
       resources,
       initContainers: [{ name: 'i', image: 'i:1', resources }],
     });
     const resize = (spec: object) =>
-      client().subresource(made, 'resize').patch({ spec }, { type: 'strategic' });
+      client().subresource(created, 'resize').patch({ spec }, { type: 'strategic' });
     const larger = { resources: { requests: { cpu: '1500m' } } };
     const init = { initContainers: [{ name: 'i', ...larger }] };
     const known = 'InPlacePodVerticalScalingInitContainers';
@@ -175,36 +175,36 @@ it('merges the scheduling constraints of a RuntimeClass into a Pod without dupli
   const tolerations = [{ key: 'gpu', operator: 'Exists' }];
   const scheduling = { nodeSelector: { gpu: 'yes' }, tolerations };
   await make('node.k8s.io/v1', 'RuntimeClass', 'gpu', { handler: 'h', overhead: {}, scheduling });
-  const made = async (name: string, rest: object = {}) =>
+  const created = async (name: string, rest: object = {}) =>
     (await pod(name, { runtimeClassName: 'gpu', ...rest }))['spec'];
-  expect(await made('a')).toMatchObject({ nodeSelector: { gpu: 'yes' } });
-  expect(await made('b')).toHaveProperty('tolerations', expect.arrayContaining(tolerations));
+  expect(await created('a')).toMatchObject({ nodeSelector: { gpu: 'yes' } });
+  expect(await created('b')).toHaveProperty('tolerations', expect.arrayContaining(tolerations));
   const all = [{ operator: 'Exists' }];
-  expect(await made('c', { tolerations: all })).toHaveProperty('tolerations', all);
-  await expect(made('d', { overhead: { cpu: '1' } })).rejects.toThrow(
+  expect(await created('c', { tolerations: all })).toHaveProperty('tolerations', all);
+  await expect(created('d', { overhead: { cpu: '1' } })).rejects.toThrow(
     "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead",
   );
 });
 
 it('keeps only the names in the secrets of a ServiceAccount', async () => {
   const secrets = [{ name: 'a', kind: 'Secret', uid: 'x' }];
-  const made = await make('v1', 'ServiceAccount', 'builder', { secrets });
-  expect(made['secrets']).toEqual([{ name: 'a' }]);
+  const created = await make('v1', 'ServiceAccount', 'builder', { secrets });
+  expect(created['secrets']).toEqual([{ name: 'a' }]);
 });
 
 it('removes a deleted PVC only after no scheduled Pod uses it', async () => {
-  const made = await createPvc('data');
-  expect(made.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
+  const created = await createPvc('data');
+  expect(created.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   const user = await pod('user', { nodeName: 'n', volumes });
   const client = cluster.client();
-  const left = await client.delete(made);
+  const left = await client.delete(created);
   expect(left?.metadata.deletionTimestamp).toBeDefined();
   await client.delete(await createPvc('free'));
   await cluster.untilGone({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'free' });
-  expect(await client.get(made)).toBeDefined();
+  expect(await client.get(created)).toBeDefined();
   await client.delete(user, { gracePeriodSeconds: 0 });
-  await cluster.untilGone(made);
+  await cluster.untilGone(created);
 });
 
 it('adds the not-ready taint to a new Node', async () => {

@@ -32,8 +32,8 @@ it('sets default container resources and records them in an annotation', async (
   const client = cluster.client();
   const defaults = { default: { cpu: '500m', memory: '1Gi' }, defaultRequest: { cpu: '100m' } };
   await client.create(range({ type: 'Container', ...defaults }));
-  const made = await client.create(pod(container({ memory: '1Mi' }, { cpu: '200m' })));
-  expect(made).toMatchObject({
+  const created = await client.create(pod(container({ memory: '1Mi' }, { cpu: '200m' })));
+  expect(created).toMatchObject({
     metadata: {
       annotations: {
         'kubernetes.io/limit-ranger': 'LimitRanger plugin set: memory limit for container main',
@@ -56,11 +56,11 @@ it('derives pod-level requests from the defaulted container resources', async ()
   const client = cluster.client();
   await client.create(range({ type: 'Container', default: { memory: '1Gi' } }));
   const one = pod(container());
-  const made = await client.create({
+  const created = await client.create({
     ...one,
     spec: { ...one.spec, resources: { limits: { cpu: '1' } } },
   });
-  expect(made).toMatchObject({ spec: { resources: { requests: { cpu: '1', memory: '1Gi' } } } });
+  expect(created).toMatchObject({ spec: { resources: { requests: { cpu: '1', memory: '1Gi' } } } });
 });
 
 it.each<[object, object, string | undefined]>([
@@ -108,10 +108,10 @@ it.each<[object, object, string | undefined]>([
 ])('enforces the limit %j', async (limit, object, expectedError) => {
   const client = cluster.client();
   await client.create(range(limit));
-  const made = client.create(object);
-  if (expectedError === undefined) await made;
+  const created = client.create(object);
+  if (expectedError === undefined) await created;
   else
-    await expect(made).rejects.toMatchObject({
+    await expect(created).rejects.toMatchObject({
       code: 403,
       message: expect.stringMatching(new RegExp(`^\\w+ "p" is forbidden: ${expectedError}$`)),
     });

@@ -125,11 +125,11 @@ describe('a namespace', () => {
 
   it('warns about existing Pods when its level is raised', async () => {
     const client = cluster.client();
-    const made = await client.create(namespace({}));
+    const created = await client.create(namespace({}));
     await client.create(pod);
     await client.create({ ...pod, metadata: { ...metadata, name: 'b' } });
     const stricter = { metadata: { labels: { [`${label}enforce`]: 'restricted' } } };
-    const received = await warnings((onWarning) => client.patch(made, stricter, { onWarning }));
+    const received = await warnings((onWarning) => client.patch(created, stricter, { onWarning }));
     expect(received).toEqual([
       'existing pods in namespace "team" violate the new PodSecurity enforce level "restricted:latest"',
       'a (and 1 other pod): allowPrivilegeEscalation != false, unrestricted capabilities, runAsNonRoot != true, seccompProfile',
@@ -138,9 +138,9 @@ describe('a namespace', () => {
 
   it('with a raised level lets existing Pods be ungated but rejects an image change', async () => {
     const client = cluster.client();
-    const made = await client.create(namespace({}));
+    const created = await client.create(namespace({}));
     await client.create({ ...pod, spec: { ...spec, schedulingGates: [{ name: 'a.b/queue' }] } });
-    await client.patch(made, { metadata: { labels: { [`${label}enforce`]: 'restricted' } } });
+    await client.patch(created, { metadata: { labels: { [`${label}enforce`]: 'restricted' } } });
     const started = { spec: { nodeSelector: { zone: 'a' }, schedulingGates: null } };
     expect(await client.patch(pod, started)).toMatchObject({
       spec: { nodeSelector: { zone: 'a' } },

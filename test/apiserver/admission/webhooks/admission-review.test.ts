@@ -52,8 +52,8 @@ describe('an AdmissionReview response is invalid', () => {
 });
 
 it('honors a denial even if its patch is invalid', () => {
-  const refusal = review({ allowed: false, patch, patchType: 'Merge' });
-  expect(verifyResponse(refusal, mutating).isAllowed).toBe(false);
+  const denial = review({ allowed: false, patch, patchType: 'Merge' });
+  expect(verifyResponse(denial, mutating).isAllowed).toBe(false);
 });
 
 it('requires the response to use the AdmissionReview version of the request', () => {
@@ -77,7 +77,7 @@ it('requires only the response field in v1beta1', () => {
   const old = { ...mutating, version: 'v1beta1' };
   expect(verifyResponse({ response: { allowed: true, patch } }, old)).toEqual({
     isAllowed: true,
-    refusal: undefined,
+    denial: undefined,
     patch,
     warnings: [],
     annotations: {},

@@ -4,46 +4,46 @@ import {
   cidrContains,
   cidrRange,
   formatIp,
-  isCidr,
-  isIp,
+  validateCidr,
+  validateIp,
   parseCidr,
   parseIp,
 } from '../../../../apiserver/apimachinery/ip.js';
 import {
   checkName,
-  isConfigMapKey,
-  isDns1035Label,
-  isDns1123Label,
-  isDns1123Subdomain,
-  isEnvVarName,
-  isHttpPath,
-  isLabelValue,
-  isPathSegment,
-  isPortName,
-  isQualifiedName,
-  isWildcardDns1123Subdomain,
+  validateConfigMapKey,
+  validateDns1035Label,
+  validateDns1123Label,
+  validateDns1123Subdomain,
+  validateEnvVarName,
+  validateHttpPath,
+  validateLabelValue,
+  validatePathSegment,
+  validatePortName,
+  validateQualifiedName,
+  validateWildcardDns1123Subdomain,
 } from '../../../../apiserver/apimachinery/validation/names.js';
 
 describe('names', () => {
   it('reports the upstream message for an invalid subdomain', () => {
-    expect(isDns1123Subdomain('POD-B')).toEqual([
+    expect(validateDns1123Subdomain('POD-B')).toEqual([
       "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')",
     ]);
   });
 
   it('includes both examples in the message for an invalid label', () => {
-    expect(isDns1123Label('A')[0]).toContain("(e.g. 'my-name',  or '123-abc', regex used");
-    expect(isDns1123Label('a'.repeat(64))).toEqual(['must be no more than 63 characters']);
-    expect(isDns1035Label('1a')).toHaveLength(1);
+    expect(validateDns1123Label('A')[0]).toContain("(e.g. 'my-name',  or '123-abc', regex used");
+    expect(validateDns1123Label('a'.repeat(64))).toEqual(['must be no more than 63 characters']);
+    expect(validateDns1035Label('1a')).toHaveLength(1);
   });
 
   it('reports that a label must not contain dots if it is a valid subdomain', () => {
-    expect(isDns1123Label('my.team')).toEqual(['must not contain dots']);
-    expect(isDns1123Label(`a.${'a'.repeat(62)}`)).toEqual([
+    expect(validateDns1123Label('my.team')).toEqual(['must not contain dots']);
+    expect(validateDns1123Label(`a.${'a'.repeat(62)}`)).toEqual([
       'must be no more than 63 characters',
       'must not contain dots',
     ]);
-    expect(isDns1123Label('My.team')[0]).toContain('a lowercase RFC 1123 label must');
+    expect(validateDns1123Label('My.team')[0]).toContain('a lowercase RFC 1123 label must');
   });
 
   it.each([
@@ -57,27 +57,32 @@ describe('names', () => {
     ['EXAMPLE.com/a', false],
     [`a/${'b'.repeat(64)}`, false],
   ])('checks whether %p is a qualified name', (text, isValid) => {
-    expect(isQualifiedName(text).length === 0).toBe(isValid);
+    expect(validateQualifiedName(text).length === 0).toBe(isValid);
   });
 
   it('checks the other kinds of names', () => {
-    expect(isLabelValue('')).toEqual([]);
-    expect(isLabelValue('a b')).toHaveLength(1);
-    expect(isLabelValue('a'.repeat(64))).toEqual(['must be no more than 63 bytes']);
-    expect(isQualifiedName('a'.repeat(64))).toEqual(['name part must be no more than 63 bytes']);
-    expect(isPathSegment('..')).toEqual(["may not be '..'"]);
-    expect(isPathSegment('a/b%')).toEqual(["may not contain '/'", "may not contain '%'"]);
-    expect(isPortName('http')).toEqual([]);
-    expect(isPortName('80')).toEqual(['must contain at least one letter (a-z)']);
-    expect(isPortName('a--b')).toEqual(['must not contain consecutive hyphens']);
-    expect(isPortName('a-name-of-16-cha')).toEqual(['must be no more than 15 characters']);
-    expect(isConfigMapKey('..a')).toEqual(["must not start with '..'"]);
-    expect(isConfigMapKey('')).toHaveLength(1);
-    expect(isEnvVarName('A B')).toEqual([]);
-    expect(isEnvVarName('A=B')).toHaveLength(1);
-    expect(isWildcardDns1123Subdomain('*.a.b')).toEqual([]);
-    expect(isHttpPath('a')).toEqual(['must be an absolute path']);
-    expect(isHttpPath('/a//b/..')).toEqual(["must not contain '//'", "cannot end with '/..'"]);
+    expect(validateLabelValue('')).toEqual([]);
+    expect(validateLabelValue('a b')).toHaveLength(1);
+    expect(validateLabelValue('a'.repeat(64))).toEqual(['must be no more than 63 bytes']);
+    expect(validateQualifiedName('a'.repeat(64))).toEqual([
+      'name part must be no more than 63 bytes',
+    ]);
+    expect(validatePathSegment('..')).toEqual(["may not be '..'"]);
+    expect(validatePathSegment('a/b%')).toEqual(["may not contain '/'", "may not contain '%'"]);
+    expect(validatePortName('http')).toEqual([]);
+    expect(validatePortName('80')).toEqual(['must contain at least one letter (a-z)']);
+    expect(validatePortName('a--b')).toEqual(['must not contain consecutive hyphens']);
+    expect(validatePortName('a-name-of-16-cha')).toEqual(['must be no more than 15 characters']);
+    expect(validateConfigMapKey('..a')).toEqual(["must not start with '..'"]);
+    expect(validateConfigMapKey('')).toHaveLength(1);
+    expect(validateEnvVarName('A B')).toEqual([]);
+    expect(validateEnvVarName('A=B')).toHaveLength(1);
+    expect(validateWildcardDns1123Subdomain('*.a.b')).toEqual([]);
+    expect(validateHttpPath('a')).toEqual(['must be an absolute path']);
+    expect(validateHttpPath('/a//b/..')).toEqual([
+      "must not contain '//'",
+      "cannot end with '/..'",
+    ]);
   });
 
   it('lets a generateName end in a dash', () => {
@@ -103,13 +108,15 @@ describe('addresses', () => {
     'rejects %p',
     (text) => {
       expect(parseIp(text)).toBeUndefined();
-      expect(isIp(text)).toEqual(['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)']);
+      expect(validateIp(text)).toEqual([
+        'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)',
+      ]);
     },
   );
 
   it('rejects ambiguous notations', () => {
-    expect(isIp('01.2.3.4')).toEqual(['must not have leading 0s']);
-    expect(isIp('::ffff:1.2.3.4')).toEqual(['must not be an IPv4-mapped IPv6 address']);
+    expect(validateIp('01.2.3.4')).toEqual(['must not have leading 0s']);
+    expect(validateIp('::ffff:1.2.3.4')).toEqual(['must not be an IPv4-mapped IPv6 address']);
   });
 
   it('checks CIDR membership, range and syntax', () => {
@@ -118,9 +125,13 @@ describe('addresses', () => {
     expect(cidrContains(cidr, parseIp('10.112.0.0')!)).toBe(false);
     expect(cidrContains(cidr, parseIp('::1')!)).toBe(false);
     expect(cidrRange(cidr).last - cidrRange(cidr).first).toBe(2n ** 20n - 1n);
-    expect(isCidr('10.0.0.0/33')).toHaveLength(1);
-    expect(isCidr('10.0.0.0')).toHaveLength(1);
-    expect(isCidr('010.0.0.0/8')).toEqual(['must not have leading 0s in IP or prefix length']);
-    expect(isCidr('::ffff:10.0.0.0/104')).toEqual(['must not have an IPv4-mapped IPv6 address']);
+    expect(validateCidr('10.0.0.0/33')).toHaveLength(1);
+    expect(validateCidr('10.0.0.0')).toHaveLength(1);
+    expect(validateCidr('010.0.0.0/8')).toEqual([
+      'must not have leading 0s in IP or prefix length',
+    ]);
+    expect(validateCidr('::ffff:10.0.0.0/104')).toEqual([
+      'must not have an IPv4-mapped IPv6 address',
+    ]);
   });
 });

@@ -60,16 +60,16 @@ describe('request and response bodies', () => {
   });
 
   it('logs the decoded object for YAML, leading whitespace and unknown fields', () => {
-    const made = events.filter(({ verb }) => verb === 'create');
-    expect(made).toHaveLength(3);
+    const created = events.filter(({ verb }) => verb === 'create');
+    expect(created).toHaveLength(3);
     for (const [at, name] of ['a', 'b', 'c'].entries()) {
-      expect(made[at]?.requestObject).toEqual({
+      expect(created[at]?.requestObject).toEqual({
         apiVersion: 'v1',
         kind: 'ConfigMap',
         metadata: { name },
         data: { word: 'plain' },
       });
-      expect(made[at]?.annotations).not.toHaveProperty('audit.k8s.io/truncated');
+      expect(created[at]?.annotations).not.toHaveProperty('audit.k8s.io/truncated');
     }
   });
 

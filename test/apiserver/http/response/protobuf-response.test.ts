@@ -137,8 +137,8 @@ describe('a protobuf response', () => {
     };
     const entries = new ProtobufCache({ ...fullObjectEncoder, read });
     const large = Buffer.from(JSON.stringify(configMap('large', { text: 'x'.repeat(100_000) })));
-    const made = await Promise.all([1, 2, 3].map(() => entries.getIncrementally(large)));
-    expect(new Set(made).size).toBe(1);
+    const result = await Promise.all([1, 2, 3].map(() => entries.getIncrementally(large)));
+    expect(new Set(result).size).toBe(1);
     expect(timesRead).toBe(1);
   });
 

@@ -52,8 +52,8 @@ describe('a Job', () => {
   ])('has the labels of its template, %s', (_when, labels, expected) => {
     const labelled = { metadata: { labels: { app: 'x' } }, spec: once.spec };
     const metadata = { labels };
-    const made = created(jobs, objectOf('Job', 'pi', { metadata, spec: { template: labelled } }));
-    const known = ['a', 'app', 'job-name'].filter((key) => made.metadata.labels?.[key]);
+    const result = created(jobs, objectOf('Job', 'pi', { metadata, spec: { template: labelled } }));
+    const known = ['a', 'app', 'job-name'].filter((key) => result.metadata.labels?.[key]);
     expect(known).toEqual(expected);
   });
 

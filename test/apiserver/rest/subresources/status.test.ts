@@ -29,13 +29,13 @@ describe('a status', () => {
     status: object,
   ): Promise<string> => {
     const [group, object] = empty[resource];
-    const made = await fixture.create({
+    const created = await fixture.create({
       group,
       resource,
       body: { ...object, metadata: { name: 'a' } },
     });
     const call = { group, resource, name: 'a', subresource: 'status' };
-    const error = await fixture.refusal('update', { ...call, body: { ...made, status } });
+    const error = await fixture.refusal('update', { ...call, body: { ...created, status } });
     return `${error.code} ${error.message}`;
   };
 

@@ -49,10 +49,10 @@ describe('an update', () => {
 
   it('of a CSIDriver spec increments the generation, which create does not initialize', async () => {
     const drivers = { group: 'storage.k8s.io', resource: 'csidrivers' };
-    const made = async (metadata: object) =>
+    const created = async (metadata: object) =>
       (await fixture.create({ ...drivers, body: { metadata, spec: {} } })).metadata.generation;
-    expect(await made({ name: 'b', generation: 7 })).toBe(7);
-    expect(await made({ name: 'a' })).toBeUndefined();
+    expect(await created({ name: 'b', generation: 7 })).toBe(7);
+    expect(await created({ name: 'a' })).toBeUndefined();
     const generationAfter = async (body: JsonObject) => {
       const patch = { body, contentType: 'application/merge-patch+json' };
       return (await fixture.request('patch', { ...drivers, name: 'a', ...patch })).object.metadata
@@ -73,8 +73,8 @@ describe('an update', () => {
       },
     });
     const name = 'deprecated.daemonset.template.generation';
-    const made = await fixture.create({ ...sets, body: bodyOf('a:1') });
-    expect(made.metadata.annotations).toEqual({ [name]: '1' });
+    const created = await fixture.create({ ...sets, body: bodyOf('a:1') });
+    expect(created.metadata.annotations).toEqual({ [name]: '1' });
     for (const [image, count] of [
       ['a:1', '1'],
       ['a:2', '2'],
@@ -100,7 +100,7 @@ describe('an update', () => {
       regarding: { kind: 'Pod', namespace: 'default', name: 'x' },
     };
     const events = { group: 'events.k8s.io', resource: 'events' };
-    const made = await fixture.create({ ...events, body: event });
+    const created = await fixture.create({ ...events, body: event });
     const series = { count: 2, lastObservedTime: '2026-01-01T00:00:01.000000Z' };
     const next = await fixture.request('update', {
       ...events,
@@ -108,7 +108,7 @@ describe('an update', () => {
       body: { ...event, series },
     });
     expect(next.object['series']).toEqual(series);
-    const changed = { ...made, metadata: { name: 'a' }, reason: 'Failed' };
+    const changed = { ...created, metadata: { name: 'a' }, reason: 'Failed' };
     const error = await fixture.refusal('update', { ...events, name: 'a', body: changed });
     expect(error.message).toContain('reason: Invalid value: "Failed": field is immutable');
   });

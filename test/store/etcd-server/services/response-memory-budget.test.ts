@@ -134,14 +134,14 @@ it('non-restartable responses wait for the budget before running, four at a time
 it('a non-restartable response is not restarted when it exceeds its estimate', async () => {
   const budget = new ResponseMemoryBudget(megabyte);
   await respond(budget, newCall(), megabyte, []);
-  let made = 0;
+  let created = 0;
 
   await budget.run(newCall().call, async (reservation) => {
     reservation.beginOnce(false);
-    made += 1;
+    created += 1;
     reservation.addBytes(megabyte);
   });
-  expect(made).toBe(1);
+  expect(created).toBe(1);
 });
 
 it('only a few large responses are sent per event-loop iteration', async () => {

@@ -36,14 +36,14 @@ describe('a node', () => {
     await expect(a.create(node('a', { [label]: 'yes' }))).rejects.toMatchObject(
       forbidden(`node "a" is not allowed to set the following labels: ${label}`),
     );
-    const made = await a.create(
+    const created = await a.create(
       node('a', { 'kubernetes.io/os': 'linux', 'node.kubernetes.io/size': '1', mine: '1' }),
     );
-    await expect(a.patch(made, { spec: { taints: null } })).rejects.toMatchObject(
+    await expect(a.patch(created, { spec: { taints: null } })).rejects.toMatchObject(
       forbidden('node "a" is not allowed to modify taints'),
     );
     await expect(
-      a.patch(made, { metadata: { labels: { 'x.k8s.io/y': '1' } } }),
+      a.patch(created, { metadata: { labels: { 'x.k8s.io/y': '1' } } }),
     ).rejects.toMatchObject(forbidden('is not allowed to modify labels: x.k8s.io/y'));
   });
 
@@ -103,8 +103,8 @@ describe('a node', () => {
 });
 
 it('a node can request tokens only for audiences that its Pods use or that RBAC grants', async () => {
-  const made = await start({ enableAdmissionPlugins: ['NodeRestriction'] });
-  const admin = made.client();
+  const created = await start({ enableAdmissionPlugins: ['NodeRestriction'] });
+  const admin = created.client();
   // Safe because every object has a kind and a name.
   const make = (object: object) => admin.create(object as FullObject);
   const rbac = 'rbac.authorization.k8s.io';
@@ -179,7 +179,9 @@ it('a node can request tokens only for audiences that its Pods use or that RBAC 
     name: 'default',
     namespace: 'default',
   };
-  const tokenClient = made.client('system:node:a', ['system:nodes']).subresource(account, 'token');
+  const tokenClient = created
+    .client('system:node:a', ['system:nodes'])
+    .subresource(account, 'token');
   for (const [name, volume, audience, why] of cases) {
     const volumes = [{ name: 'v', ...volume }];
     const spec = { volumes, automountServiceAccountToken: false };

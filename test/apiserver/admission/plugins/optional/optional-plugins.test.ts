@@ -99,9 +99,9 @@ describe('a Pod', () => {
       ]),
     };
     await make(namespace('team', annotations));
-    const made = await make(pod('a', 'team'));
-    expect(made['spec']).toMatchObject({ nodeSelector: { zone: 'a' } });
-    expect(made['spec']).toMatchObject({ tolerations: expect.arrayContaining([dedicated]) });
+    const created = await make(pod('a', 'team'));
+    expect(created['spec']).toMatchObject({ nodeSelector: { zone: 'a' } });
+    expect(created['spec']).toMatchObject({ tolerations: expect.arrayContaining([dedicated]) });
     await expect(make(pod('b', 'team', { nodeSelector: { zone: 'b' } }))).rejects.toMatchObject({
       code: 403,
       message:
@@ -241,13 +241,15 @@ it('changing ownerReferences requires permission to delete the object', async ()
     kind: 'ConfigMap',
     metadata: { name, ownerReferences },
   });
-  const made = await berta.create(map('a', [reference]));
-  expect(await berta.patch(made, { metadata: { labels: { a: 'b' } } })).toBeDefined();
-  await expect(berta.patch(made, { metadata: { ownerReferences: null } })).rejects.toMatchObject({
-    code: 403,
-    message:
-      'configmaps "a" is forbidden: cannot set an ownerRef on a resource you can\'t delete: , <nil>',
-  });
+  const created = await berta.create(map('a', [reference]));
+  expect(await berta.patch(created, { metadata: { labels: { a: 'b' } } })).toBeDefined();
+  await expect(berta.patch(created, { metadata: { ownerReferences: null } })).rejects.toMatchObject(
+    {
+      code: 403,
+      message:
+        'configmaps "a" is forbidden: cannot set an ownerRef on a resource you can\'t delete: , <nil>',
+    },
+  );
   const unknown = { ...reference, kind: 'Sekret', blockOwnerDeletion: true };
   await expect(berta.create(map('b', [unknown]))).rejects.toThrow(
     'cannot find RESTMapping for APIVersion v1 Kind Sekret: no matches for kind "Sekret" in version "v1"',

@@ -90,8 +90,8 @@ describe('a quota', () => {
     const end = new AbortController();
     const busy = Array.from({ length: writers }, async (_, at) => {
       while (!end.signal.aborted) {
-        const made = await client.create(secret(`s${at}`)).catch(() => undefined);
-        await (made === undefined ? setImmediate() : client.delete(made));
+        const created = await client.create(secret(`s${at}`)).catch(() => undefined);
+        await (created === undefined ? setImmediate() : client.delete(created));
       }
     });
     try {
@@ -264,10 +264,10 @@ const cases: readonly Case[] = [
 it.each(cases)('enforces the limits %j with spec %j', async (hard, spec, objects) => {
   await limit(hard, spec);
   for (const [object, expectedError] of objects) {
-    const made = cluster.client().create(object);
-    if (expectedError === undefined) await made;
+    const created = cluster.client().create(object);
+    if (expectedError === undefined) await created;
     else
-      await expect(made).rejects.toMatchObject({
+      await expect(created).rejects.toMatchObject({
         code: 403,
         message: expect.stringMatching(
           new RegExp(`is forbidden: ${expectedError.replace(/[.]/g, '\\.')}$`),
