@@ -7,15 +7,10 @@ import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentic
 import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
 import { parseAuthorizationConfiguration } from '../../apiserver/server/auth/authorization-configuration.js';
 import { startAccessWebhook } from '../support/access-webhook.js';
-import { blocksOf } from './pages.js';
-
-function exampleOf(kind: string): string {
-  const blocks = blocksOf('docs/access-control.md');
-  return blocks.find(({ code }) => code.includes(`\nkind: ${kind}\n`))?.code ?? '';
-}
+import { readPage } from './pages.js';
 
 it('the example AuthenticationConfiguration is valid', () => {
-  const file = parseAuthenticationConfiguration(exampleOf('AuthenticationConfiguration'));
+  const file = parseAuthenticationConfiguration(readPage('manifests/config/authentication.yaml'));
   expect(
     compileAuthenticationConfiguration(file, ['https://kubernetes.default.svc']).jwt,
   ).toHaveLength(1);
@@ -25,7 +20,7 @@ it('the example AuthorizationConfiguration is valid', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-docs-'));
   const office = await startAccessWebhook(directory);
   try {
-    const file = exampleOf('AuthorizationConfiguration');
+    const file = readPage('manifests/config/authorization.yaml');
     const local = file.replace('/etc/frontdesk/office.kubeconfig', office.kubeconfig);
     expect((await parseAuthorizationConfiguration(local)).map(({ name }) => name)).toEqual([
       'rbac',
