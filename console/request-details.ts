@@ -29,6 +29,8 @@ const maxComparedBytes = 64 * 1024;
  */
 export function describeWrite({ compare, success }: Txn): WriteDescription | undefined {
   const [primary, ...others] = success;
+  // With an external etcd, a controller's write is nested in a transaction that checks its term.
+  if (primary?.type === 'txn') return describeWrite(primary.txn);
   if (primary?.type !== 'put' && primary?.type !== 'delete') return undefined;
   const [condition] = compare;
   const expected = condition?.target === 'mod' ? condition.number : 0;
