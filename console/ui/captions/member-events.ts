@@ -4,8 +4,9 @@ import { hasQuorum, isResponsive, quorumSize } from '../view-model/members.js';
 import { describeAvailability, numberWord, pluralize } from './format.js';
 import type { MemberCaptionTemplate, CaptionContext } from './types.js';
 
-const stateOf = ({ members, cue }: CaptionContext): string =>
-  members.find(({ name }) => name === cue.member)?.state ?? 'running';
+/** Returns the member's state when the event happened. It may have changed again since. */
+const stateOf = ({ eventStore, cue }: CaptionContext): string =>
+  eventStore.member(cue.member ?? '').states.findLast(({ at }) => at <= cue.at)?.state ?? 'running';
 
 /** Returns true if the member was the leader when the event happened. */
 function wasLeader({ eventStore, cue }: CaptionContext): boolean {

@@ -94,13 +94,25 @@ export const newMember = (name: string): MemberRecord => ({
 
 const maxStatuses = 20_000;
 
+/**
+ * Returns when a restarted member became ready, if nothing is known of its log since then. A member
+ * sends no events while it starts, so its first status describes its log at that time.
+ */
+function unobservedRestartAt({ states, raftStatuses, saved }: MemberRecord): Time | undefined {
+  const [previous, latest] = states.slice(-2);
+  if (previous?.state !== 'starting' || latest?.state !== 'running') return undefined;
+  const hasReported = (raftStatuses.at(-1)?.at ?? 0) >= latest.at;
+  return hasReported || saved.valueAt(latest.at) !== saved.last ? undefined : latest.at;
+}
+
 export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatus): void {
   const { raftStatuses, saved, committed, applied } = member;
+  const savedAt = unobservedRestartAt(member) ?? raftStatus.at;
   raftStatuses.push(raftStatus);
   if (raftStatuses.length > 2 * maxStatuses) raftStatuses.splice(0, maxStatuses);
   // The status also covers progress from before recording began.
   // The last entry of a later status may still be on its way to the disk.
-  saved.reach(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, raftStatus.at);
+  saved.reach(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, savedAt);
   committed.reach(raftStatus.committed, raftStatus.at);
   applied.reach(raftStatus.applied, raftStatus.at);
 }

@@ -75,6 +75,35 @@ describe('captions', () => {
     expect(scheduleScript(script).schedule.cues).toEqual([]);
   });
 
+  const headlinesOf = (script: EventScript): string[] => {
+    const scheduled = scheduleScript(script);
+    return scheduled.schedule.cues.map(
+      ({ from }) =>
+        selectCaption(scheduled.eventStore, computeFrame(scheduled, from + 1, view)).headline,
+    );
+  };
+
+  test('do not call a member paused that restarts at once', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    script.emit(1000, { type: 'state', member: 'member-3', state: 'down' });
+    script.emit(0.002, { type: 'state', member: 'member-3', state: 'starting' });
+    expect(headlinesOf(script)).toEqual(['member-3 is down.']);
+  });
+
+  test('do not call a member behind that caught up while it started', () => {
+    const script = new EventScript();
+    script.raftStatuses();
+    const [status] = script.events;
+    const progress = { lastIndex: 19, committed: 19, applied: 19 };
+    script.emit(1000, { type: 'state', member: 'member-3', state: 'down' });
+    script.emit(1000, { type: 'state', member: 'member-3', state: 'starting' });
+    script.emit(1000, { ...status, ...progress });
+    script.emit(100, { type: 'state', member: 'member-3', state: 'running' });
+    script.emit(200, { ...status, ...progress, member: 'member-3' });
+    expect(headlinesOf(script)).toEqual(['member-3 is down.', 'member-3 recovered.']);
+  });
+
   test('omit an election in a lesson about the store', () => {
     const { events } = buildFullScenario();
     const focused = new PlaybackScheduler(new EventStore());
