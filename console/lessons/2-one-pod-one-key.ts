@@ -12,7 +12,7 @@ export const onePodOneKey: Lesson = {
       before: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
       until: { type: 'put', plural: 'pods', version: 1 },
-      after: `The stored Pod includes the fields that were added. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
+      after: `Click the Pod’s row to see the stored value, with the fields that were added. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
       before: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
@@ -35,7 +35,7 @@ export const onePodOneKey: Lesson = {
       command: 'kubectl get pods',
       until: { type: 'response', verb: 'list', plural: 'pods', code: 200 },
       after:
-        'Keys are sorted, and these all have the prefix `/registry/pods/default/`. A list is therefore a range read: it returns every key with that prefix.',
+        'Keys are sorted, and the key of every Pod in this namespace starts with `/registry/pods/default/`. A list is therefore a range read of the keys with that prefix.',
       etcdctl: {
         purpose: 'The same range read with etcdctl:',
         command: 'etcdctl get --prefix --keys-only /registry/pods/default/',

@@ -68,7 +68,8 @@ export const revisionsAndConflicts: Lesson = {
       command:
         'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml',
       until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      after: 'The price is 1 again. This view of the past is read-only.',
+      after:
+        '`kubectl` prints the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
     },
     {
       before: 'Return to the present.',

@@ -56,7 +56,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'fault', member: 'follower', fault: 'kill' },
       until: { type: 'member', state: 'down', unhealthy: 2 },
       after:
-        'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it stops acting as the leader.',
+        'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it will stop acting as the leader in a moment.',
     },
     {
       before: 'Try another write. The response can take several seconds.',

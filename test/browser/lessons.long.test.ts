@@ -102,7 +102,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await open(5);
     await holdControls.first().waitFor();
     await runThrough(2);
-    await ui.expectHeadline('Held before the followers reply.');
+    expect(await textOf('h1')).toBe('Held before the followers reply.');
     await ui.page.getByRole('group', { name: 'Request flow' }).getByText('1 of 3').waitFor();
     await runThrough(3);
   });

@@ -24,6 +24,15 @@ interface SavedLessons {
   readonly cluster?: Pick<Hello, 'kubeconfig' | 'startedAt'> | undefined;
 }
 
+/** A completed step that playback has not reached yet. */
+interface UnrevealedStep {
+  /** The position after the step. */
+  readonly position: LessonPosition;
+  readonly revealAt: Time;
+}
+
+/** A write is reported as held before its entry has reached the disks, which the text describes. */
+const heldRevealDelayMs = 500;
 const storageKey = 'frontdesk-lessons';
 const drawerWidth = 380;
 /** The minimum page width next to the drawer. In a narrower window, the drawer covers the page. */
@@ -35,8 +44,7 @@ export class LessonsState {
   readonly now = signal<(OpenLesson & { readonly progress: LessonProgress }) | undefined>(
     undefined,
   );
-  /** The positions after completed steps that playback has not reached yet. */
-  readonly unrevealed = signal<readonly LessonPosition[]>([]);
+  readonly unrevealed = signal<readonly UnrevealedStep[]>([]);
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<readonly WriteLatency[]>([]);
@@ -95,7 +103,8 @@ export class LessonsState {
       this.#latency.handleEvent(event);
       for (const action of this.#detector.handleEvent(event)) {
         if (progress?.handleAction(action) !== true) continue;
-        this.unrevealed.value = [...this.unrevealed.value, progress.place];
+        const revealAt = action.at + (action.type === 'held' ? heldRevealDelayMs : 0);
+        this.unrevealed.value = [...this.unrevealed.value, { position: progress.place, revealAt }];
         this.#save();
       }
     }
@@ -111,10 +120,11 @@ export class LessonsState {
       last !== this.measured.value.at(-1)
     )
       this.measured.value = measured;
-    const reached = this.unrevealed.value.findLast(({ since }) => since <= time);
+    const steps = this.unrevealed.value;
+    const reached = steps.findLast(({ revealAt }) => revealAt <= time);
     if (reached === undefined) return;
-    this.unrevealed.value = this.unrevealed.value.filter(({ since }) => since > time);
-    this.#update(reached);
+    this.unrevealed.value = steps.slice(steps.indexOf(reached) + 1);
+    this.#update(reached.position);
   }
 
   /** Opens a lesson, or returns to the list if `title` is undefined. */
