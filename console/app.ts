@@ -229,13 +229,13 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
   '/table': ({ registry: keyBrowser, permissions, now }) => {
     const tables = createReadLimiter();
     return async ({ query }, response, { user }) => {
-      const folder = stringOrEmpty(query['folder']);
-      if (!folder.startsWith(`${keyBrowser.root}/`) || !folder.endsWith('/'))
-        throw new ConsoleRequestError(`invalid key prefix ${folder}`);
+      const prefix = stringOrEmpty(query['folder']);
+      if (!prefix.startsWith(`${keyBrowser.root}/`) || !prefix.endsWith('/'))
+        throw new ConsoleRequestError(`invalid key prefix ${prefix}`);
       const revision = parseNonNegativeInt(query['revision']);
       const nowMs = parseNonNegativeInt(query['at']) || now();
       const mayRead = permissions.keyFilter(user) ?? (() => true);
-      const tableQuery = { folder, revision, nowMs };
+      const tableQuery = { prefix, revision, nowMs };
       response.json(await tables.run(() => keyBrowser.table(tableQuery, mayRead)));
     };
   },

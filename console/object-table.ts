@@ -23,7 +23,7 @@ export interface ObjectTable {
 
 export interface TableQuery {
   /** The full key prefix with a trailing slash, such as `/registry/deployments/default/`. */
-  readonly folder: string;
+  readonly prefix: string;
   /** 0 means the current revision. */
   readonly revision: number;
   /** The time that ages are computed from. */
@@ -37,12 +37,12 @@ const bytesPerYield = 256 * 1024;
 export async function objectTable(
   store: KeyValueStore,
   root: string,
-  { folder, revision, nowMs }: TableQuery,
+  { prefix, revision, nowMs }: TableQuery,
   mayRead: (key: string) => boolean,
 ): Promise<ObjectTable> {
   const { columnsFor } = await loadColumns();
-  const columns = columnsFor(folder.slice(root.length + 1));
-  const key = encodeUtf8(folder);
+  const columns = columnsFor(prefix.slice(root.length + 1));
+  const key = encodeUtf8(prefix);
   const { kvs, count } = await store.range({ key, end: prefixEnd(key), revision, limit: maxRows });
   const rows: string[][] = [];
   let bytesSinceYield = 0;
@@ -50,7 +50,7 @@ export async function objectTable(
     const name = decodeUtf8(kv.key);
     if (!mayRead(name)) continue;
     rows.push(
-      renderCells(columns, kv.value, nowMs) ?? placeholderRow(columns, name.slice(folder.length)),
+      renderCells(columns, kv.value, nowMs) ?? placeholderRow(columns, name.slice(prefix.length)),
     );
     bytesSinceYield += kv.value.length;
     if (bytesSinceYield < bytesPerYield) continue;

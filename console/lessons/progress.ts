@@ -28,7 +28,7 @@ export class LessonProgress {
     return new LessonProgress(lesson, { step: 0, skipped: [], since: now });
   }
 
-  get place(): LessonPosition {
+  get position(): LessonPosition {
     return this.#position;
   }
 

@@ -61,14 +61,14 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
 
 /** The key filter input, which the slash key opens. Matching keys become timeline rows. */
 function KeyFilter({ app }: { readonly app: AppState }) {
-  const { pad, ruler, text, left } = app.layout.value;
+  const { pad, rulerY, fontSize, left } = app.layout.value;
   const filter = app.filter.value;
   if (filter === undefined) return null;
   const style = {
     left: `${pad}px`,
-    top: `${ruler - 14}px`,
+    top: `${rulerY - 14}px`,
     width: `${Math.max(200, left - pad - 90)}px`,
-    fontSize: `${text}px`,
+    fontSize: `${fontSize}px`,
   };
   const prefix = filter.endsWith('/') ? filter.replace(/^(?!\/)/, '/registry/') : undefined;
   return (
@@ -91,9 +91,9 @@ function KeyFilter({ app }: { readonly app: AppState }) {
         <button
           id="as-table"
           type="button"
-          style={{ left: `${left - 78}px`, top: `${ruler - 11}px`, fontSize: `${text - 1}px` }}
+          style={{ left: `${left - 78}px`, top: `${rulerY - 11}px`, fontSize: `${fontSize - 1}px` }}
           onClick={() => {
-            app.select({ type: 'table', folder: prefix });
+            app.select({ type: 'table', prefix });
           }}
         >
           As a table
@@ -123,8 +123,8 @@ const fit = (): void => {
 addEventListener('resize', fit);
 effect(fit);
 effect(() => {
-  app.focus.value = lessons.now.value?.progress.lesson.focus;
-  app.chartSince.value = lessons.now.value?.beganAt ?? 0;
+  app.focus.value = lessons.current.value?.progress.lesson.focus;
+  app.chartSince.value = lessons.current.value?.beganAt ?? 0;
   app.controls.introduced.value = lessons.introduced.value;
 });
 effect(() => {
@@ -137,7 +137,7 @@ app.chartSince.subscribe(() => {
 const updateUrl = createUrlUpdater(app);
 const frame = (at: number): void => {
   app.onAnimationFrame(at);
-  lessons.revealUpTo(app.frame.value.real);
+  lessons.revealUpTo(app.frame.value.realTime);
   updateUrl(at);
   requestAnimationFrame(frame);
 };

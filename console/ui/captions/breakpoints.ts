@@ -43,7 +43,7 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
     case 'disk':
       return transactionPanel(request);
     case 'followers':
-      return diskTimingPanel(eventStore, request, frame.real);
+      return diskTimingPanel(eventStore, request, frame.realTime);
     default:
       return big(
         plain(`${request.method} ${request.path.split('?')[0] ?? ''}`),
@@ -56,7 +56,11 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
  * Describes the effect on other writes. They queue behind a write that is paused at the Raft log,
  * and overtake one that is paused earlier.
  */
-function describeQueue({ eventStore, request, frame: { real } }: RequestCaptionContext): string {
+function describeQueue({
+  eventStore,
+  request,
+  frame: { realTime },
+}: RequestCaptionContext): string {
   const breakpoint = request.holds.at(-1)?.breakpoint;
   if (breakpoint === 'admission' || breakpoint === 'transaction')
     return 'Other writes are not blocked.';
@@ -64,8 +68,8 @@ function describeQueue({ eventStore, request, frame: { real } }: RequestCaptionC
     ({ id, txn, response, endedAt }) =>
       id !== request.id &&
       txn !== undefined &&
-      txn.at <= real &&
-      (response?.at ?? endedAt ?? Infinity) > real,
+      txn.at <= realTime &&
+      (response?.at ?? endedAt ?? Infinity) > realTime,
   ).length;
   return waiting === 0
     ? 'Later writes queue behind it.'

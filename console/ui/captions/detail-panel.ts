@@ -108,14 +108,14 @@ export function transactionPanel({
 export function diskTimingPanel(
   eventStore: EventStore,
   request: RequestRecord,
-  real: number,
+  realTime: number,
 ): DetailPanel {
   const column = request.place === undefined ? undefined : eventStore.column(request.place);
   const index = column?.index;
   if (column === undefined || index === undefined) return big();
   const lines = [...eventStore.members.values()]
     .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
-    .filter(({ at }) => at <= real)
+    .filter(({ at }) => at <= realTime)
     .sort((a, b) => a.at - b.at)
     .map(({ name, at }) => plain(`${name}: on disk after ${formatDuration(at - column.at)}`));
   return big(dim(`log entry ${index}, term ${column.term}`), ...lines);

@@ -14,9 +14,9 @@ const roles = {
 export function memberCaption(
   eventStore: EventStore,
   name: string,
-  real: number,
+  realTime: number,
 ): SelectionCaption {
-  const members = membersAt(eventStore, real);
+  const members = membersAt(eventStore, realTime);
   const member = members.find((each) => each.name === name);
   if (member === undefined)
     return { headline: name, description: 'This member has not reported its status yet.' };
@@ -51,7 +51,7 @@ export function memberCaption(
       size: 'big',
       columns: [
         steps.flatMap(([what, entries]) => {
-          const last = entries.valueAt(real);
+          const last = entries.valueAt(realTime);
           return last === undefined ? [] : [plain(`entry ${last}  ${what}`)];
         }),
       ],

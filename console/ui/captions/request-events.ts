@@ -121,13 +121,13 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: () => 'The leader replicates the write.',
     description: ({ leader }) =>
       `${leader?.name ?? 'The leader'} appends an entry to its Raft log and sends it to the followers.`,
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },
   {
     scene: 'appended',
     headline: () => 'The write is added to the log.',
     description: () => 'The entry is saved to disk before it is applied.',
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },
   {
     scene: 'committed',
@@ -138,14 +138,14 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
       const failures = `${numberWord(spare)} member${spare === 1 ? '' : 's'}`;
       return `A quorum (a majority) has the entry on disk. The cluster tolerates the failure of ${failures}.`;
     },
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },
   {
     scene: 'committed',
     headline: () => 'Committed: the entry is on disk.',
     description: () =>
       'A single member is its own quorum. A cluster of three tolerates one failure.',
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },
   {
     scene: 'revision',
@@ -162,8 +162,8 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     description: () => 'A watch delivers each matching change, in revision order.',
     panel: ({ frame }) =>
       big(
-        ...frame.watchers.map(({ name, last }) =>
-          last === '' ? dim(name) : plain(`${name}: ${last}`),
+        ...frame.watchers.map(({ name, lastEvent }) =>
+          lastEvent === '' ? dim(name) : plain(`${name}: ${lastEvent}`),
         ),
       ),
   },
@@ -209,7 +209,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: () => 'No quorum: the write must wait.',
     description: ({ members }) =>
       `The entry is not committed until more than half of the ${members.length} members have it on disk.`,
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.real),
+    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },
   {
     scene: 'connection lost',

@@ -42,10 +42,11 @@ export function selectCaption(
   endpoints?: Endpoints,
 ): Caption {
   const { cue } = frame;
-  if (frame.real === 0 && frame.revision > 0 && frame.shown < 0) return historyCaption(frame);
+  if (frame.realTime === 0 && frame.revision > 0 && frame.playbackTime < 0)
+    return historyCaption(frame);
   if (cue === undefined) return introCaption(frame, endpoints);
   if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
-  const members = membersAt(eventStore, frame.real);
+  const members = membersAt(eventStore, frame.realTime);
   const context: CaptionContext = { eventStore, cue, frame, members, leader: leaderOf(members) };
   const request = eventStore.requests.get(cue.request ?? '');
   if (request === undefined) {

@@ -19,16 +19,16 @@ export function getBreakpointStates({
   frame,
 }: TimelineContext): readonly BreakpointState[] {
   if (app.hello.value?.mayControl !== true) return [];
-  const { members } = layout;
-  const hasNoLeader = members.length > 0 && !frame.members.some(({ role }) => role === 'leader');
+  const { memberYs } = layout;
+  const hasNoLeader = memberYs.length > 0 && !frame.members.some(({ role }) => role === 'leader');
   const minMembers = { admission: 0, transaction: 0, disk: 1, followers: 2 };
   return breakpoints
-    .filter((breakpoint) => members.length >= minMembers[breakpoint])
+    .filter((breakpoint) => memberYs.length >= minMembers[breakpoint])
     .map((breakpoint) => {
       const isHeld = frame.active?.breakpoint === breakpoint;
       const isArmed = app.armed.value.has(breakpoint);
       // Without a leader, no write gets past this point, even if no breakpoint is set.
-      const isClosed = breakpoint === 'disk' && hasNoLeader && frame.real > 0;
+      const isClosed = breakpoint === 'disk' && hasNoLeader && frame.realTime > 0;
       const isBlocking = isHeld || isArmed || isClosed;
       const open = isClosed ? 'no leader' : 'hold here';
       const label = isHeld ? 'release' : isArmed ? 'holds the next write' : open;

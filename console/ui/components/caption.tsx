@@ -36,13 +36,13 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
     case 'key':
       return keyCaption(eventStore, selection.key, getKeyDetails(selection.key));
     case 'table':
-      return tableCaption(selection.folder, app.revision.value, getTable(selection.folder));
+      return tableCaption(selection.prefix, app.revision.value, getTable(selection.prefix));
     case 'help':
       return helpCaption;
     case 'column':
       return columnCaption(eventStore, selection.place);
     case 'member':
-      return memberCaption(eventStore, selection.name, app.frame.value.real);
+      return memberCaption(eventStore, selection.name, app.frame.value.realTime);
     case 'request': {
       const request = eventStore.requests.get(selection.id);
       return request && requestCaption(eventStore, request);
@@ -82,11 +82,21 @@ function currentCaption(app: AppState): SelectionCaption {
 }
 
 export function CaptionArea({ app }: { readonly app: AppState }) {
-  const { pad, places, now, headline, description, isNarrow, width, bar, ruler, watchers } =
-    app.layout.value;
+  const {
+    pad,
+    markerYs,
+    nowX,
+    headlineSize,
+    descriptionSize,
+    isNarrow,
+    width,
+    barY,
+    rulerY,
+    watcherYs,
+  } = app.layout.value;
   useKeyDetails(app);
   const caption = currentCaption(app);
-  const top = isNarrow ? 18 : places.client - 18;
+  const top = isNarrow ? 18 : markerYs.client - 18;
   const isTimeline = app.view.value === 'timeline' || app.isFlowView.value;
   if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
   // Only the timeline has room for a selection above it.
@@ -97,8 +107,8 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
   const captionWidth =
-    isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : now - pad - 90;
-  const end = hasSheet ? bar : (watchers[0] ?? ruler);
+    isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : nowX - pad - 90;
+  const end = hasSheet ? barY : (watcherYs[0] ?? rulerY);
   const style = {
     left: `${pad}px`,
     top: `${top}px`,
@@ -111,11 +121,11 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
       <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
         <h1
           aria-live="polite"
-          style={{ fontSize: `${app.selection.value ? headline * 0.7 : headline}px` }}
+          style={{ fontSize: `${app.selection.value ? headlineSize * 0.7 : headlineSize}px` }}
         >
           {caption.headline}
         </h1>
-        <p style={{ fontSize: `${description}px` }}>
+        <p style={{ fontSize: `${descriptionSize}px` }}>
           <InlineCode text={detailsError.value?.message ?? caption.description} />
         </p>
         {!hasSheet && <PausedWriteControls app={app} />}
@@ -175,11 +185,11 @@ function InlineCode({ text }: { readonly text: string }) {
 }
 
 function DetailPanelView({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
-  const { code, terminal } = app.layout.value;
+  const { codeSize, terminalSize } = app.layout.value;
   return (
     <div
       class={`panel ${panel.size}`}
-      style={{ fontSize: `${panel.size === 'big' ? terminal : code}px` }}
+      style={{ fontSize: `${panel.size === 'big' ? terminalSize : codeSize}px` }}
     >
       {panel.columns.map((lines, n) => (
         <Lines key={n} lines={lines} />

@@ -13,19 +13,19 @@ const headerHeight = 48;
 const maxColumnWidth = 56;
 
 function computeGeometry(app: AppState, { actions, users, keys }: ControllerChart) {
-  const { pad, width, bar, left, text, isNarrow } = app.layout.value;
+  const { pad, width, barY, left, fontSize, isNarrow } = app.layout.value;
   const rowHeight =
-    (bar - 44 - captionHeight - 2 * headerHeight) / (chartLimits.users + chartLimits.keys);
+    (barY - 44 - captionHeight - 2 * headerHeight) / (chartLimits.users + chartLimits.keys);
   const keysTop = captionHeight + headerHeight + rowHeight * chartLimits.users + 6;
-  const first = isNarrow ? width / 3 : left + 2 * text;
-  const right = isNarrow ? width - pad : width - pad - 15 * text;
+  const first = isNarrow ? width / 3 : left + 2 * fontSize;
+  const right = isNarrow ? width - pad : width - pad - 15 * fontSize;
   const column = Math.min(maxColumnWidth, (right - first - 12) / actions.length);
   return {
     left: first,
     right,
     column,
     keysTop,
-    bottom: bar - 38,
+    bottom: barY - 38,
     x: (index: number): number => first + column * (index + 0.5),
     userY: (user: string): number =>
       captionHeight + headerHeight + rowHeight * users.findIndex(({ name }) => name === user) + 4,
@@ -40,18 +40,18 @@ interface ChartProps {
 }
 
 export function ControllerView({ app }: { readonly app: AppState }) {
-  const { width, height, pad, text } = app.layout.value;
+  const { width, height, pad, fontSize } = app.layout.value;
   const chart = app.controllerChart.value;
   const props = { app, chart, geometry: computeGeometry(app, chart) };
   const { keysTop, bottom } = props.geometry;
-  const frame = { left: pad - 12, right: width - pad + 12, fontSize: text };
+  const frame = { left: pad - 12, right: width - pad + 12, fontSize: fontSize };
   return (
     <svg
       id="diagram"
       viewBox={`0 0 ${width} ${height}`}
       role="group"
       aria-label="Writes and their causes"
-      font-size={text}
+      font-size={fontSize}
     >
       <Region
         {...frame}
@@ -73,7 +73,7 @@ export function ControllerView({ app }: { readonly app: AppState }) {
 }
 
 function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) {
-  const { pad, width, text, small } = app.layout.value;
+  const { pad, width, fontSize, smallFontSize } = app.layout.value;
   const current = app.currentAction.value?.user;
   return (
     <g>
@@ -81,11 +81,15 @@ function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) 
         <g key={name} class="user-row" transform={`translate(0 ${userY(name)})`}>
           <line class="rail" x1={left} x2={right - 12} />
           <text class={name === current ? 'strong active' : 'strong'} x={pad}>
-            {truncateToWidth(name, left - pad - 14, text, 600)}
+            {truncateToWidth(name, left - pad - 14, fontSize, 600)}
           </text>
           {watches.length > 0 && (
-            <text class="muted" x={right} font-size={small - 2}>
-              {truncateToWidth(`watches ${watches.join(', ')}`, width - right - pad + 8, small - 2)}
+            <text class="muted" x={right} font-size={smallFontSize - 2}>
+              {truncateToWidth(
+                `watches ${watches.join(', ')}`,
+                width - right - pad + 8,
+                smallFontSize - 2,
+              )}
             </text>
           )}
         </g>
@@ -95,11 +99,11 @@ function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) 
 }
 
 function KeyRows({ app, chart: { keys, actions }, geometry: { left, right, keyY } }: ChartProps) {
-  const { pad, width, text, small } = app.layout.value;
+  const { pad, width, fontSize, smallFontSize } = app.layout.value;
   return (
     <g>
       {keys.map((key) => {
-        const [prefix, name] = truncateKey(shortKey(key), left - pad - 6, text);
+        const [prefix, name] = truncateKey(shortKey(key), left - pad - 6, fontSize);
         const { state } =
           actions.findLast((each) => each.type === 'write' && each.key === key) ?? {};
         return (
@@ -115,11 +119,11 @@ function KeyRows({ app, chart: { keys, actions }, geometry: { left, right, keyY 
               <tspan class="muted">{prefix}</tspan>
               <tspan class="strong">{name}</tspan>
             </text>
-            <text class="muted" x={right} font-size={small}>
+            <text class="muted" x={right} font-size={smallFontSize}>
               {truncateToWidth(
                 state?.isDeleted ? 'deleted' : (state?.summary ?? ''),
                 width - right - pad + 8,
-                small,
+                smallFontSize,
               )}
             </text>
           </g>
@@ -156,10 +160,10 @@ function ActionLines({ app, chart, geometry, action, index }: ActionProps) {
 function ActionMarks({ app, geometry, action, index }: ActionProps) {
   const { type, user, key, revision, state } = action;
   const { userY, keyY, keysTop, column } = geometry;
-  const { dot, small } = app.layout.value;
+  const { dotRadius, smallFontSize } = app.layout.value;
   const isCurrent = action === app.currentAction.value;
   const fill = isCurrent ? 'fill-active' : 'fill-ink';
-  const hasLabel = isCurrent || column > String(revision).length * small * 0.62;
+  const hasLabel = isCurrent || column > String(revision).length * smallFontSize * 0.62;
   return (
     <g
       class="action"
@@ -185,13 +189,13 @@ function ActionMarks({ app, geometry, action, index }: ActionProps) {
       />
       {type === 'conflict' && <path class="cross" d={`M-6 ${keyY(key) - 6}l12 12m0-12-12 12`} />}
       {type === 'write' && (
-        <circle class={state?.isDeleted ? 'dot deletion' : fill} cy={keyY(key)} r={dot - 1} />
+        <circle class={state?.isDeleted ? 'dot deletion' : fill} cy={keyY(key)} r={dotRadius - 1} />
       )}
       {type === 'write' && hasLabel && (
         <text
           class={isCurrent ? 'halo strong active' : 'halo muted'}
           y={keysTop + titleOffset}
-          font-size={small - 1}
+          font-size={smallFontSize - 1}
           text-anchor="middle"
         >
           {revision}

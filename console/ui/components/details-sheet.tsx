@@ -18,8 +18,8 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
   const selection = app.selection.value;
   const isHidden = selection?.type === 'key' && getKeyDetails(selection.key)?.isHidden === true;
   const { text, isBig } = sheet;
-  const { code, terminal } = app.layout.value;
-  const size = isBig === true ? terminal : code;
+  const { codeSize, terminalSize } = app.layout.value;
+  const size = isBig === true ? terminalSize : codeSize;
   return (
     <div class="sheet" style={{ fontSize: `${size}px` }} tabIndex={0}>
       {text !== undefined && (

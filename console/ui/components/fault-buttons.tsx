@@ -8,17 +8,19 @@ import type { MemberView } from '../view-model/members.js';
 /** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
 export function FaultControls({ app, layout, frame }: TimelineContext) {
   if (app.hello.value === undefined || layout.isNarrow || app.selection.value) return null;
-  const line = app.isFlowView.value ? computeFlowLayout(layout) : undefined;
+  const flow = app.isFlowView.value ? computeFlowLayout(layout) : undefined;
   // There is no space between more than three logs. Clicking a member's name also shows the
   // buttons.
-  if (line && frame.members.length > 3) return null;
+  if (flow && frame.members.length > 3) return null;
   return (
     <>
       {frame.members.map((member, n) => {
-        const left = line ? line.logFrom + 6 : layout.right;
-        const y = line ? (line.members[n] ?? 0) + line.cell / 2 + 18 : (layout.members[n] ?? 0);
-        const place = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.text}px` };
-        return <MemberControls key={member.name} {...{ app, member, place }} />;
+        const left = flow ? flow.logFrom + 6 : layout.right;
+        const y = flow
+          ? (flow.memberYs[n] ?? 0) + flow.entrySize / 2 + 18
+          : (layout.memberYs[n] ?? 0);
+        const place = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.fontSize}px` };
+        return <MemberControls key={member.name} app={app} member={member} place={place} />;
       })}
     </>
   );

@@ -122,7 +122,7 @@ const dragThreshold = 4;
 
 export function installPointerHandlers(app: AppState): void {
   let drag: { readonly x: number; readonly position: number; isDragging: boolean } | undefined;
-  const position = (): number => positionAt(app.scheduler.schedule, app.shown.value);
+  const position = (): number => positionAt(app.scheduler.schedule, app.playbackTime.value);
   const isInTimeline = (target: EventTarget | null): target is Element =>
     target instanceof Element && target.closest('#diagram') !== null;
   addEventListener('pointerdown', ({ target, clientX }) => {
@@ -131,11 +131,11 @@ export function installPointerHandlers(app: AppState): void {
   });
   addEventListener('pointermove', ({ clientX }) => {
     if (drag === undefined) return;
-    const { column, scale } = app.layout.value;
+    const { columnWidth, scale } = app.layout.value;
     const moved = clientX - drag.x;
     if (Math.abs(moved) > dragThreshold) drag.isDragging = true;
     if (drag.isDragging)
-      app.scrollToColumn(drag.position - (moved / column / scale) * app.frame.value.density);
+      app.scrollToColumn(drag.position - (moved / columnWidth / scale) * app.frame.value.density);
   });
   addEventListener('pointerup', () => {
     if (drag?.isDragging === true) app.scrollToColumn(Math.round(position()));

@@ -31,13 +31,13 @@ const flowItems: Items = [
 ];
 
 export function Legend({ app }: { readonly app: AppState }) {
-  const { pad, bar, isNarrow } = app.layout.value;
+  const { pad, barY, isNarrow } = app.layout.value;
   if (isNarrow) return null;
   const items = { timeline: timelineItems, controllers: controllerItems, requests: [] }[
     app.view.value
   ];
   return (
-    <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${bar - 30}px` }}>
+    <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${barY - 30}px` }}>
       <ul aria-label="Legend">
         {(app.isFlowView.value ? flowItems : items).map(([symbol, meaning]) => (
           <li key={meaning}>

@@ -19,7 +19,7 @@ interface DrawerProps {
 
 export function LessonDrawer({ app, lessons }: DrawerProps) {
   const content = useRef<HTMLDivElement>(null);
-  const now = lessons.now.value;
+  const now = lessons.current.value;
   const isOpen = lessons.isOpen.value;
   useEffect(() => {
     // Start at the result of the last step, which the next instruction follows.
@@ -52,7 +52,7 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
 }
 
 function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
-  const { progress, step = 0 } = lessons.now.value ?? {};
+  const { progress, step = 0 } = lessons.current.value ?? {};
   const count = progress?.lesson.steps.length ?? 0;
   return (
     <nav>
@@ -106,7 +106,7 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
 );
 
 function LessonView({ app, lessons }: DrawerProps) {
-  const now = lessons.now.value;
+  const now = lessons.current.value;
   if (now === undefined) return null;
   const { lesson } = now.progress;
   const next = lesson.steps[now.step];
@@ -143,7 +143,7 @@ function LessonView({ app, lessons }: DrawerProps) {
 }
 
 function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
-  const lesson = lessons.now.value?.progress.lesson;
+  const lesson = lessons.current.value?.progress.lesson;
   const next = all[all.findIndex((each) => each === lesson) + 1];
   return (
     <section>

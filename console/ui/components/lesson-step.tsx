@@ -16,7 +16,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
   const { control, command, before, prediction } = step;
   if (lessons.unrevealed.value.length > 0) return <RunningStep app={app} step={step} />;
-  const choice = lessons.now.value?.choice;
+  const choice = lessons.current.value?.choice;
   const isAsking = prediction !== undefined && choice === undefined;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
   // button is offered.
@@ -89,7 +89,7 @@ const Question = ({ lessons, prediction: { question, choices } }: QuestionProps)
       <button
         key={text}
         type="button"
-        aria-pressed={n === lessons.now.value?.choice}
+        aria-pressed={n === lessons.current.value?.choice}
         onClick={() => {
           lessons.predict(n);
         }}

@@ -26,11 +26,16 @@ interface PlaybackBarProps {
 }
 
 export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
-  const { pad, bar, text, isNarrow } = app.layout.value;
+  const { pad, barY, fontSize, isNarrow } = app.layout.value;
   const isPlaying = app.isPlaying.value;
-  const style = { left: `${pad}px`, right: `${pad}px`, top: `${bar}px`, fontSize: `${text}px` };
+  const style = {
+    left: `${pad}px`,
+    right: `${pad}px`,
+    top: `${barY}px`,
+    fontSize: `${fontSize}px`,
+  };
   const { schedule } = app.scheduler;
-  const isBehind = schedule.end - app.shown.value > 3 || !isPlaying;
+  const isBehind = schedule.end - app.playbackTime.value > 3 || !isPlaying;
   return (
     <footer id="bar" class={isNarrow ? 'narrow' : ''} style={style}>
       <button
@@ -172,7 +177,7 @@ function DisplayOptions({ app, lessons }: PlaybackBarProps) {
 
 function TimeSlider({ app }: { readonly app: AppState }) {
   const { schedule, eventStore } = app.scheduler;
-  const shown = app.shown.value;
+  const playbackTime = app.playbackTime.value;
   const end = Math.max(schedule.end, schedule.start + 1);
   const older = Math.min(
     30,
@@ -180,15 +185,22 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   );
   const first = schedule.start - older;
   const toPercent = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
-  const { text, isNarrow } = app.layout.value;
+  const { fontSize, isNarrow } = app.layout.value;
   const slider = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
     setWidth(slider.current?.clientWidth ?? 0);
   }, [app.layout.value]);
-  const range = { first, end, width, widthOf: (title: string) => widthOf(title, Infinity, text) };
+  const range = {
+    first,
+    end,
+    width,
+    widthOf: (title: string) => widthOf(title, Infinity, fontSize),
+  };
   const marks = isNarrow ? [] : chapters(schedule, eventStore, range);
-  const current = marks.find(({ from, until }) => from <= shown + 0.01 && shown < until);
+  const current = marks.find(
+    ({ from, until }) => from <= playbackTime + 0.01 && playbackTime < until,
+  );
   return (
     <div id="time" ref={slider}>
       <input
@@ -198,8 +210,8 @@ function TimeSlider({ app }: { readonly app: AppState }) {
         min={first}
         max={end}
         step={0.01}
-        value={shown}
-        style={{ '--at': toPercent(shown) }}
+        value={playbackTime}
+        style={{ '--at': toPercent(playbackTime) }}
         onInput={({ currentTarget }) => {
           app.goTo(Number(currentTarget.value));
         }}

@@ -21,7 +21,7 @@ const pageBounds = signal<readonly number[]>([]);
 const selected = signal<RequestRow | undefined>(undefined);
 
 export function RequestTable({ app }: { readonly app: AppState }) {
-  const { pad, bar } = app.layout.value;
+  const { pad, barY } = app.layout.value;
   const query = new URLSearchParams({
     ...filters.value,
     showsBackground: String(app.showsBackground.value),
@@ -34,7 +34,7 @@ export function RequestTable({ app }: { readonly app: AppState }) {
     <section
       id="requests"
       aria-label="Requests"
-      style={{ left: `${pad}px`, right: `${pad}px`, height: `${bar - 58}px` }}
+      style={{ left: `${pad}px`, right: `${pad}px`, height: `${barY - 58}px` }}
     >
       <header>
         <h1>Requests</h1>

@@ -18,17 +18,18 @@ const scrollSeconds = 0.8;
  * Returns the column position at `now`, which is fractional while the timeline scrolls. Before the
  * first event, one column takes one second.
  */
-export function positionAt({ shifts, start }: Schedule, shown: number): number {
-  const last = lastIndexAtMost(shifts, shown, ({ from }) => from);
+export function positionAt({ shifts, start }: Schedule, playbackTime: number): number {
+  const last = lastIndexAtMost(shifts, playbackTime, ({ from }) => from);
   const opening = shifts[0]?.place ?? 0;
-  if (last < 0) return opening + Math.min(0, shown - start);
+  if (last < 0) return opening + Math.min(0, playbackTime - start);
   let position = 0;
   let index = last;
   for (; index > 0; index--) {
     const shift = shifts[index];
     const before = shifts[index - 1];
-    if (shift === undefined || before === undefined || shift.from < shown - scrollSeconds) break;
-    const fraction = easedProgress(shown, shift.from, shift.from + scrollSeconds);
+    if (shift === undefined || before === undefined || shift.from < playbackTime - scrollSeconds)
+      break;
+    const fraction = easedProgress(playbackTime, shift.from, shift.from + scrollSeconds);
     position += (shift.place - before.place) * fraction;
   }
   return position + (shifts[index]?.place ?? opening);
@@ -55,7 +56,10 @@ const calmColumnsPerSecond = 2.5;
  * Returns how many columns share the width of one. It exceeds 1 when columns arrive too fast to
  * follow.
  */
-export function densityAt(schedule: Schedule, shown: number): number {
-  const moved = positionAt(schedule, shown) - positionAt(schedule, shown - windowSeconds);
-  return shown < schedule.start ? 1 : Math.max(1, moved / windowSeconds / calmColumnsPerSecond);
+export function densityAt(schedule: Schedule, playbackTime: number): number {
+  const moved =
+    positionAt(schedule, playbackTime) - positionAt(schedule, playbackTime - windowSeconds);
+  return playbackTime < schedule.start
+    ? 1
+    : Math.max(1, moved / windowSeconds / calmColumnsPerSecond);
 }

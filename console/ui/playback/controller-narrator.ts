@@ -9,15 +9,15 @@ import type { PlaybackCursor } from './cursor.js';
 import type { Action } from './schedule.js';
 
 const maxActions = 10_000;
-const dwellSeconds = 2.4;
+const displaySeconds = 2.4;
 /** Most updates of an owner only count its Pods, and need less time. */
-const statusDwellSeconds = 0.9;
+const statusDisplaySeconds = 0.9;
 
 export class ControllerNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
   /** True in a lesson about controllers, where each action gets time for its caption. */
-  dwells = false;
+  narratesActions = false;
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
     this.#eventStore = eventStore;
@@ -31,18 +31,18 @@ export class ControllerNarrator {
     const { key, version } = change;
     const isByUser = author !== undefined && !isBuiltInUser(author.user);
     if (isByUser || isWorkloadKey(key) || isCustomResourceKey(key))
-      this.#cursor.touch(key, isByUser ? 'user' : 'controller');
+      this.#cursor.offerRow(key, isByUser ? 'user' : 'controller');
     // The API server's upkeep of its own objects has nothing to do with the user's.
     else if (author === undefined || author.user === 'system:apiserver') return;
     const isStatus = version > 1 && resourceInKey(key) !== 'pods';
-    this.#add({ type: 'write', key, revision }, isStatus ? statusDwellSeconds : dwellSeconds);
+    this.#add({ type: 'write', key, revision }, isStatus ? statusDisplaySeconds : displaySeconds);
   }
 
   responded({ id, code }: Extract<ConsoleEvent, { type: 'response' }>): void {
     const request = this.#eventStore.requests.get(id);
     if (code !== 409 || request === undefined || isBackgroundNoise(request)) return;
     const key = request.txn?.key ?? keyOfRequest(request);
-    this.#add({ type: 'conflict', key, revision: 0, request: id }, dwellSeconds);
+    this.#add({ type: 'conflict', key, revision: 0, request: id }, displaySeconds);
   }
 
   arrivedLate({ id, revision }: Extract<ConsoleEvent, { type: 'late' }>): void {
@@ -50,15 +50,15 @@ export class ControllerNarrator {
     const changes = revisions.get(revision)?.changes ?? [];
     const change = changes.find(({ key }) => resourceInKey(key) === requests.get(id)?.plural);
     if (change)
-      this.#add({ type: 'late event', key: change.key, revision, request: id }, dwellSeconds);
+      this.#add({ type: 'late event', key: change.key, revision, request: id }, displaySeconds);
   }
 
   #add(fields: Omit<Action, 'from' | 'at'>, seconds: number): void {
-    const { schedule, shown, now } = this.#cursor;
-    const action = { ...fields, from: shown, at: now };
+    const { schedule, playbackTime, now } = this.#cursor;
+    const action = { ...fields, from: playbackTime, at: now };
     if (schedule.actions.push(action) > maxActions) schedule.actions.splice(0, maxActions >> 1);
-    if (!this.dwells) return;
+    if (!this.narratesActions) return;
     this.#cursor.addCue({ scene: 'action', action });
-    this.#cursor.dwell(seconds);
+    this.#cursor.showFor(seconds);
   }
 }

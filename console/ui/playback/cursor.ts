@@ -1,4 +1,4 @@
-// The scheduler's current position in real time and playback time. A dwell advances playback time
+// The scheduler's current position in real time and playback time. `showFor` advances playback time
 // while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
 // backlog, so that narration can drop detail under load.
 import type { Time } from '../../events.js';
@@ -8,14 +8,14 @@ import { Schedule, type CaptionCue } from './schedule.js';
 /** An idle period takes at most this many seconds of playback. */
 const maxIdleSeconds = 1;
 /**
- * Events closer than this need no knot of their own, because time is interpolated between knots.
+ * Events closer than this need no keyframe of their own, because time is interpolated.
  */
-const knotEveryMs = 50;
+const keyframeIntervalMs = 50;
 /**
- * The minimum real time between knots, so that simultaneous events still play in sequence.
+ * The minimum real time between keyframes, so that simultaneous events still play in sequence.
  * Timestamps have a precision of 0.25 µs.
  */
-const minKnotGapMs = 0.01;
+const minKeyframeGapMs = 0.01;
 
 /** The maximum number of keys with their own row. */
 const maxRows = 6;
@@ -23,20 +23,20 @@ const maxRows = 6;
 export class PlaybackCursor {
   readonly schedule = new Schedule();
   readonly #userKeys = new Set<string>();
-  #real: Time = 0;
-  #shown = 0;
-  #dwellSeconds = 0;
+  #realTime: Time = 0;
+  #playbackTime = 0;
+  #displaySeconds = 0;
   /** The seconds of playback that remain for a viewer who has watched continuously. */
   #backlogSeconds = 0;
   #eventTime: Time = 0;
 
-  get behind(): number {
+  get backlogSeconds(): number {
     return this.#backlogSeconds;
   }
 
   /** The playback time of the event that is being scheduled. */
-  get shown(): number {
-    return this.#shownAt(this.#eventTime);
+  get playbackTime(): number {
+    return this.#playbackTimeAt(this.#eventTime);
   }
 
   get now(): Time {
@@ -44,11 +44,12 @@ export class PlaybackCursor {
   }
 
   moveTo(at: Time): void {
-    if (this.#real === 0) this.#knot(at, 0);
+    if (this.#realTime === 0) this.#addKeyframe(at, 0);
     const elapsedSeconds = Math.max(0, at - this.#eventTime) / 1000;
     this.#eventTime = Math.max(at, this.#eventTime);
     this.#backlogSeconds = Math.max(0, this.#backlogSeconds - elapsedSeconds);
-    if (this.#dwellSeconds > 0 || at - this.#real >= knotEveryMs) this.#knotHere();
+    if (this.#displaySeconds > 0 || at - this.#realTime >= keyframeIntervalMs)
+      this.#addKeyframeHere();
   }
 
   /** Corrects the backlog for a viewer who has skipped ahead or plays faster. */
@@ -57,22 +58,22 @@ export class PlaybackCursor {
   }
 
   /** Delays the next event by at least this many seconds of playback. */
-  dwell(seconds: number): void {
+  showFor(seconds: number): void {
     if (seconds <= 0) return;
-    this.#knotHere();
-    this.#dwellSeconds = seconds;
+    this.#addKeyframeHere();
+    this.#displaySeconds = seconds;
     this.#backlogSeconds += seconds;
   }
 
   addCue(cue: Omit<CaptionCue, 'from' | 'at'>): void {
-    this.schedule.cues.push({ ...cue, from: this.shown, at: this.#eventTime });
+    this.schedule.cues.push({ ...cue, from: this.playbackTime, at: this.#eventTime });
   }
 
   /**
    * Offers the key its own row from now on. Rows go to custom resources first, then to the keys that
    * users wrote, and among equals to the most recently written. A `narrated` key comes before all.
    */
-  touch(key: string, reason: 'narrated' | 'user' | 'controller'): void {
+  offerRow(key: string, reason: 'narrated' | 'user' | 'controller'): void {
     const { rows } = this.schedule;
     if (reason !== 'controller') this.#userKeys.add(key);
     const before = rows.at(-1)?.keys ?? [];
@@ -84,7 +85,7 @@ export class PlaybackCursor {
     const keys = [key, ...before.filter((other) => other !== key)];
     keys.sort((one, other) => rankOf(other) - rankOf(one));
     for (const evicted of keys.splice(maxRows)) this.#userKeys.delete(evicted);
-    if (keys.some((each, n) => each !== before[n])) rows.push({ from: this.shown, keys });
+    if (keys.some((each, n) => each !== before[n])) rows.push({ from: this.playbackTime, keys });
   }
 
   /** Scrolls the timeline until this column is at `now`. */
@@ -93,28 +94,32 @@ export class PlaybackCursor {
     const last = shifts.at(-1);
     if (last?.place === place) return;
     // Merge scrolls that follow each other closely into one movement.
-    if (last && this.shown - last.from < knotEveryMs / 1000 && shifts.length > 1) shifts.pop();
-    shifts.push({ from: this.shown, place });
+    if (last && this.playbackTime - last.from < keyframeIntervalMs / 1000 && shifts.length > 1)
+      shifts.pop();
+    shifts.push({ from: this.playbackTime, place });
   }
 
   /** Extends the schedule to `now`, even though no event has arrived. */
   extendTo(now: Time): void {
-    if (this.#real > 0) this.schedule.extend(Math.max(now, this.#eventTime), this.#shownAt(now));
+    if (this.#realTime > 0)
+      this.schedule.extend(Math.max(now, this.#eventTime), this.#playbackTimeAt(now));
   }
 
-  #shownAt(at: Time): number {
-    const elapsedSeconds = Math.max(0, at - this.#real) / 1000;
-    return this.#shown + Math.max(this.#dwellSeconds, Math.min(elapsedSeconds, maxIdleSeconds));
+  #playbackTimeAt(at: Time): number {
+    const elapsedSeconds = Math.max(0, at - this.#realTime) / 1000;
+    return (
+      this.#playbackTime + Math.max(this.#displaySeconds, Math.min(elapsedSeconds, maxIdleSeconds))
+    );
   }
 
-  #knotHere(): void {
-    this.#knot(this.#eventTime, this.#shownAt(this.#eventTime));
+  #addKeyframeHere(): void {
+    this.#addKeyframe(this.#eventTime, this.#playbackTimeAt(this.#eventTime));
   }
 
-  #knot(at: Time, shown: number): void {
-    this.#real = Math.max(at, this.#real + minKnotGapMs);
-    this.#shown = shown;
-    this.#dwellSeconds = 0;
-    this.schedule.knot(this.#real, shown);
+  #addKeyframe(at: Time, playbackTime: number): void {
+    this.#realTime = Math.max(at, this.#realTime + minKeyframeGapMs);
+    this.#playbackTime = playbackTime;
+    this.#displaySeconds = 0;
+    this.schedule.addKeyframe(this.#realTime, playbackTime);
   }
 }

@@ -1,4 +1,4 @@
-// Chooses how much of a request to narrate and how long to dwell on each step. The first write is
+// Chooses how much of a request to narrate and how long to show each step. The first write is
 // shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
 // playback falls behind. In a lesson, only the stages that it is about get captions.
 import type { Breakpoint, Time } from '../../events.js';
@@ -21,10 +21,10 @@ export type DetailLevel =
   | Exclude<LessonFocus, 'election' | 'controllers'>;
 
 /**
- * Dwell times in seconds, for the first write and for later ones. If a dwell is too short to read,
+ * Display times in seconds, for the first write and for later ones. If a time is too short to read,
  * the previous caption stays.
  */
-const dwellSeconds: Partial<Record<Scene, readonly [number, number]>> = {
+const displaySeconds: Partial<Record<Scene, readonly [number, number]>> = {
   request: [2.4, 1.6],
   auth: [1.9, 0.45],
   defaulted: [2.8, 1.8],
@@ -37,10 +37,10 @@ const dwellSeconds: Partial<Record<Scene, readonly [number, number]>> = {
   response: [2.4, 1.6],
 };
 const minReadableSeconds = 1;
-/** Returns the dwell time for each member's disk write. */
-export const diskDwellSeconds = (detailLevel?: DetailLevel): number =>
+/** Returns the display time for each member's disk write. */
+export const diskDisplaySeconds = (detailLevel?: DetailLevel): number =>
   detailLevel === 'first' || detailLevel === 'later' || detailLevel === 'raft' ? 0.35 : 0.12;
-/** The fraction of the dwell time that is used at the `brief` level. */
+/** The fraction of the display time that is used at the `brief` level. */
 const briefFactor = 0.4;
 const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
 /**
@@ -69,21 +69,21 @@ const captionedScenes: Partial<Record<DetailLevel, readonly Scene[]>> = {
   store: ['request', 'revision', 'delivered'],
   raft: ['request', 'appended', 'committed'],
 };
-const focusedDwellSeconds = 1.4;
-const skippedDwellSeconds = 0.12;
+const focusedDisplaySeconds = 1.4;
+const skippedDisplaySeconds = 0.12;
 
-/** The dwell for the admission step if no fields were changed. */
-export const emptyDwell = { seconds: 0.5, isReadable: false };
+/** The display time for the admission step if no fields were changed. */
+export const noDefaultsDisplayTime = { seconds: 0.5, isReadable: false };
 
-export function getDwell(
+export function getDisplayTime(
   scene: Scene,
   detailLevel: DetailLevel,
 ): { readonly seconds: number; readonly isReadable: boolean } {
   if (detailLevel === 'api-server' || detailLevel === 'store' || detailLevel === 'raft') {
     const isReadable = captionedScenes[detailLevel]?.includes(scene) === true;
-    return { seconds: isReadable ? focusedDwellSeconds : skippedDwellSeconds, isReadable };
+    return { seconds: isReadable ? focusedDisplaySeconds : skippedDisplaySeconds, isReadable };
   }
-  const [first, later] = dwellSeconds[scene] ?? [2, 2];
+  const [first, later] = displaySeconds[scene] ?? [2, 2];
   const seconds = detailLevel === 'first' ? first : later;
   const isReadable =
     seconds >= minReadableSeconds && (captionedScenes[detailLevel]?.includes(scene) ?? true);

@@ -84,7 +84,7 @@ export class MemberNarrator {
       this.#narrate('no heartbeat', member, 1.6);
     } else if (this.#silenceShown < maxSilenceSeconds) {
       this.#silenceShown += 0.1 * silenceStretch;
-      this.#cursor.dwell(0.1 * silenceStretch);
+      this.#cursor.showFor(0.1 * silenceStretch);
     }
   }
 
@@ -126,6 +126,6 @@ export class MemberNarrator {
 
   #narrate(scene: Scene, member: string, seconds: number): void {
     this.#cursor.addCue({ scene, member });
-    this.#cursor.dwell(seconds);
+    this.#cursor.showFor(seconds);
   }
 }

@@ -14,11 +14,11 @@ import type { Schedule } from './schedule.js';
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 export class PlaybackState {
-  readonly shown = signal(0);
+  readonly playbackTime = signal(0);
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
   readonly speed = signal<PlaybackSpeed>(
-    playbackSpeeds[0] ?? { label: 'Narrated', of: 'narration', factor: 1 },
+    playbackSpeeds[0] ?? { label: 'Narrated', relativeTo: 'narration', factor: 1 },
   );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #at = 0;
@@ -40,7 +40,9 @@ export class PlaybackState {
       return false;
     }
     this.#at = next;
-    this.shown.value = reducedMotion.matches ? Math.max(next, stepForward(schedule, next)) : next;
+    this.playbackTime.value = reducedMotion.matches
+      ? Math.max(next, stepForward(schedule, next))
+      : next;
     if (next >= schedule.end) this.isLive.value = true;
     return next >= schedule.end;
   }
@@ -63,17 +65,17 @@ export class PlaybackState {
     if (this.#shouldResume) this.play(true);
   }
 
-  goTo({ schedule, eventStore }: PlaybackSource, shown: number, isPlaying: boolean): void {
+  goTo({ schedule, eventStore }: PlaybackSource, playbackTime: number, isPlaying: boolean): void {
     const older = (schedule.shifts[0]?.place ?? 0) - eventStore.firstPlace - 1;
     const first = schedule.start - Math.max(0, older);
-    this.#seek(Math.min(schedule.end, Math.max(first, shown)));
-    this.isLive.value = isPlaying && shown >= schedule.end;
+    this.#seek(Math.min(schedule.end, Math.max(first, playbackTime)));
+    this.isLive.value = isPlaying && playbackTime >= schedule.end;
     this.play(isPlaying);
   }
 
   step(source: PlaybackSource, direction: 1 | -1): void {
     const { schedule } = source;
-    const now = this.shown.value;
+    const now = this.playbackTime.value;
     const until = direction < 0 ? stepBack(schedule, now) : stepForward(schedule, now);
     if (direction < 0 || reducedMotion.matches || until <= now) {
       this.goTo(source, until, false);
@@ -84,9 +86,9 @@ export class PlaybackState {
     this.#stopAt = until;
   }
 
-  #seek(shown: number): void {
-    this.#at = shown;
-    this.shown.value = shown;
+  #seek(playbackTime: number): void {
+    this.#at = playbackTime;
+    this.playbackTime.value = playbackTime;
   }
 }
 

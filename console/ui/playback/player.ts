@@ -6,18 +6,18 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 export interface PlaybackSpeed {
   readonly label: string;
   /** Whether `factor` scales playback time (`narration`) or real time (`real`). */
-  readonly of: 'narration' | 'real';
+  readonly relativeTo: 'narration' | 'real';
   readonly factor: number;
 }
 
 export const playbackSpeeds: readonly PlaybackSpeed[] = [
-  { label: 'Narrated', of: 'narration', factor: 1 },
-  { label: 'Faster', of: 'narration', factor: 2 },
-  { label: 'Slower', of: 'narration', factor: 0.5 },
-  { label: 'Real time', of: 'real', factor: 1 },
-  { label: 'Real ÷ 10', of: 'real', factor: 1 / 10 },
-  { label: 'Real ÷ 100', of: 'real', factor: 1 / 100 },
-  { label: 'Real ÷ 1000', of: 'real', factor: 1 / 1000 },
+  { label: 'Narrated', relativeTo: 'narration', factor: 1 },
+  { label: 'Faster', relativeTo: 'narration', factor: 2 },
+  { label: 'Slower', relativeTo: 'narration', factor: 0.5 },
+  { label: 'Real time', relativeTo: 'real', factor: 1 },
+  { label: 'Real ÷ 10', relativeTo: 'real', factor: 1 / 10 },
+  { label: 'Real ÷ 100', relativeTo: 'real', factor: 1 / 100 },
+  { label: 'Real ÷ 1000', relativeTo: 'real', factor: 1 / 1000 },
 ];
 
 /**
@@ -29,18 +29,18 @@ const catchUpSeconds = 4;
 
 export function advancePlayback(
   schedule: Schedule,
-  shown: number,
+  playbackTime: number,
   seconds: number,
   { speed, isLive }: { readonly speed: PlaybackSpeed; readonly isLive: boolean },
 ): number {
   const catchUpRate = isLive
-    ? Math.max(0, schedule.end - shown - maxLagSeconds) / catchUpSeconds
+    ? Math.max(0, schedule.end - playbackTime - maxLagSeconds) / catchUpSeconds
     : 0;
-  if (speed.of === 'narration' || shown < schedule.start) {
-    return Math.min(schedule.end, shown + seconds * (speed.factor + catchUpRate));
+  if (speed.relativeTo === 'narration' || playbackTime < schedule.start) {
+    return Math.min(schedule.end, playbackTime + seconds * (speed.factor + catchUpRate));
   }
-  const real = schedule.realAt(shown) + seconds * 1000 * speed.factor;
-  return Math.min(schedule.end, Math.max(shown, schedule.shownAt(real)));
+  const realTime = schedule.realTimeAt(playbackTime) + seconds * 1000 * speed.factor;
+  return Math.min(schedule.end, Math.max(playbackTime, schedule.playbackTimeAt(realTime)));
 }
 
 /**
@@ -49,17 +49,17 @@ export function advancePlayback(
 const beforeNext = 0.05;
 
 /** Returns the end of the current caption, or of the next one if playback is already there. */
-export function stepForward({ cues, end }: Schedule, shown: number): number {
-  const index = lastIndexAtMost(cues, shown, ({ from }) => from);
+export function stepForward({ cues, end }: Schedule, playbackTime: number): number {
+  const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
   const endOf = (cue: number): number => Math.max(0, (cues[cue + 1]?.from ?? end) - beforeNext);
   const here = endOf(index);
-  return here - shown > beforeNext ? here : endOf(Math.min(index + 1, cues.length - 1));
+  return here - playbackTime > beforeNext ? here : endOf(Math.min(index + 1, cues.length - 1));
 }
 
 /** Returns the end of the previous caption. Before the first caption, it steps back one column. */
-export function stepBack({ cues, start }: Schedule, shown: number): number {
-  const index = lastIndexAtMost(cues, shown, ({ from }) => from);
+export function stepBack({ cues, start }: Schedule, playbackTime: number): number {
+  const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
   const from = cues[index]?.from;
-  if (from === undefined) return shown <= start ? Math.ceil(shown - 1.001) : start;
+  if (from === undefined) return playbackTime <= start ? Math.ceil(playbackTime - 1.001) : start;
   return from - beforeNext;
 }

@@ -1,4 +1,4 @@
-// Narrates one request at a time, stage by stage, and dwells on each stage long enough to read its
+// Narrates one request at a time, stage by stage, and shows each stage long enough to read its
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
 import { requestStages, type ConsoleEvent } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
@@ -7,12 +7,12 @@ import { keyOfRequest } from '../captions/http.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
 import {
-  emptyDwell,
+  noDefaultsDisplayTime,
   isPausedAt,
   chooseDetailLevel,
-  getDwell,
+  getDisplayTime,
   sameCommandMs,
-  diskDwellSeconds,
+  diskDisplaySeconds,
   type NarratedRequest,
   type DetailLevel,
 } from './detail-level.js';
@@ -70,7 +70,7 @@ export class RequestNarrator {
     if (request === undefined || this.#current !== undefined) return;
     const detailLevel = chooseDetailLevel(request, {
       eventStore: this.#eventStore,
-      behind: this.#cursor.behind,
+      behind: this.#cursor.backlogSeconds,
       rows: this.#cursor.schedule.rows.at(-1)?.keys ?? [],
       isBusy,
       isFirst: !this.#hasNarratedWrite,
@@ -88,16 +88,16 @@ export class RequestNarrator {
   #showListedKeys(request: RequestRecord): void {
     const prefix = keyOfRequest(request);
     for (const { key, exists } of this.#eventStore.registry.keys.values())
-      if (exists && key.startsWith(prefix)) this.#cursor.touch(key, 'narrated');
+      if (exists && key.startsWith(prefix)) this.#cursor.offerRow(key, 'narrated');
   }
 
   #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
-    const { shown } = this.#cursor;
-    const path: RequestTrack['path'] = [{ from: shown, place: 'client' }];
+    const { playbackTime } = this.#cursor;
+    const path: RequestTrack['path'] = [{ from: playbackTime, place: 'client' }];
     const showsFlow = flowLevels.includes(detailLevel) && this.#focus !== 'election';
     const track: RequestTrack = {
       request: request.id,
-      from: shown,
+      from: playbackTime,
       until: Infinity,
       path,
       showsFlow,
@@ -118,7 +118,8 @@ export class RequestNarrator {
     const request = this.#eventStore.requests.get(event.id);
     if (request === undefined) return false;
     // A key that a user writes gets its own row, even if the request is not narrated.
-    if (event.type === 'txn' && isInteractive(request)) this.#cursor.touch(event.key, 'narrated');
+    if (event.type === 'txn' && isInteractive(request))
+      this.#cursor.offerRow(event.key, 'narrated');
     if (event.type === 'held') {
       this.#switchToPausedWrite(request);
       return true;
@@ -137,7 +138,7 @@ export class RequestNarrator {
       case 'user':
         this.#moveTo('auth');
         if (detailLevel !== 'read') this.#narrate('auth');
-        else this.#cursor.dwell(0.7);
+        else this.#cursor.showFor(0.7);
         return;
       case 'passed': {
         const next = nextLocation[event.stage];
@@ -161,7 +162,7 @@ export class RequestNarrator {
         if (event.breakpoint === 'followers') return;
         this.#moveTo(`before:${event.breakpoint}`);
         this.#cursor.addCue({ scene: 'held', request: event.id });
-        this.#cursor.dwell(1.5);
+        this.#cursor.showFor(1.5);
         return;
       case 'released':
         if (event.breakpoint === 'admission') {
@@ -171,7 +172,7 @@ export class RequestNarrator {
           this.#moveTo('transaction');
           this.#narrate('compare');
           this.#moveTo('key');
-          this.#cursor.dwell(0.7);
+          this.#cursor.showFor(0.7);
         }
         return;
       case 'response':
@@ -186,11 +187,11 @@ export class RequestNarrator {
   }
 
   #onTransaction(key: string): void {
-    this.#cursor.touch(key, 'narrated');
+    this.#cursor.offerRow(key, 'narrated');
     // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
     this.#moveTo('key');
-    this.#cursor.dwell(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
+    this.#cursor.showFor(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
     const members = membersAt(this.#eventStore, this.#cursor.now);
     const writtenAt = this.#eventStore.column(this.place ?? Infinity)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
@@ -201,7 +202,7 @@ export class RequestNarrator {
     this.#cursor.moveTo(this.#cursor.now);
     if (scene === 'no leader') this.#moveTo('before:disk');
     this.#cursor.addCue({ scene, request: this.#current?.track.request ?? '' });
-    this.#cursor.dwell(2.4);
+    this.#cursor.showFor(2.4);
   }
 
   /** Called when the request's entry first appears in a log. */
@@ -214,7 +215,7 @@ export class RequestNarrator {
       this.#current?.request.holds.some(({ breakpoint }) => breakpoint === 'followers') === true
     ) {
       this.#cursor.addCue({ scene: 'held', request: this.#current.track.request });
-      this.#cursor.dwell(1.5);
+      this.#cursor.showFor(1.5);
       return;
     }
     const members = membersAt(this.#eventStore, this.#cursor.now);
@@ -223,7 +224,7 @@ export class RequestNarrator {
 
   saved(by: string): void {
     if (this.#isDone(by)) return;
-    this.#cursor.dwell(diskDwellSeconds(this.#current?.detailLevel));
+    this.#cursor.showFor(diskDisplaySeconds(this.#current?.detailLevel));
   }
 
   committed(): void {
@@ -252,20 +253,20 @@ export class RequestNarrator {
     const { track, detailLevel } = this.#current;
     if (code < 400) {
       this.#moveTo('client');
-      if (detailLevel === 'read') this.#cursor.dwell(1.8);
+      if (detailLevel === 'read') this.#cursor.showFor(1.8);
       else this.#narrate('response');
     } else {
-      const { shown } = this.#cursor;
+      const { playbackTime } = this.#cursor;
       const isRead = detailLevel === 'read';
       // A conflict is shown at the key. Any other rejection is shown at the current stage.
       if (code === 409) {
         this.#moveTo('transaction');
         this.#moveTo('key');
       }
-      track.rejectedFrom = shown + (isRead ? 0 : 0.8);
-      track.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
+      track.rejectedFrom = playbackTime + (isRead ? 0 : 0.8);
+      track.path.push({ from: playbackTime + (isRead ? 1 : 3), place: 'client' });
       this.#cursor.addCue({ scene: 'rejected', request: track.request });
-      this.#cursor.dwell(isRead ? 3 : 4);
+      this.#cursor.showFor(isRead ? 3 : 4);
     }
     this.#closesAt = at + afterResponseMs;
   }
@@ -279,28 +280,30 @@ export class RequestNarrator {
   #stop(scene: Scene): void {
     if (this.#current === undefined) return;
     this.#cursor.addCue({ scene, request: this.#current.track.request });
-    this.#current.track.rejectedFrom = this.#cursor.shown;
-    this.#cursor.dwell(2.4);
+    this.#current.track.rejectedFrom = this.#cursor.playbackTime;
+    this.#cursor.showFor(2.4);
     this.#closesAt = this.#cursor.now;
   }
 
   #close(): void {
-    if (this.#current) this.#current.track.until = this.#cursor.shown;
+    if (this.#current) this.#current.track.until = this.#cursor.playbackTime;
     this.#current = undefined;
     this.#closesAt = Infinity;
   }
 
   #moveTo(place: MarkerLocation): void {
     const path = this.#current?.track.path;
-    if (path && path.at(-1)?.place !== place) path.push({ from: this.#cursor.shown, place });
+    if (path && path.at(-1)?.place !== place) path.push({ from: this.#cursor.playbackTime, place });
   }
 
   #narrate(scene: Scene): void {
     if (this.#current === undefined) return;
     const { detailLevel, track, request } = this.#current;
     const hasDefaults = scene !== 'defaulted' || (request.defaulted?.length ?? 0) > 0;
-    const { seconds, isReadable } = hasDefaults ? getDwell(scene, detailLevel) : emptyDwell;
+    const { seconds, isReadable } = hasDefaults
+      ? getDisplayTime(scene, detailLevel)
+      : noDefaultsDisplayTime;
     if (isReadable) this.#cursor.addCue({ scene, request: track.request });
-    this.#cursor.dwell(seconds);
+    this.#cursor.showFor(seconds);
   }
 }

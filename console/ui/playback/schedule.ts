@@ -1,5 +1,5 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
-// milliseconds) and playback time (seconds since the first event, called `shown`).
+// milliseconds) and playback time (seconds since the first event).
 import type { ConsoleEvent, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
@@ -111,8 +111,8 @@ const fromOf = ({ from }: { readonly from: number }): number => from;
 /** Returns the last item that has started at this playback time. */
 export const currentOf = <T extends { readonly from: number }>(
   items: readonly T[],
-  shown: number,
-): T | undefined => items[lastIndexAtMost(items, shown, fromOf)];
+  playbackTime: number,
+): T | undefined => items[lastIndexAtMost(items, playbackTime, fromOf)];
 
 export class Schedule {
   readonly cues: CaptionCue[] = [];
@@ -121,57 +121,70 @@ export class Schedule {
   readonly actions: Action[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
-  readonly #knots: { readonly real: Time; readonly shown: number }[] = [];
+  readonly #keyframes: { readonly realTime: Time; readonly playbackTime: number }[] = [];
   /** The open end of the schedule: the current real time and the furthest playback time. */
-  #end = { real: 0, shown: 0 };
+  #end = { realTime: 0, playbackTime: 0 };
 
   get end(): number {
-    return this.#end.shown;
+    return this.#end.playbackTime;
   }
 
   get start(): number {
-    return this.#knots[0]?.shown ?? 0;
+    return this.#keyframes[0]?.playbackTime ?? 0;
   }
 
   /**
    * Adds a point to the mapping between real time and playback time. Neither value may decrease.
    */
-  knot(real: Time, shown: number): void {
-    this.#knots.push({ real, shown });
-    this.extend(real, shown);
+  addKeyframe(realTime: Time, playbackTime: number): void {
+    this.#keyframes.push({ realTime, playbackTime });
+    this.extend(realTime, playbackTime);
   }
 
-  extend(real: Time, shown: number): void {
-    this.#end = { real: Math.max(real, this.#end.real), shown: Math.max(shown, this.#end.shown) };
+  extend(realTime: Time, playbackTime: number): void {
+    this.#end = {
+      realTime: Math.max(realTime, this.#end.realTime),
+      playbackTime: Math.max(playbackTime, this.#end.playbackTime),
+    };
   }
 
-  realAt(shown: number): Time {
-    const index = lastIndexAtMost(this.#knots, shown, (knot) => knot.shown);
+  realTimeAt(playbackTime: number): Time {
+    const index = lastIndexAtMost(
+      this.#keyframes,
+      playbackTime,
+      (keyframe) => keyframe.playbackTime,
+    );
     return interpolate(
-      this.#knots[index],
-      this.#knots[index + 1] ?? this.#end,
-      shown,
-      'shown',
-      'real',
+      this.#keyframes[index],
+      this.#keyframes[index + 1] ?? this.#end,
+      playbackTime,
+      'playbackTime',
+      'realTime',
     );
   }
 
-  shownAt(real: Time): number {
-    const index = lastIndexAtMost(this.#knots, real, (knot) => knot.real);
+  playbackTimeAt(realTime: Time): number {
+    const index = lastIndexAtMost(this.#keyframes, realTime, (keyframe) => keyframe.realTime);
     return interpolate(
-      this.#knots[index],
-      this.#knots[index + 1] ?? this.#end,
-      real,
-      'real',
-      'shown',
+      this.#keyframes[index],
+      this.#keyframes[index + 1] ?? this.#end,
+      realTime,
+      'realTime',
+      'playbackTime',
     );
   }
 }
 
-type Axis = 'real' | 'shown';
-type Knot = Readonly<Record<Axis, number>>;
+type Axis = 'realTime' | 'playbackTime';
+type Keyframe = Readonly<Record<Axis, number>>;
 
-function interpolate(before: Knot | undefined, after: Knot, value: number, from: Axis, to: Axis) {
+function interpolate(
+  before: Keyframe | undefined,
+  after: Keyframe,
+  value: number,
+  from: Axis,
+  to: Axis,
+) {
   if (before === undefined || value >= after[from]) return after[to];
   const fraction = (value - before[from]) / (after[from] - before[from] || 1);
   return before[to] + fraction * (after[to] - before[to]);

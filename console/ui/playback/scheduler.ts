@@ -18,7 +18,7 @@ import { MemberNarrator } from './member-narrator.js';
 export const lookAheadMs = 120;
 /** How long playback stays in busy mode after a `rate` event. */
 const busyMs = 2500;
-const quietDwellSeconds = 0.7;
+const quietDisplaySeconds = 0.7;
 const announcementSeconds = 3;
 
 export class PlaybackScheduler {
@@ -49,12 +49,12 @@ export class PlaybackScheduler {
     this.#requestNarrator.setFocus(focus);
     this.#memberNarrator.narratesElections =
       focus === undefined || focus === 'raft' || focus === 'election';
-    this.#controllerNarrator.dwells = focus === 'controllers';
+    this.#controllerNarrator.narratesActions = focus === 'controllers';
   }
 
   /** Tells the scheduler where live playback is, so that it drops detail only if that is behind. */
-  setLivePosition(shown: number): void {
-    this.#cursor.limitBacklog(Math.max(0, this.schedule.end - shown));
+  setLivePosition(playbackTime: number): void {
+    this.#cursor.limitBacklog(Math.max(0, this.schedule.end - playbackTime));
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
@@ -153,7 +153,7 @@ export class PlaybackScheduler {
 
   #announce(cue: Omit<CaptionCue, 'from' | 'at'>): void {
     this.#cursor.addCue(cue);
-    this.#cursor.dwell(announcementSeconds);
+    this.#cursor.showFor(announcementSeconds);
   }
 
   get #isBusy(): boolean {
@@ -198,13 +198,17 @@ export class PlaybackScheduler {
     this.#next = place + 1;
     if (this.#requestNarrator.place !== undefined) return;
     this.#cursor.shiftTo(this.#next);
-    if (this.#cursor.behind < 1 && !this.#isBusy && !this.#controllerNarrator.dwells)
-      this.#cursor.dwell(quietDwellSeconds);
+    if (
+      this.#cursor.backlogSeconds < 1 &&
+      !this.#isBusy &&
+      !this.#controllerNarrator.narratesActions
+    )
+      this.#cursor.showFor(quietDisplaySeconds);
   }
 
   #advanceTimeline(): void {
     if (this.#next === undefined) return;
     this.#cursor.shiftTo(this.#next);
-    this.#cursor.dwell(0.9);
+    this.#cursor.showFor(0.9);
   }
 }

@@ -32,7 +32,7 @@ export class AppState {
   readonly errorMessage = this.controls.errorMessage;
   readonly armed = this.controls.armed;
   readonly #playback = new PlaybackState();
-  readonly shown = this.#playback.shown;
+  readonly playbackTime = this.#playback.playbackTime;
   readonly isPlaying = this.#playback.isPlaying;
   readonly isLive = this.#playback.isLive;
   readonly speed = this.#playback.speed;
@@ -79,29 +79,29 @@ export class AppState {
   readonly layout = computed(() =>
     layoutFor({
       ...this.window.value,
-      members: this.#memberCount.value,
+      memberCount: this.#memberCount.value,
       isProjector: this.isProjector.value,
-      isOpen: this.filter.value !== undefined,
+      isKeyBrowserOpen: this.filter.value !== undefined,
     }),
   );
 
   readonly frame = computed((): Frame => {
-    const { column, now, left, keyRows, watchers } = this.layout.value;
+    const { columnWidth, nowX, left, keyRows, watcherYs } = this.layout.value;
     // Read the signal only to subscribe to it.
     this.#version.valueOf();
-    const shown = this.shown.value;
-    return computeFrame(this.scheduler, shown, {
-      columns: (now - left) / column,
+    const playbackTime = this.playbackTime.value;
+    return computeFrame(this.scheduler, playbackTime, {
+      columns: (nowX - left) / columnWidth,
       rows: keyRows - 1,
-      watchers: watchers.length,
-      ...(this.filter.value !== undefined && { listed: this.#listed(shown, keyRows) }),
+      watchers: watcherYs.length,
+      ...(this.filter.value !== undefined && { listed: this.#listed(playbackTime, keyRows) }),
     });
   });
 
   readonly revision = computed(() => this.frame.value.revision);
 
   readonly controllerChart = computed(() =>
-    computeControllerChart(this.scheduler, this.frame.value.shown, this.chartSince.value),
+    computeControllerChart(this.scheduler, this.frame.value.playbackTime, this.chartSince.value),
   );
 
   /** The action that the controller view explains. */
@@ -109,9 +109,9 @@ export class AppState {
     this.controllerChart.value.actions.at(this.pointedAction.value ?? -1),
   );
 
-  #listed(shown: number, rows: number): readonly KeyListItem[] {
+  #listed(playbackTime: number, rows: number): readonly KeyListItem[] {
     const { eventStore, schedule } = this.scheduler;
-    const place = Math.round(positionAt(schedule, shown)) - 1;
+    const place = Math.round(positionAt(schedule, playbackTime)) - 1;
     return this.registry.lines(eventStore, eventStore.revisionUpTo(place), rows);
   }
 
@@ -220,7 +220,8 @@ export class AppState {
     this.#lastFrameAt = at;
     if (this.#isReplaying) return;
 
-    if (this.isLive.value && this.isPlaying.value) this.scheduler.setLivePosition(this.shown.value);
+    if (this.isLive.value && this.isPlaying.value)
+      this.scheduler.setLivePosition(this.playbackTime.value);
     if (this.#isDirty) this.#scheduleEvents();
     else if (this.#clockOffsetMs > -Infinity)
       this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
@@ -241,10 +242,12 @@ export class AppState {
 
   /** Opens the request flow view for a single or paused write, until its narration ends. */
   #followWrite(): void {
-    const { active, shown } = this.frame.value;
+    const { active, playbackTime } = this.frame.value;
     // At real-time speeds, only a paused write lasts long enough to be seen.
-    const isSlow = this.speed.value.of === 'narration' || (active?.request.holds.length ?? 0) > 0;
-    const isFollowed = active?.track.showsFlow === true && shown < active.track.until && isSlow;
+    const isSlow =
+      this.speed.value.relativeTo === 'narration' || (active?.request.holds.length ?? 0) > 0;
+    const isFollowed =
+      active?.track.showsFlow === true && playbackTime < active.track.until && isSlow;
     const id = isFollowed ? active.request.id : undefined;
     if (id === this.#flowRequestId) return;
     this.#flowRequestId = id;
@@ -274,8 +277,8 @@ export class AppState {
     this.isFlowView.value = true;
   }
 
-  goTo(shown: number, isPlaying = false): void {
-    this.#playback.goTo(this.scheduler, shown, isPlaying);
+  goTo(playbackTime: number, isPlaying = false): void {
+    this.#playback.goTo(this.scheduler, playbackTime, isPlaying);
     if (isPlaying) this.selection.value = undefined;
   }
 

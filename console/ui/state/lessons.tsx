@@ -41,7 +41,7 @@ const minPageWidth = 760;
 export class LessonsState {
   readonly isOpen = signal(false);
   /** The open lesson at the position that is shown, or undefined while the list is shown. */
-  readonly now = signal<(OpenLesson & { readonly progress: LessonProgress }) | undefined>(
+  readonly current = signal<(OpenLesson & { readonly progress: LessonProgress }) | undefined>(
     undefined,
   );
   readonly unrevealed = signal<readonly UnrevealedStep[]>([]);
@@ -60,7 +60,7 @@ export class LessonsState {
     this.done.value = new Set(done);
     this.#cluster = cluster;
     const lesson = lessons.find(({ title }) => title === now?.title);
-    if (lesson && now) this.now.value = { ...now, progress: new LessonProgress(lesson, now) };
+    if (lesson && now) this.current.value = { ...now, progress: new LessonProgress(lesson, now) };
   }
 
   /** Returns the width that the drawer takes from a window of the given width. */
@@ -79,16 +79,16 @@ export class LessonsState {
     this.#latest = Math.max(this.#latest, now);
     this.#detector = new ActionDetector();
     this.#latency = new WriteLatencyTracker();
-    const [before, open] = [this.#cluster, this.now.value];
+    const [before, open] = [this.#cluster, this.current.value];
     this.#cluster = { kubeconfig, startedAt };
     if (open === undefined || before?.startedAt === startedAt) return;
-    const { lesson, place } = open.progress;
+    const { lesson, position: saved } = open.progress;
     // A restarted console replays the store's history, which must not complete any step. A new
     // cluster lacks the objects of the earlier steps.
     const isSameCluster = before?.kubeconfig === kubeconfig;
-    const position = { ...(isSameCluster ? place : { step: 0, skipped: [] }), since: now };
+    const position = { ...(isSameCluster ? saved : { step: 0, skipped: [] }), since: now };
     const choice = isSameCluster ? open.choice : undefined;
-    this.now.value = {
+    this.current.value = {
       ...position,
       beganAt: now,
       choice,
@@ -97,14 +97,17 @@ export class LessonsState {
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
-    const progress = this.now.value?.progress;
+    const progress = this.current.value?.progress;
     for (const event of events) {
       this.#latest = Math.max(this.#latest, event.at);
       this.#latency.handleEvent(event);
       for (const action of this.#detector.handleEvent(event)) {
         if (progress?.handleAction(action) !== true) continue;
         const revealAt = action.at + (action.type === 'held' ? heldRevealDelayMs : 0);
-        this.unrevealed.value = [...this.unrevealed.value, { position: progress.place, revealAt }];
+        this.unrevealed.value = [
+          ...this.unrevealed.value,
+          { position: progress.position, revealAt },
+        ];
         this.#save();
       }
     }
@@ -134,7 +137,7 @@ export class LessonsState {
     this.#latency = new WriteLatencyTracker();
     this.measured.value = [];
     this.unrevealed.value = [];
-    this.now.value = progress && { ...progress.place, beganAt: this.#latest, progress };
+    this.current.value = progress && { ...progress.position, beganAt: this.#latest, progress };
     this.#update({});
   }
 
@@ -143,24 +146,24 @@ export class LessonsState {
   }
 
   skip(): void {
-    const progress = this.now.value?.progress;
+    const progress = this.current.value?.progress;
     progress?.skip(this.#latest);
-    this.#update(progress?.place ?? {});
+    this.#update(progress?.position ?? {});
   }
 
   #update(changes: Partial<OpenLesson>): void {
-    const now = this.now.value && { ...this.now.value, ...changes };
-    this.now.value = now;
+    const now = this.current.value && { ...this.current.value, ...changes };
+    this.current.value = now;
     const control = now?.progress.lesson.steps[now.step]?.control;
     if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
     this.#save();
   }
 
   #save(): void {
-    const { progress, beganAt = 0, choice } = this.now.value ?? {};
-    if (progress?.isOver === true && progress.place.skipped.length === 0)
+    const { progress, beganAt = 0, choice } = this.current.value ?? {};
+    if (progress?.isOver === true && progress.position.skipped.length === 0)
       this.done.value = new Set([...this.done.value, progress.lesson.title]);
-    const { step = 0, skipped = [], since = 0 } = progress?.place ?? {};
+    const { step = 0, skipped = [], since = 0 } = progress?.position ?? {};
     save({
       done: [...this.done.value],
       introduced: [...this.introduced.value],

@@ -8,13 +8,13 @@ const appliedAtOf = (eventStore: EventStore, revision: number): number | undefin
   eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity)?.appliedAt;
 
 /** Returns a query such as `revision=118&t=3.402`, or an empty string if no revision is known. */
-export function buildPermalink(eventStore: EventStore, { revision, real }: Frame): string {
+export function buildPermalink(eventStore: EventStore, { revision, realTime }: Frame): string {
   if (revision === 0) return '';
   const appliedAt = appliedAtOf(eventStore, revision);
-  if (appliedAt === undefined || real === 0) return `revision=${revision}`;
+  if (appliedAt === undefined || realTime === 0) return `revision=${revision}`;
   // The revision predates the first event, so only an absolute time is available.
-  if (appliedAt === 0) return `at=${real.toFixed(3)}`;
-  return `revision=${revision}&t=${(real - appliedAt).toFixed(3)}`;
+  if (appliedAt === 0) return `at=${realTime.toFixed(3)}`;
+  return `revision=${revision}&t=${(realTime - appliedAt).toFixed(3)}`;
 }
 
 /** Returns the playback time for a link, or undefined if its revision is unknown. */
@@ -24,11 +24,11 @@ export function resolvePermalink(
 ): number | undefined {
   const query = new URLSearchParams(link);
   const at = Number(query.get('at'));
-  if (at > 0) return schedule.shownAt(at);
+  if (at > 0) return schedule.playbackTimeAt(at);
   const revision = Number(query.get('revision'));
   const place = eventStore.placeOfRevision(revision);
   if (place === undefined) return undefined;
   const appliedAt = appliedAtOf(eventStore, revision);
   if (!appliedAt) return playbackTimeOfColumn(schedule, place + 1);
-  return schedule.shownAt(appliedAt + Number(query.get('t') ?? 0));
+  return schedule.playbackTimeAt(appliedAt + Number(query.get('t') ?? 0));
 }

@@ -4,7 +4,7 @@ export type SelectedItem =
   | { readonly type: 'key'; readonly key: string }
   | { readonly type: 'help' }
   /** The objects under a key prefix. */
-  | { readonly type: 'table'; readonly folder: string }
+  | { readonly type: 'table'; readonly prefix: string }
   | { readonly type: 'member'; readonly name: string }
   | { readonly type: 'column'; readonly place: number }
   | { readonly type: 'request'; readonly id: string };

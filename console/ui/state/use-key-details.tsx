@@ -7,8 +7,8 @@ import type { KeyResponse, TableResponse } from './api-types.js';
 
 interface FetchedDetails {
   /** The key or key prefix. */
-  readonly of: string;
-  readonly is: KeyResponse | TableResponse;
+  readonly subject: string;
+  readonly body: KeyResponse | TableResponse;
 }
 
 interface FetchError {
@@ -22,7 +22,7 @@ export const detailsError = signal<FetchError | undefined>(undefined);
 let latestUrl = '';
 
 async function fetchDetails(
-  of: string,
+  subject: string,
   path: string,
   query: Record<string, string>,
 ): Promise<void> {
@@ -30,13 +30,14 @@ async function fetchDetails(
   latestUrl = url;
   const response = await fetch(url).catch(() => undefined);
   // Safe because the server is ours.
-  const body = (await response?.json()) as (FetchedDetails['is'] & Partial<FetchError>) | undefined;
+  const body = (await response?.json()) as
+    (FetchedDetails['body'] & Partial<FetchError>) | undefined;
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.
   if (latestUrl !== url) return;
   const isRead = response?.ok === true && body !== undefined;
   const { message = 'The server is not responding.', oldest } = body ?? {};
   detailsError.value = isRead ? undefined : { message, ...(oldest !== undefined && { oldest }) };
-  details.value = isRead ? { of, is: body } : undefined;
+  details.value = isRead ? { subject, body } : undefined;
 }
 
 function fetchSelection(
@@ -47,9 +48,9 @@ function fetchSelection(
 ): void {
   const params = { revision: String(revision), ...(reveal && { reveal: '1' }) };
   if (selection.type === 'table')
-    void fetchDetails(selection.folder, 'table', {
+    void fetchDetails(selection.prefix, 'table', {
       ...params,
-      folder: selection.folder,
+      folder: selection.prefix,
       at: at.toFixed(0),
     });
   else if (selection.type === 'change')
@@ -66,22 +67,22 @@ export function useKeyDetails(app: AppState): void {
     const selection = app.selection.value;
     const revision = app.revision.value;
     detailsError.value = undefined;
-    if (selection) fetchSelection(selection, revision, app.frame.peek().real, false);
+    if (selection) fetchSelection(selection, revision, app.frame.peek().realTime, false);
   });
 }
 
 export function getKeyDetails(key: string): KeyResponse | undefined {
   const current = details.value;
-  return current?.of === key && 'key' in current.is ? current.is : undefined;
+  return current?.subject === key && 'key' in current.body ? current.body : undefined;
 }
 
-export function getTable(folder: string): TableResponse | undefined {
+export function getTable(prefix: string): TableResponse | undefined {
   const current = details.value;
-  return current?.of === folder && 'rows' in current.is ? current.is : undefined;
+  return current?.subject === prefix && 'rows' in current.body ? current.body : undefined;
 }
 
 /** Fetches a Secret's value, which the server returns only on explicit request. */
 export function reveal(app: AppState, key: string): void {
-  const { real } = app.frame.peek();
-  fetchSelection({ type: 'key', key }, app.revision.peek(), real, true);
+  const { realTime } = app.frame.peek();
+  fetchSelection({ type: 'key', key }, app.revision.peek(), realTime, true);
 }

@@ -39,10 +39,10 @@ export function describeAction(eventStore: EventStore, action: Action): ActionVi
 /** Returns as many of the actions between `since` and the playback time as fit. */
 export function computeControllerChart(
   { eventStore, schedule }: PlaybackData,
-  shown: number,
+  playbackTime: number,
   since: Time,
 ): ControllerChart {
-  const end = lastIndexAtMost(schedule.actions, shown, ({ from }) => from) + 1;
+  const end = lastIndexAtMost(schedule.actions, playbackTime, ({ from }) => from) + 1;
   const actions = schedule.actions
     .slice(Math.max(0, end - chartLimits.actions), end)
     .filter(({ at }) => at > since)

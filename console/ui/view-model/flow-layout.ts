@@ -15,19 +15,19 @@ export interface FlowLayout {
   /** The horizontal extent of the logs. */
   readonly logFrom: number;
   readonly logTo: number;
-  readonly next: number;
-  readonly apart: number;
-  readonly cell: number;
-  readonly members: readonly number[];
-  readonly quorum: number;
-  readonly revision: number;
+  readonly nextEntryX: number;
+  readonly entrySpacing: number;
+  readonly entrySize: number;
+  readonly memberYs: readonly number[];
+  readonly quorumX: number;
+  readonly revisionX: number;
   readonly watchersX: number;
-  readonly watchers: readonly number[];
+  readonly watcherYs: readonly number[];
   readonly commandY: number;
   readonly panel: { readonly top: number; readonly width: number; readonly height: number };
   readonly table: { readonly x: number; readonly y: number; readonly rows: number };
-  readonly text: number;
-  readonly small: number;
+  readonly fontSize: number;
+  readonly smallFontSize: number;
 }
 
 /** On a phone, the view keeps this width and pans with the request. */
@@ -45,39 +45,48 @@ const stopFractions: Readonly<Record<FlowStop, number>> = {
 };
 
 export function computeFlowLayout(layout: Layout): FlowLayout {
-  const { height, pad, isNarrow, members, bar, text, small } = layout;
+  const { height, pad, isNarrow, memberYs, barY, fontSize, smallFontSize } = layout;
   const width = isNarrow ? widthOnPhone : layout.width;
   const inner = width - 2 * pad;
-  const count = members.length;
-  const apart =
+  const count = memberYs.length;
+  const memberSpacing =
     count > 3 ? 60 : isNarrow ? 92 : Math.round(lerp(88, 112, clamp((height - 720) / 180)));
   const top = isNarrow ? 250 : Math.round(lerp(226, 266, clamp((height - 720) / 180)));
-  const y = top + (apart * Math.max(2, count - 1)) / 2;
+  const y = top + (memberSpacing * Math.max(2, count - 1)) / 2;
   const logFrom = pad + inner * (count === 0 ? 0.66 : 0.465);
   const logTo = pad + inner * 0.705;
-  const cell = count > 3 ? 26 : 34;
+  const entrySize = count > 3 ? 26 : 34;
   const stops = Object.fromEntries(
     Object.entries(stopFractions).map(([stop, share]) => [stop, pad + (logFrom - pad) * share]),
   ) as Record<FlowStop, number>; // Safe because the keys are unchanged.
-  const last = y + (apart * (count - 1)) / 2;
-  const tableY = Math.max(last, y + apart) + 86;
+  const lastMemberY = y + (memberSpacing * (count - 1)) / 2;
+  const tableY = Math.max(lastMemberY, y + memberSpacing) + 86;
   // On a phone, the detail panel goes below the logs.
-  const below = isNarrow ? last + 62 : y + 66;
-  const revision = pad + inner * 0.842;
+  const below = isNarrow ? lastMemberY + 62 : y + 66;
+  const revisionX = pad + inner * 0.842;
   return {
-    ...{ width, pad, y, stops, logFrom, logTo, cell, text, small, revision },
-    next: logTo - cell / 2 - 12,
-    apart: cell + 8,
-    members: Array.from({ length: count }, (_, n) => y + (n - (count - 1) / 2) * apart),
-    quorum: pad + inner * 0.752,
+    width,
+    pad,
+    y,
+    stops,
+    logFrom,
+    logTo,
+    entrySize,
+    fontSize,
+    smallFontSize,
+    revisionX,
+    nextEntryX: logTo - entrySize / 2 - 12,
+    entrySpacing: entrySize + 8,
+    memberYs: Array.from({ length: count }, (_, n) => y + (n - (count - 1) / 2) * memberSpacing),
+    quorumX: pad + inner * 0.752,
     watchersX: pad + inner * 0.9,
-    watchers: [y - apart * 0.62, y + apart * 0.62],
+    watcherYs: [y - memberSpacing * 0.62, y + memberSpacing * 0.62],
     commandY: isNarrow ? 216 : y - 112,
     panel: {
       top: below,
       width: isNarrow ? layout.width - 2 * pad : logFrom - pad - 24,
-      height: bar - 36 - below,
+      height: barY - 36 - below,
     },
-    table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((bar - 36 - tableY) / 26)) },
+    table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((barY - 36 - tableY) / 26)) },
   };
 }

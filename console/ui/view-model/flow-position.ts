@@ -15,9 +15,9 @@ export interface FlowPosition extends Point {
    * 1 while the request is drawn as a labeled capsule, and 0 once it has shrunk into a log entry or
    * a response.
    */
-  readonly isCapsule: number;
+  readonly expansion: number;
   /** The x coordinate up to which the path is highlighted. */
-  readonly deepest: number;
+  readonly reachedX: number;
 }
 
 const isStop = (place: MarkerLocation, { stops }: FlowLayout): place is FlowStop => place in stops;
@@ -25,29 +25,29 @@ const isStop = (place: MarkerLocation, { stops }: FlowLayout): place is FlowStop
 /**
  * The `key` location is drawn at the transaction before the write, and at the revision after it.
  */
-function pointOf(line: FlowLayout, frame: Frame, place: MarkerLocation, isWritten: boolean): Point {
-  const { y, stops, next, revision, members } = line;
-  if (place === 'key') return { x: isWritten ? revision : stops.transaction, y };
-  if (isStop(place, line)) return { x: stops[place], y };
+function pointOf(flow: FlowLayout, frame: Frame, place: MarkerLocation, isWritten: boolean): Point {
+  const { y, stops, nextEntryX, revisionX, memberYs } = flow;
+  if (place === 'key') return { x: isWritten ? revisionX : stops.transaction, y };
+  if (isStop(place, flow)) return { x: stops[place], y };
   const leader = frame.members.findIndex(({ role }) => role === 'leader');
-  return { x: next, y: members[Math.max(0, leader)] ?? y };
+  return { x: nextEntryX, y: memberYs[Math.max(0, leader)] ?? y };
 }
 
 export function getFlowPosition(
-  line: FlowLayout,
+  flow: FlowLayout,
   frame: Frame,
   active: RequestPosition,
 ): FlowPosition {
   const { from, to, progress, visited, hasResponse, isRejected } = active;
-  const wasWritten = visited.has('log') || (line.members.length === 0 && hasResponse);
-  const start = pointOf(line, frame, from, wasWritten && to !== 'log');
-  const end = pointOf(line, frame, to, wasWritten);
+  const wasWritten = visited.has('log') || (flow.memberYs.length === 0 && hasResponse);
+  const start = pointOf(flow, frame, from, wasWritten && to !== 'log');
+  const end = pointOf(flow, frame, to, wasWritten);
   const at = { x: lerp(start.x, end.x, progress), y: lerp(start.y, end.y, progress) };
-  const farthest = [...visited].map((place) => pointOf(line, frame, place, false).x);
+  const farthest = [...visited].map((place) => pointOf(flow, frame, place, false).x);
   const isSmall = to === 'log' || (wasWritten && to === 'key') || (hasResponse && !isRejected);
   return {
     ...at,
-    isCapsule: isSmall ? clamp(from === 'log' || hasResponse ? 0 : 1 - progress) : 1,
-    deepest: hasResponse ? at.x : Math.max(at.x, ...farthest),
+    expansion: isSmall ? clamp(from === 'log' || hasResponse ? 0 : 1 - progress) : 1,
+    reachedX: hasResponse ? at.x : Math.max(at.x, ...farthest),
   };
 }

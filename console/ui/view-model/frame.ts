@@ -20,8 +20,8 @@ export interface MemberDeath {
 }
 
 export interface Frame {
-  readonly shown: number;
-  readonly real: Time;
+  readonly playbackTime: number;
+  readonly realTime: Time;
   /** The column position at `now`, which is fractional while the timeline scrolls. */
   readonly position: number;
   readonly density: number;
@@ -56,31 +56,34 @@ const stepFor = (density: number): number =>
 
 export function computeFrame(
   { eventStore, schedule }: PlaybackData,
-  shown: number,
+  playbackTime: number,
   view: View,
 ): Frame {
-  const real = shown < schedule.start ? 0 : schedule.realAt(shown);
-  const position = positionAt(schedule, shown);
-  const density = densityAt(schedule, shown);
+  const realTime = playbackTime < schedule.start ? 0 : schedule.realTimeAt(playbackTime);
+  const position = positionAt(schedule, playbackTime);
+  const density = densityAt(schedule, playbackTime);
   const step = stepFor(density);
   const first = Math.max(eventStore.firstPlace, Math.floor(position - view.columns * density));
-  const active = requestPositionAt(eventStore, schedule, shown);
-  const members = membersAt(eventStore, real);
+  const active = requestPositionAt(eventStore, schedule, playbackTime);
+  const members = membersAt(eventStore, realTime);
   const columns = columnsAt(eventStore, {
-    ...{ first, position, real, step },
+    first,
+    position,
+    realTime,
+    step,
     own: active?.request.place,
   });
-  const revision = revisionAt(eventStore, Math.ceil(position), real);
-  const rows = rowsAt(eventStore, schedule, { shown, revision, first, view, active, step });
+  const revision = revisionAt(eventStore, Math.ceil(position), realTime);
+  const rows = rowsAt(eventStore, schedule, { playbackTime, revision, first, view, active, step });
   const { watchers, count } = watchersAt(eventStore, {
-    real,
+    realTime,
     columns,
     max: view.watchers,
     rows: rows.rows,
   });
   return {
-    shown,
-    real,
+    playbackTime,
+    realTime,
     position,
     density,
     step,
@@ -90,18 +93,18 @@ export function computeFrame(
     watchers,
     members,
     active,
-    compacted: compactedAt(eventStore, real),
+    compacted: compactedAt(eventStore, realTime),
     watcherCount: count,
-    stream: throughputAt(eventStore, real),
-    deaths: deathsAt(eventStore, columns, real),
-    cue: currentOf(schedule.cues, shown),
+    stream: throughputAt(eventStore, realTime),
+    deaths: deathsAt(eventStore, columns, realTime),
+    cue: currentOf(schedule.cues, playbackTime),
   };
 }
 
-function compactedAt({ members }: EventStore, real: Time): number {
+function compactedAt({ members }: EventStore, realTime: Time): number {
   const reported = [...members.values()].map(
     ({ raftStatuses }) =>
-      raftStatuses[lastIndexAtMost(raftStatuses, real, ({ at }) => at)]?.compacted ?? 0,
+      raftStatuses[lastIndexAtMost(raftStatuses, realTime, ({ at }) => at)]?.compacted ?? 0,
   );
   return Math.max(0, ...reported);
 }
@@ -109,14 +112,14 @@ function compactedAt({ members }: EventStore, real: Time): number {
 interface ColumnRange {
   readonly first: number;
   readonly position: number;
-  readonly real: Time;
+  readonly realTime: Time;
   readonly own: number | undefined;
   readonly step: number;
 }
 
 function columnsAt(
   eventStore: EventStore,
-  { first, position, real, own, step }: ColumnRange,
+  { first, position, realTime, own, step }: ColumnRange,
 ): ColumnView[] {
   const columns: ColumnView[] = [];
   const last = Math.floor(position + 0.999);
@@ -125,21 +128,25 @@ function columnsAt(
   // they scroll without flickering.
   for (let place = first - (first % step) + step - 1; place <= last; place += step) {
     const column = eventStore.column(place);
-    if (column === undefined || (column.at > real && column.at > 0)) continue;
+    if (column === undefined || (column.at > realTime && column.at > 0)) continue;
     const { index } = column;
-    const isApplied = isAppliedAt(column, real);
+    const isApplied = isAppliedAt(column, realTime);
     // Hide another request's entry at the `now` line, where it would be mistaken for the narrated
     // request.
-    if (place > position - 0.5 && place !== own && (!isApplied || place > position || real === 0))
+    if (
+      place > position - 0.5 &&
+      place !== own &&
+      (!isApplied || place > position || realTime === 0)
+    )
       continue;
     const isCommitted = members.some(
-      ({ committed }) => index !== undefined && (committed.valueAt(real) ?? 0) >= index,
+      ({ committed }) => index !== undefined && (committed.valueAt(realTime) ?? 0) >= index,
     );
     const squares = members.map(({ received, saved }): EntryState | undefined => {
       // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
-      if ((saved.valueAt(real) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
-      return (received.valueAt(real) ?? 0) >= index ? 'sent' : undefined;
+      if ((saved.valueAt(realTime) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
+      return (received.valueAt(realTime) ?? 0) >= index ? 'sent' : undefined;
     });
 
     columns.push({ column, isApplied, isNew: place === own, squares });
@@ -147,15 +154,15 @@ function columnsAt(
   return columns;
 }
 
-const isAppliedAt = ({ appliedAt = Infinity, place }: Column, real: Time): boolean =>
-  appliedAt <= real || (real === 0 && place < 0);
+const isAppliedAt = ({ appliedAt = Infinity, place }: Column, realTime: Time): boolean =>
+  appliedAt <= realTime || (realTime === 0 && place < 0);
 
-function revisionAt(eventStore: EventStore, from: number, real: Time): number {
+function revisionAt(eventStore: EventStore, from: number, realTime: Time): number {
   // Columns from before the first event have an order but no timestamps.
-  let place = real === 0 ? from - 1 : from + 1;
+  let place = realTime === 0 ? from - 1 : from + 1;
   for (; place >= eventStore.firstPlace; place--) {
     const column = eventStore.column(place);
-    if (column?.revision !== undefined && (real === 0 || isAppliedAt(column, real))) {
+    if (column?.revision !== undefined && (realTime === 0 || isAppliedAt(column, realTime))) {
       return column.revision;
     }
   }
@@ -165,7 +172,7 @@ function revisionAt(eventStore: EventStore, from: number, real: Time): number {
 function deathsAt(
   eventStore: EventStore,
   columns: readonly ColumnView[],
-  real: Time,
+  realTime: Time,
 ): MemberDeath[] {
   const deaths: MemberDeath[] = [];
   const [first] = columns;
@@ -173,7 +180,7 @@ function deathsAt(
   const next = (columns.at(-1)?.column.place ?? 0) + 1;
   for (const [member, { states }] of [...eventStore.members.values()].entries()) {
     for (const { state, at } of states) {
-      if (state !== 'down' || at > real || at < first.column.at) continue;
+      if (state !== 'down' || at > realTime || at < first.column.at) continue;
       const after = columns.find(({ column }) => column.at > at)?.column.place ?? next;
       deaths.push({ member, place: after - 0.5 });
     }

@@ -41,7 +41,7 @@ export interface OtherKeysRow {
 }
 
 interface RowContext {
-  readonly shown: number;
+  readonly playbackTime: number;
   readonly revision: number;
   readonly first: number;
   readonly view: View;
@@ -52,8 +52,8 @@ interface RowContext {
 const growSeconds = 0.7;
 
 export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowContext) {
-  const { shown, revision, first, view, step } = context;
-  const sizes = sizesAt(schedule, shown, view);
+  const { playbackTime, revision, first, view, step } = context;
+  const sizes = sizesAt(schedule, playbackTime, view);
   const pendingKey =
     context.active?.comparesFor === undefined ? '' : context.active.request.txn?.key;
   const rows = view.listed
@@ -80,11 +80,11 @@ function byCreation(eventStore: EventStore): (one: string, other: string) => num
   return (one, other) => createdAt(one) - createdAt(other) || (one < other ? -1 : 1);
 }
 
-function sizesAt({ rows }: Schedule, shown: number, view: View): Map<string, number> {
-  const index = lastIndexAtMost(rows, shown, ({ from }) => from);
+function sizesAt({ rows }: Schedule, playbackTime: number, view: View): Map<string, number> {
+  const index = lastIndexAtMost(rows, playbackTime, ({ from }) => from);
   const now = rows[index] ?? { from: 0, keys: [] };
   const before = rows[index - 1]?.keys ?? now.keys;
-  const grown = easedProgress(shown, now.from, now.from + growSeconds);
+  const grown = easedProgress(playbackTime, now.from, now.from + growSeconds);
   const sizes = new Map<string, number>();
   const shownKeys = now.keys.slice(0, view.rows);
   const oldKeys = before.slice(0, view.rows);

@@ -38,7 +38,9 @@ function memberAt(member: MemberRecord, at: Time): MemberView {
     raftStatus !== undefined && raftStatus.sinceHeartbeatMs > 0 && raftStatus.role !== 'leader';
   const silenceMs = isSilent ? raftStatus.sinceHeartbeatMs + Math.min(1000, at - raftStatus.at) : 0;
   return {
-    ...{ name, state, silenceMs },
+    name,
+    state,
+    silenceMs,
     role: raftStatus?.role,
     term: raftStatus?.term ?? 0,
     electionTimeoutMs: raftStatus?.electionTimeoutMs ?? 0,

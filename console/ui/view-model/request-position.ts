@@ -34,7 +34,7 @@ export interface RequestPosition {
    * comparison.
    */
   readonly comparesFor: number | undefined;
-  readonly shown: number;
+  readonly playbackTime: number;
 }
 
 const moveSeconds = 0.55;
@@ -43,41 +43,49 @@ const fadeSeconds = 0.6;
 export function requestPositionAt(
   eventStore: EventStore,
   schedule: Schedule,
-  shown: number,
+  playbackTime: number,
 ): RequestPosition | undefined {
-  const track = currentOf(schedule.tracks, shown);
+  const track = currentOf(schedule.tracks, playbackTime);
   if (track === undefined) return undefined;
   // A rejected request stays in the picture for as long as its caption does.
   const isPinned =
-    track.rejectedFrom !== undefined && currentOf(schedule.cues, shown)?.request === track.request;
-  if (!isPinned && shown > track.until + fadeSeconds) return undefined;
+    track.rejectedFrom !== undefined &&
+    currentOf(schedule.cues, playbackTime)?.request === track.request;
+  if (!isPinned && playbackTime > track.until + fadeSeconds) return undefined;
   const request = eventStore.requests.get(track.request);
   if (request === undefined) return undefined;
   const { path } = track;
-  const at = lastIndexAtMost(path, shown, ({ from }) => from);
+  const at = lastIndexAtMost(path, playbackTime, ({ from }) => from);
   const here = path[at] ?? { from: track.from, place: 'client' as const };
   const before = path[at - 1] ?? here;
   const { response } = request;
-  const real = schedule.realAt(shown);
-  const end = response === undefined ? real : Math.min(real, response.at);
+  const realTime = schedule.realTimeAt(playbackTime);
+  const end = response === undefined ? realTime : Math.min(realTime, response.at);
   const visited = new Set(path.slice(0, at + 1).map(({ place }) => place));
   // A stale resourceVersion is detected before admission runs.
   if (response?.code === 409 && request.passed.admission === undefined) visited.delete('admission');
   const submittedAt = path.find(({ place }) => place === 'key')?.from;
   return {
-    ...{ track, request, shown, from: before.place, to: here.place },
-    progress: easedProgress(shown, here.from, here.from + moveSeconds),
+    track,
+    request,
+    playbackTime,
+    from: before.place,
+    to: here.place,
+    progress: easedProgress(playbackTime, here.from, here.from + moveSeconds),
     visited,
     ms: Math.max(0, end - request.at),
-    breakpoint: breakpointAt(eventStore, request, real),
-    isRejected: track.rejectedFrom !== undefined && shown >= track.rejectedFrom,
+    breakpoint: breakpointAt(eventStore, request, realTime),
+    isRejected: track.rejectedFrom !== undefined && playbackTime >= track.rejectedFrom,
     hasResponse: at > 0 && here.place === 'client',
     opacity:
-      easedProgress(shown, track.from - 0.3, track.from) *
+      easedProgress(playbackTime, track.from - 0.3, track.from) *
       (track.until === Infinity || isPinned
         ? 1
-        : 1 - easedProgress(shown, track.until, track.until + fadeSeconds)),
-    comparesFor: submittedAt === undefined || shown < submittedAt ? undefined : shown - submittedAt,
+        : 1 - easedProgress(playbackTime, track.until, track.until + fadeSeconds)),
+    comparesFor:
+      submittedAt === undefined || playbackTime < submittedAt
+        ? undefined
+        : playbackTime - submittedAt,
   };
 }
 
@@ -89,15 +97,15 @@ export function requestPositionAt(
 export function breakpointAt(
   eventStore: EventStore,
   request: RequestRecord,
-  real: Time,
+  realTime: Time,
 ): Breakpoint | undefined {
-  const hold = request.holds.findLast(({ from }) => from <= real);
-  if (hold === undefined || (request.response?.at ?? Infinity) < real) return undefined;
+  const hold = request.holds.findLast(({ from }) => from <= realTime);
+  if (hold === undefined || (request.response?.at ?? Infinity) < realTime) return undefined;
   if (hold.breakpoint !== 'followers')
-    return (hold.to ?? Infinity) >= real ? hold.breakpoint : undefined;
+    return (hold.to ?? Infinity) >= realTime ? hold.breakpoint : undefined;
   const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
   const isCommitted = [...eventStore.members.values()].some(
-    ({ committed }) => (committed.valueAt(real) ?? 0) >= index,
+    ({ committed }) => (committed.valueAt(realTime) ?? 0) >= index,
   );
   return isCommitted ? undefined : hold.breakpoint;
 }

@@ -16,10 +16,10 @@ export interface Throughput {
 const windowMs = 2500;
 const maxSamples = 100;
 
-export function throughputAt(eventStore: EventStore, real: Time): Throughput | undefined {
+export function throughputAt(eventStore: EventStore, realTime: Time): Throughput | undefined {
   const newest = new Map<string, { requests: number; writes: number }>();
-  for (const { at, member, requests, writes, overMs } of ratesUntil(eventStore, real)) {
-    if (at < real - windowMs) continue;
+  for (const { at, member, requests, writes, overMs } of ratesUntil(eventStore, realTime)) {
+    if (at < realTime - windowMs) continue;
     const seconds = Math.max(1, overMs / 1000);
     newest.set(member, { requests: requests / seconds, writes: writes / seconds });
   }
@@ -29,7 +29,7 @@ export function throughputAt(eventStore: EventStore, real: Time): Throughput | u
   return {
     perSecond: sum('requests'),
     writesPerSecond: sum('writes'),
-    medians: mediansOf(requestsUntil(eventStore, real)),
+    medians: mediansOf(requestsUntil(eventStore, realTime)),
   };
 }
 

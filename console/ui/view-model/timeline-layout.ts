@@ -11,36 +11,39 @@ export interface Layout {
   readonly isNarrow: boolean;
   readonly pad: number;
   readonly left: number;
-  readonly now: number;
+  /** The position of the `now` line, at which requests descend and new columns appear. */
+  readonly nowX: number;
   readonly right: number;
-  readonly column: number;
-  readonly text: number;
-  readonly small: number;
-  readonly dot: number;
-  readonly headline: number;
-  readonly description: number;
-  readonly code: number;
-  readonly terminal: number;
-  readonly places: Readonly<Record<Exclude<MarkerLocation, 'key' | 'log'>, number>>;
-  readonly watchers: readonly number[];
-  readonly ruler: number;
-  readonly keys: number;
+  readonly columnWidth: number;
+  readonly fontSize: number;
+  readonly smallFontSize: number;
+  readonly dotRadius: number;
+  readonly headlineSize: number;
+  readonly descriptionSize: number;
+  readonly codeSize: number;
+  readonly terminalSize: number;
+  readonly markerYs: Readonly<Record<Exclude<MarkerLocation, 'key' | 'log'>, number>>;
+  readonly watcherYs: readonly number[];
+  /** The position of the row of revision numbers. */
+  readonly rulerY: number;
+  readonly keysY: number;
   readonly keyHeight: number;
   /** The number of key rows, excluding the shared row for all other keys. */
   readonly keyRows: number;
-  readonly log: number;
-  readonly members: readonly number[];
-  readonly bar: number;
+  readonly logY: number;
+  readonly memberYs: readonly number[];
+  /** The position of the playback bar. */
+  readonly barY: number;
 }
 
 export interface Viewport {
   readonly width: number;
   readonly height: number;
-  readonly members: number;
+  readonly memberCount: number;
   /** Uses larger fonts for projection. */
   readonly isProjector: boolean;
   /** True if the key browser is open. It takes the space of the detail panel and the watchers. */
-  readonly isOpen: boolean;
+  readonly isKeyBrowserOpen: boolean;
 }
 
 /** A smaller window shows the whole page at a reduced scale. */
@@ -57,7 +60,7 @@ const stagePositions = (
   auth: number,
   spacing: number,
   disk: number,
-): Layout['places'] => ({
+): Layout['markerYs'] => ({
   client,
   auth,
   'before:admission': auth + spacing * 0.5,
@@ -71,84 +74,117 @@ const stagePositions = (
 function wideLayout({
   width: outer,
   height: outerHeight,
-  members,
+  memberCount,
   isProjector,
-  isOpen,
+  isKeyBrowserOpen,
 }: Viewport): Layout {
   const scale = Math.min(outerHeight / clamp(outerHeight, minHeight, maxHeight), outer / minWidth);
   const width = outer / scale;
   const height = outerHeight / scale;
-  const tall = clamp((height - minHeight) / (maxHeight - minHeight));
-  const byHeight = (from: number, to: number): number => Math.round(lerp(from, to, tall));
+  const tallness = clamp((height - minHeight) / (maxHeight - minHeight));
+  const byHeight = (from: number, to: number): number => Math.round(lerp(from, to, tallness));
   const isCompact = width < 1200;
   const pad = isCompact ? 36 : byHeight(40, 52);
-  const now = Math.min(Math.round(width * 0.67), width - pad - (isProjector ? 400 : 320));
+  const nowX = Math.min(Math.round(width * 0.67), width - pad - (isProjector ? 400 : 320));
   const left = pad + (isProjector ? byHeight(312, 330) : byHeight(248, 268));
   const stageHeight = byHeight(42, 50);
   const client = byHeight(36, 48);
   const auth = client + byHeight(76, 86);
-  const bar = height - byHeight(60, 78);
+  const barY = height - byHeight(60, 78);
   const memberHeight =
-    members > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
-  const firstMember = bar - byHeight(66, 74) - memberHeight * (members - 1);
-  const log = members === 0 ? bar - 20 : firstMember - byHeight(27, 32);
-  const breakpoint = log - byHeight(31, 33);
-  const ruler = isOpen ? client + byHeight(100, 116) : byHeight(336, 404);
-  const keys = ruler + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
+    memberCount > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
+  const firstMemberY = barY - byHeight(66, 74) - memberHeight * (memberCount - 1);
+  const logY = memberCount === 0 ? barY - 20 : firstMemberY - byHeight(27, 32);
+  const breakpointY = logY - byHeight(31, 33);
+  const rulerY = isKeyBrowserOpen ? client + byHeight(100, 116) : byHeight(336, 404);
+  const keysY = rulerY + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
   const keyHeight = isProjector ? byHeight(36, 42) : byHeight(29, 35);
   return {
-    ...{ width, height, scale, isNarrow: false, pad, left, now, right: now + 32 },
-    column: (now - left) / 9.4,
+    width,
+    height,
+    scale,
+    isNarrow: false,
+    pad,
+    left,
+    nowX,
+    right: nowX + 32,
+    columnWidth: (nowX - left) / 9.4,
     ...(isProjector
       ? {
-          text: 21,
-          small: 19,
-          headline: isCompact ? 38 : byHeight(40, 50),
-          description: 23,
-          code: 18,
-          terminal: 23,
+          fontSize: 21,
+          smallFontSize: 19,
+          headlineSize: isCompact ? 38 : byHeight(40, 50),
+          descriptionSize: 23,
+          codeSize: 18,
+          terminalSize: 23,
         }
       : {
-          text: byHeight(15, 16),
-          small: 15,
-          headline: isCompact ? 32 : byHeight(34, 42),
-          description: isCompact ? 17 : byHeight(17, 19),
-          code: 15,
-          terminal: isCompact ? 17 : byHeight(18, 21),
+          fontSize: byHeight(15, 16),
+          smallFontSize: 15,
+          headlineSize: isCompact ? 32 : byHeight(34, 42),
+          descriptionSize: isCompact ? 17 : byHeight(17, 19),
+          codeSize: 15,
+          terminalSize: isCompact ? 17 : byHeight(18, 21),
         }),
-    dot: byHeight(8, 9),
-    places: stagePositions(client, auth, stageHeight, breakpoint),
-    watchers: isOpen
+    dotRadius: byHeight(8, 9),
+    markerYs: stagePositions(client, auth, stageHeight, breakpointY),
+    watcherYs: isKeyBrowserOpen
       ? []
       : isProjector
         ? [byHeight(292, 356)]
         : [byHeight(280, 338), byHeight(302, 364)],
-    ...{ ruler, keys, keyHeight, log, bar },
-    keyRows: Math.max(1, Math.floor((breakpoint - 23 - keys) / keyHeight) + 1),
-    members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),
+    rulerY,
+    keysY,
+    keyHeight,
+    logY,
+    barY,
+    keyRows: Math.max(1, Math.floor((breakpointY - 23 - keysY) / keyHeight) + 1),
+    memberYs: Array.from({ length: memberCount }, (_, n) => firstMemberY + memberHeight * n),
   };
 }
 
-function narrowLayout({ width, height: outerHeight, members, isOpen }: Viewport): Layout {
+function narrowLayout({
+  width,
+  height: outerHeight,
+  memberCount,
+  isKeyBrowserOpen,
+}: Viewport): Layout {
   const height = Math.max(outerHeight, 640);
-  const [pad, now] = [20, width - 40];
-  const bar = height - 96;
+  const [pad, nowX] = [20, width - 40];
+  const barY = height - 96;
   const memberHeight = 36;
-  const firstMember = bar - 50 - memberHeight * (members - 1);
-  const log = members === 0 ? bar - 20 : firstMember - 36;
+  const firstMemberY = barY - 50 - memberHeight * (memberCount - 1);
+  const logY = memberCount === 0 ? barY - 20 : firstMemberY - 36;
   const stageHeight = 28;
-  const client = isOpen ? 96 : Math.max(170, Math.min(190, log - 430));
+  const client = isKeyBrowserOpen ? 96 : Math.max(170, Math.min(190, logY - 430));
   const watchersY = client + stageHeight * 5 + 18;
-  const ruler = isOpen ? 130 : watchersY + 64;
-  const keys = ruler + 38;
+  const rulerY = isKeyBrowserOpen ? 130 : watchersY + 64;
+  const keysY = rulerY + 38;
   return {
-    ...{ width, height, scale: outerHeight / height, isNarrow: true, pad, left: pad, now },
-    ...{ right: now + 14, column: (now - pad) / 7.2, text: 14, small: 13, dot: 7 },
-    ...{ headline: 27, description: 15, code: 12, terminal: 13 },
-    places: stagePositions(client, client + stageHeight, stageHeight, log - 14),
-    watchers: isOpen ? [] : [watchersY, watchersY + 30],
-    ...{ ruler, keys, keyHeight: 33, log, bar },
-    keyRows: Math.max(1, Math.floor((log - 30 - keys) / 33) + 1),
-    members: Array.from({ length: members }, (_, n) => firstMember + memberHeight * n),
+    width,
+    height,
+    scale: outerHeight / height,
+    isNarrow: true,
+    pad,
+    left: pad,
+    nowX,
+    right: nowX + 14,
+    columnWidth: (nowX - pad) / 7.2,
+    fontSize: 14,
+    smallFontSize: 13,
+    dotRadius: 7,
+    headlineSize: 27,
+    descriptionSize: 15,
+    codeSize: 12,
+    terminalSize: 13,
+    markerYs: stagePositions(client, client + stageHeight, stageHeight, logY - 14),
+    watcherYs: isKeyBrowserOpen ? [] : [watchersY, watchersY + 30],
+    rulerY,
+    keysY,
+    keyHeight: 33,
+    logY,
+    barY,
+    keyRows: Math.max(1, Math.floor((logY - 30 - keysY) / 33) + 1),
+    memberYs: Array.from({ length: memberCount }, (_, n) => firstMemberY + memberHeight * n),
   };
 }

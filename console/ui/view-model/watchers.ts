@@ -13,15 +13,15 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 export interface WatcherView {
   readonly id: string;
   readonly name: string;
-  readonly does: string;
+  readonly description: string;
   /** The columns that were delivered to the watch. */
   readonly delivered: readonly { readonly place: number; readonly at: Time }[];
   /** The last event that was delivered. */
-  readonly last: string;
+  readonly lastEvent: string;
 }
 
 interface WatcherContext {
-  readonly real: Time;
+  readonly realTime: Time;
   readonly columns: readonly ColumnView[];
   readonly max: number;
   readonly rows: readonly TimelineRow[];
@@ -35,7 +35,7 @@ interface Group {
 
 export function watchersAt(eventStore: EventStore, context: WatcherContext) {
   const groups = new Map<string, Group>();
-  for (const watch of watchesAt(eventStore, context.real)) {
+  for (const watch of watchesAt(eventStore, context.realTime)) {
     const name = `${requesterName(watch)} ${watch.plural}`;
     const known = groups.get(name);
     if (known) known.ids.add(watch.id);
@@ -59,25 +59,25 @@ function weightOf(watch: RequestRecord, { rows }: WatcherContext): number {
 function watcherOf(
   eventStore: EventStore,
   { first, ids }: Group,
-  { columns, real }: WatcherContext,
+  { columns, realTime }: WatcherContext,
 ): WatcherView {
   const delivered: { place: number; at: Time }[] = [];
-  let last = '';
+  let lastEvent = '';
   for (const { column } of columns) {
     const record = revisionsIn(eventStore, column).find((each) =>
       [...ids].some((id) => each.delivered?.ids.has(id) === true),
     );
-    if (record?.delivered === undefined || record.delivered.at > real) continue;
+    if (record?.delivered === undefined || record.delivered.at > realTime) continue;
     delivered.push({ place: column.place, at: record.delivered.at });
     const change = record.changes.find(({ key }) => key.includes(`/${first.plural}/`));
     if (change === undefined) continue;
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';
-    last = `${type} ${change.key.slice(change.key.lastIndexOf('/') + 1)}`;
+    lastEvent = `${type} ${change.key.slice(change.key.lastIndexOf('/') + 1)}`;
   }
   const name = requesterName(first);
   // Omit the verb after a long name, which already identifies a controller.
-  const does = name.length > 12 ? first.plural : `watches ${first.plural}`;
-  return { id: first.id, name, does, delivered, last };
+  const description = name.length > 12 ? first.plural : `watches ${first.plural}`;
+  return { id: first.id, name, description, delivered, lastEvent };
 }
 
 const maxWatches = 1000;

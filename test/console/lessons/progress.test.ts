@@ -20,7 +20,7 @@ function countCompletedSteps(lesson: Lesson, events: readonly ConsoleEvent[], si
   const [detector, progress] = [new ActionDetector(), LessonProgress.begin(lesson, since)];
   for (const event of events)
     for (const action of detector.handleEvent(event)) progress.handleAction(action);
-  return progress.place.step;
+  return progress.position.step;
 }
 
 const member = 'member-1';
@@ -51,7 +51,7 @@ describe('a lesson step', () => {
     progress.skip(5);
     expect(progress.handleAction({ type: 'restored', at: 5 })).toBe(false);
     expect(progress.handleAction({ type: 'restored', at: 6 })).toBe(true);
-    expect(progress.place).toEqual({ step: 2, skipped: [0], since: 6 });
+    expect(progress.position).toEqual({ step: 2, skipped: [0], since: 6 });
     expect(progress.isOver).toBe(true);
   });
 

@@ -39,7 +39,7 @@ it.each(lessons.map((lesson) => [lesson.title, lesson] as const))(
       for (const event of stream.events.slice(handled))
         for (const action of detector.handleEvent(event)) progress.handleAction(action);
       handled = stream.events.length;
-      return progress.place.step;
+      return progress.position.step;
     };
     for (const [n, { command, keepsRunning, etcdctl }] of lesson.steps.entries()) {
       expect({ command, step: completedSteps() }).toEqual({ command, step: n });

@@ -4,6 +4,6 @@ import type { FlowPosition } from '../../view-model/flow-position.js';
 import type { FlowLayout } from '../../view-model/flow-layout.js';
 
 export interface FlowContext extends TimelineContext {
-  readonly line: FlowLayout;
+  readonly flow: FlowLayout;
   readonly at: FlowPosition | undefined;
 }

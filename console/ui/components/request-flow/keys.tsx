@@ -11,10 +11,10 @@ const titles = ['revision', 'version', 'size'] as const;
 const columnSpacing = 5.4;
 
 export function FlowKeyTable(all: FlowContext) {
-  const { line, frame, layout } = all;
-  const { y, rows } = line.table;
+  const { flow, frame, layout } = all;
+  const { y, rows } = flow.table;
   if (layout.isNarrow || rows < 2) return null;
-  const right = line.width - line.pad;
+  const right = flow.width - flow.pad;
 
   return (
     <g>
@@ -22,9 +22,9 @@ export function FlowKeyTable(all: FlowContext) {
         <text
           key={title}
           class="muted"
-          x={right - (2 - n) * columnSpacing * line.text}
+          x={right - (2 - n) * columnSpacing * flow.fontSize}
           y={y}
-          font-size={line.small}
+          font-size={flow.smallFontSize}
           text-anchor="end"
         >
           {title}
@@ -39,21 +39,21 @@ export function FlowKeyTable(all: FlowContext) {
 
 function KeyTableRow({
   app,
-  line,
+  flow,
   frame,
   row,
   y,
 }: FlowContext & { readonly row: TimelineRow; y: number }) {
   const { key, state } = row;
-  const { text, width, pad, table } = line;
+  const { fontSize, width, pad, table } = flow;
   const right = width - pad;
   const { active, revision } = frame;
   const isOwn = key === active?.request.txn?.key && active.visited.has('log');
   const tone = isOwn && state?.revision === revision ? 'active' : '';
-  const [folders, name] = truncateKey(
+  const [parents, name] = truncateKey(
     shortKey(key),
-    right - 2.7 * columnSpacing * text - table.x,
-    text,
+    right - 2.7 * columnSpacing * fontSize - table.x,
+    fontSize,
   );
   const cells = state
     ? [String(state.revision), String(state.version), formatBytes(state.bytes)]
@@ -65,17 +65,17 @@ function KeyTableRow({
         app.select({ type: 'key', key });
       }}
     >
-      <text x={table.x + 6} y={y} font-size={text}>
-        <tspan class="muted">{folders}</tspan>
+      <text x={table.x + 6} y={y} font-size={fontSize}>
+        <tspan class="muted">{parents}</tspan>
         <tspan class={`strong ${tone}`}>{name}</tspan>
       </text>
       {cells.map((cell, n) => (
         <text
           key={n}
           class={tone}
-          x={right - (2 - n) * columnSpacing * text}
+          x={right - (2 - n) * columnSpacing * fontSize}
           y={y}
-          font-size={text}
+          font-size={fontSize}
           text-anchor="end"
         >
           {cell}

@@ -14,8 +14,8 @@ const cellTones: Readonly<Record<EntryState, string>> = {
 };
 
 export function FlowRaftLogs(all: FlowContext) {
-  const { layout, line, frame } = all;
-  if (layout.members.length === 0) return null;
+  const { layout, flow, frame } = all;
+  if (layout.memberYs.length === 0) return null;
   const own = frame.columns.find(({ isNew }) => isNew);
   const squares = own?.squares ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
@@ -30,21 +30,21 @@ export function FlowRaftLogs(all: FlowContext) {
       {frame.members.map((member, n) => (
         <Track key={member.name} {...all} member={member} n={n} own={own} />
       ))}
-      <line class="path" x1={line.quorum} x2={line.revision} y1={line.y} y2={line.y} />
+      <line class="path" x1={flow.quorumX} x2={flow.revisionX} y1={flow.y} y2={flow.y} />
       {hasQuorum && (
         <line
           class="path active"
-          x1={line.quorum}
-          x2={line.revision}
-          y1={line.y}
-          y2={line.y}
+          x1={flow.quorumX}
+          x2={flow.revisionX}
+          y1={flow.y}
+          y2={flow.y}
           opacity={opacity}
         />
       )}
       <rect
         class="quorum"
-        x={line.quorum - 12}
-        y={line.y - half}
+        x={flow.quorumX - 12}
+        y={flow.y - half}
         width={24}
         height={2 * half}
         rx={12}
@@ -53,17 +53,17 @@ export function FlowRaftLogs(all: FlowContext) {
         <circle
           key={name}
           class={n < saved && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
-          cx={line.quorum}
-          cy={line.y + (n - (frame.members.length - 1) / 2) * 18}
+          cx={flow.quorumX}
+          cy={flow.y + (n - (frame.members.length - 1) / 2) * 18}
           r={5}
         />
       ))}
       {own && opacity > 0.2 && (
         <text
           class={hasQuorum ? 'active strong' : 'muted'}
-          x={line.quorum - 12}
-          y={line.y + half + 18}
-          font-size={line.small}
+          x={flow.quorumX - 12}
+          y={flow.y + half + 18}
+          font-size={flow.smallFontSize}
         >
           {`${saved} of ${frame.members.length}`}
         </text>
@@ -75,21 +75,21 @@ export function FlowRaftLogs(all: FlowContext) {
 type TrackProps = FlowContext & { member: MemberView; n: number; own: ColumnView | undefined };
 
 function Track(all: TrackProps) {
-  const { line, frame, member, n, own } = all;
-  const y = line.members[n] ?? line.y;
+  const { flow, frame, member, n, own } = all;
+  const y = flow.memberYs[n] ?? flow.y;
   const [status, tone] = memberStatusLabel(member);
   const isDead = tone === 'error';
   const square = own?.squares[n];
   const isAcknowledged = frame.active?.breakpoint !== 'followers' || member.role === 'leader';
   const isCounted = isAcknowledged && (square === 'committed' || square === 'on disk');
-  const end = `M${line.logTo} ${y}C${line.logTo + 34} ${y} ${line.quorum - 30} ${line.y} ${line.quorum} ${line.y}`;
-  const size = line.cell;
+  const end = `M${flow.logTo} ${y}C${flow.logTo + 34} ${y} ${flow.quorumX - 30} ${flow.y} ${flow.quorumX} ${flow.y}`;
+  const size = flow.entrySize;
   return (
     <g>
       <line
         class={`path ${isDead ? 'dead' : ''}`}
-        x1={line.logFrom}
-        x2={line.logTo}
+        x1={flow.logFrom}
+        x2={flow.logTo}
         y1={y}
         y2={y}
       />
@@ -97,9 +97,9 @@ function Track(all: TrackProps) {
       {isCounted && <path class="path active" d={end} opacity={frame.active?.opacity ?? 0} />}
       <text
         class="clickable"
-        x={line.logFrom + 6}
+        x={flow.logFrom + 6}
         y={y - size / 2 - 17}
-        font-size={line.text}
+        font-size={flow.fontSize}
         onClick={() => {
           all.app.select({ type: 'member', name: member.name });
         }}
@@ -112,7 +112,7 @@ function Track(all: TrackProps) {
       {square === undefined && !isDead && (
         <rect
           class="free"
-          x={line.next - size / 2}
+          x={flow.nextEntryX - size / 2}
           y={y - size / 2}
           width={size}
           height={size}
@@ -124,19 +124,19 @@ function Track(all: TrackProps) {
 }
 
 /** Renders one log's entries, which scroll left with the timeline position. */
-function Cells({ line, frame, n, y }: TrackProps & { readonly y: number }) {
-  const size = line.cell;
+function Cells({ flow, frame, n, y }: TrackProps & { readonly y: number }) {
+  const size = flow.entrySize;
   const shift = frame.position;
   return (
     <>
       {frame.columns.map(({ column, squares, isNew }) => {
         const square = squares[n];
-        const x = line.next - (shift - column.place) * line.apart;
-        if (square === undefined || x < line.logFrom) return null;
+        const x = flow.nextEntryX - (shift - column.place) * flow.entrySpacing;
+        if (square === undefined || x < flow.logFrom) return null;
         const isFresh = isNew && (frame.active?.opacity ?? 0) > 0.2;
         const look = isFresh || square !== 'committed' ? cellTones[square] : '';
         return (
-          <g key={column.place} opacity={easedProgress(x, line.logFrom, line.logFrom + size)}>
+          <g key={column.place} opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}>
             <rect
               class={`cell ${look}`}
               x={x - size / 2}
@@ -149,7 +149,9 @@ function Cells({ line, frame, n, y }: TrackProps & { readonly y: number }) {
               class={look === 'committed' ? 'on strong' : 'strong'}
               x={x}
               y={y}
-              font-size={String(column.index ?? '').length > 3 ? line.small - 3 : line.text}
+              font-size={
+                String(column.index ?? '').length > 3 ? flow.smallFontSize - 3 : flow.fontSize
+              }
               text-anchor="middle"
             >
               {column.index}

@@ -28,26 +28,26 @@ const titles: Readonly<Record<RequestStage, string>> = {
 export function RequestFlow({ app }: { readonly app: AppState }) {
   const all = createTimelineContext(app);
   const { layout, frame } = all;
-  const line = computeFlowLayout(layout);
+  const flow = computeFlowLayout(layout);
   const { active } = frame;
-  const at = active && getFlowPosition(line, frame, active);
-  const flowContext: FlowContext = { ...all, line, at };
+  const at = active && getFlowPosition(flow, frame, active);
+  const flowContext: FlowContext = { ...all, flow, at };
   const { width, height } = layout;
   // On a narrow screen, pan to keep the request visible.
-  const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
-  const end = layout.members.length === 0 ? line.revision - 30 : line.logFrom;
+  const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - flow.width), 0);
+  const end = layout.memberYs.length === 0 ? flow.revisionX - 30 : flow.logFrom;
   return (
     <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
       <g transform={`translate(${pan})`}>
         {!layout.isNarrow && <Regions {...flowContext} />}
-        <line class="path" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
+        <line class="path" x1={flow.stops.client} x2={end} y1={flow.y} y2={flow.y} />
         {frame.stream && (
           <line
             class="stream"
-            x1={line.stops.client}
+            x1={flow.stops.client}
             x2={end}
-            y1={line.y}
-            y2={line.y}
+            y1={flow.y}
+            y2={flow.y}
             stroke-width={throughputStrokeWidth(frame.stream)}
           />
         )}
@@ -56,10 +56,10 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
         {active && at && (
           <line
             class={`path ${active.isRejected ? 'error' : 'active'}`}
-            x1={line.stops.client}
-            x2={Math.min(at.deepest, end)}
-            y1={line.y}
-            y2={line.y}
+            x1={flow.stops.client}
+            x2={Math.min(at.reachedX, end)}
+            y1={flow.y}
+            y2={flow.y}
             opacity={active.opacity}
           />
         )}
@@ -74,9 +74,9 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   );
 }
 
-function Regions({ line }: FlowContext) {
-  const { y, stops, logFrom, quorum, members, table, width, pad, text } = line;
-  const [first, last = y] = [members[0], members.at(-1)];
+function Regions({ flow }: FlowContext) {
+  const { y, stops, logFrom, quorumX, memberYs, table, width, pad, fontSize } = flow;
+  const [first, last = y] = [memberYs[0], memberYs.at(-1)];
   return (
     <g>
       <Region
@@ -85,17 +85,17 @@ function Regions({ line }: FlowContext) {
         right={logFrom - 34}
         top={y - 88}
         bottom={y + 50}
-        fontSize={text}
+        fontSize={fontSize}
       />
       {first !== undefined && (
         <Region
           title="Raft log"
           left={logFrom - 8}
           indent={14}
-          right={quorum + line.small * 3}
+          right={quorumX + flow.smallFontSize * 3}
           top={first - 78}
           bottom={last + 54}
-          fontSize={text}
+          fontSize={fontSize}
         />
       )}
       {table.rows > 1 && (
@@ -106,26 +106,26 @@ function Regions({ line }: FlowContext) {
           right={width - pad + 12}
           top={table.y - titleOffset}
           bottom={table.y + Math.min(table.rows, 5) * 26 - 6}
-          fontSize={text}
+          fontSize={fontSize}
         />
       )}
     </g>
   );
 }
 
-function Command({ app, layout, line, frame }: FlowContext) {
+function Command({ app, layout, flow, frame }: FlowContext) {
   const { active } = frame;
   const request = active?.request;
-  const { pad, width, isNarrow, terminal } = layout;
-  const maxWidth = (isNarrow ? width : line.logFrom - 20) - pad;
+  const { pad, width, isNarrow, terminalSize } = layout;
+  const maxWidth = (isNarrow ? width : flow.logFrom - 20) - pad;
   const text = request ? formatRequestLine(request) : '';
-  const fontSize = Math.min(terminal - 1, Math.max(13, maxWidth / (text.length * 0.61)));
+  const fontSize = Math.min(terminalSize - 1, Math.max(13, maxWidth / (text.length * 0.61)));
   const maxLength = Math.floor(maxWidth / (fontSize * 0.605));
   return (
     <text
       class="mono clickable"
       x={pad}
-      y={line.commandY}
+      y={flow.commandY}
       font-size={fontSize}
       onClick={() => {
         if (request) app.select({ type: 'request', id: request.id });
@@ -143,11 +143,11 @@ function Command({ app, layout, line, frame }: FlowContext) {
 function stageDurationMs(
   { request, visited }: RequestPosition,
   stage: RequestStage,
-  real: number,
+  realTime: number,
 ): number | undefined {
   const { passed, txn } = request;
   const left = stage === 'transaction' ? txn?.at : passed[stage];
-  if (left === undefined || left > real || !visited.has(stage)) return undefined;
+  if (left === undefined || left > realTime || !visited.has(stage)) return undefined;
   const before = requestStages
     .slice(0, requestStages.indexOf(stage))
     .map((earlier) => passed[earlier])
@@ -155,16 +155,16 @@ function stageDurationMs(
   return left - (before ?? request.at);
 }
 
-function FlowStage({ app, line, frame, stage }: FlowContext & { readonly stage: RequestStage }) {
+function FlowStage({ app, flow, frame, stage }: FlowContext & { readonly stage: RequestStage }) {
   const { active } = frame;
-  const [x, y] = [line.stops[stage], line.y];
+  const [x, y] = [flow.stops[stage], flow.y];
   const isReached = active?.visited.has(stage) === true;
   const isHere =
     isReached &&
     (active.to === stage ||
       (stage === 'transaction' && active.to === 'key' && !active.visited.has('log')));
   const tone = !isReached ? 'rest' : active.isRejected ? 'error' : 'active';
-  const ms = active && stageDurationMs(active, stage, frame.real);
+  const ms = active && stageDurationMs(active, stage, frame.realTime);
   return (
     <g
       class={active ? 'clickable' : ''}
@@ -174,11 +174,11 @@ function FlowStage({ app, line, frame, stage }: FlowContext & { readonly stage: 
       }}
     >
       <circle class={`stage ${tone}`} cx={x} cy={y} r={8} />
-      <text class={isHere ? 'strong' : 'muted'} x={x} y={y - 33} font-size={line.text + 1}>
+      <text class={isHere ? 'strong' : 'muted'} x={x} y={y - 33} font-size={flow.fontSize + 1}>
         {titles[stage]}
       </text>
       {ms !== undefined && (
-        <text class="muted" x={x} y={y + 32} font-size={line.small}>
+        <text class="muted" x={x} y={y + 32} font-size={flow.smallFontSize}>
           {formatDuration(ms)}
         </text>
       )}
@@ -187,7 +187,7 @@ function FlowStage({ app, line, frame, stage }: FlowContext & { readonly stage: 
 }
 
 function FlowBreakpoints(all: FlowContext) {
-  const { app, line } = all;
+  const { app, flow } = all;
 
   return (
     <>
@@ -195,9 +195,9 @@ function FlowBreakpoints(all: FlowContext) {
         const isLast = breakpoint.breakpoint === 'followers';
         // Safe because the other breakpoints are stops.
         const x = isLast
-          ? line.logTo + 16
-          : line.stops[`before:${breakpoint.breakpoint}` as FlowStop];
-        const ys = isLast ? line.members : [line.y];
+          ? flow.logTo + 16
+          : flow.stops[`before:${breakpoint.breakpoint}` as FlowStop];
+        const ys = isLast ? flow.memberYs : [flow.y];
         const top = Math.min(...ys);
         return (
           <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
@@ -222,21 +222,26 @@ function FlowBreakpoints(all: FlowContext) {
 const capsuleHeight = 32;
 
 function Capsule({
-  line,
+  flow,
   frame,
   active,
   at,
 }: FlowContext & { active: RequestPosition; at: FlowPosition }) {
   const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
-  const name = truncateToWidth(nameOf(active.request) || active.request.plural, 96, line.text, 600);
+  const name = truncateToWidth(
+    nameOf(active.request) || active.request.plural,
+    96,
+    flow.fontSize,
+    600,
+  );
   const label = isWaiting ? `${name} ${formatDuration(active.ms)}` : name;
-  const full = widthOf(label, 200, line.text) + 26;
-  const width = 16 + (full - 16) * at.isCapsule;
-  const height = 16 + (capsuleHeight - 16) * at.isCapsule;
+  const full = widthOf(label, 200, flow.fontSize) + 26;
+  const width = 16 + (full - 16) * at.expansion;
+  const height = 16 + (capsuleHeight - 16) * at.expansion;
   const tone = active.isRejected ? 'error' : 'active';
   // Draw a paused request in front of the breakpoint instead of on top of it.
-  const before = isWaiting && at.isCapsule > 0.9 ? at.x - width / 2 - 8 : at.x;
-  const x = Math.max(before, line.pad + width / 2);
+  const before = isWaiting && at.expansion > 0.9 ? at.x - width / 2 - 8 : at.x;
+  const x = Math.max(before, flow.pad + width / 2);
   const isEntry =
     frame.columns.some(({ isNew }) => isNew) && active.to === 'log' && active.progress > 0.9;
   if (isEntry) return null;
@@ -250,12 +255,12 @@ function Capsule({
         height={height}
         rx={height / 2}
       />
-      {at.isCapsule > 0.6 && (
+      {at.expansion > 0.6 && (
         <text
           class={isWaiting ? `strong ${tone}` : 'on strong'}
           x={x}
           y={at.y}
-          font-size={line.text}
+          font-size={flow.fontSize}
           text-anchor="middle"
         >
           {label}

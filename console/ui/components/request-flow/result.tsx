@@ -8,11 +8,11 @@ import { easedProgress, lerp } from '../../playback/animation.js';
 const flySeconds = 0.7;
 
 export function FlowResult(all: FlowContext) {
-  const { line, frame } = all;
+  const { flow, frame } = all;
   const isNew = frame.columns.some((each) => each.isNew && each.isApplied);
   const isShown = isNew && (frame.active?.opacity ?? 0) > 0.2;
   const digits = String(frame.revision).length;
-  const radius = Math.max(26, digits * line.text * 0.36 + 8);
+  const radius = Math.max(26, digits * flow.fontSize * 0.36 + 8);
   return (
     <g>
       {frame.watchers.map((_, n) => (
@@ -20,24 +20,24 @@ export function FlowResult(all: FlowContext) {
       ))}
       <circle
         class={`revision ${isShown ? 'active' : ''}`}
-        cx={line.revision}
-        cy={line.y}
+        cx={flow.revisionX}
+        cy={flow.y}
         r={radius}
       />
       <text
         class="muted"
-        x={line.revision}
-        y={line.y - radius - 16}
-        font-size={line.text}
+        x={flow.revisionX}
+        y={flow.y - radius - 16}
+        font-size={flow.fontSize}
         text-anchor="middle"
       >
         revision
       </text>
       <text
         class={`strong ${isShown ? 'active' : ''}`}
-        x={line.revision}
-        y={line.y}
-        font-size={line.text + (digits > 3 ? 0 : 5)}
+        x={flow.revisionX}
+        y={flow.y}
+        font-size={flow.fontSize + (digits > 3 ? 0 : 5)}
         text-anchor="middle"
       >
         {frame.revision}
@@ -48,43 +48,47 @@ export function FlowResult(all: FlowContext) {
   );
 }
 
-const toWatcher = ({ line }: FlowContext, n: number): string => {
-  const [x, y] = [line.watchersX - 14, line.watchers[n] ?? line.y];
-  return `M${line.revision} ${line.y}C${line.revision + 44} ${line.y} ${x - 46} ${y} ${x} ${y}`;
+const toWatcher = ({ flow }: FlowContext, n: number): string => {
+  const [x, y] = [flow.watchersX - 14, flow.watcherYs[n] ?? flow.y];
+  return `M${flow.revisionX} ${flow.y}C${flow.revisionX + 44} ${flow.y} ${x - 46} ${y} ${x} ${y}`;
 };
 
-function Watchers({ app, layout, line, frame }: FlowContext) {
+function Watchers({ app, layout, flow, frame }: FlowContext) {
   const { schedule } = app.scheduler;
-  const maxWidth = line.width - line.pad - line.watchersX;
+  const maxWidth = flow.width - flow.pad - flow.watchersX;
   return (
     <>
-      {frame.watchers.map(({ id, name, does, delivered, last }, n) => {
-        const y = line.watchers[n] ?? line.y;
+      {frame.watchers.map(({ id, name, description, delivered, lastEvent }, n) => {
+        const y = flow.watcherYs[n] ?? flow.y;
         const newest = delivered.at(-1);
-        const from = newest ? schedule.shownAt(newest.at) : Infinity;
-        const progress = newest ? easedProgress(frame.shown, from, from + flySeconds) : 0;
+        const from = newest ? schedule.playbackTimeAt(newest.at) : Infinity;
+        const progress = newest ? easedProgress(frame.playbackTime, from, from + flySeconds) : 0;
         const isFresh = newest !== undefined && newest.place === frame.active?.request.place;
         return (
           <g key={id}>
             {isFresh && progress > 0 && (
               <circle
                 class="fill-active"
-                cx={lerp(line.revision, line.watchersX - 14, progress)}
-                cy={lerp(line.y, y, progress)}
+                cx={lerp(flow.revisionX, flow.watchersX - 14, progress)}
+                cy={lerp(flow.y, y, progress)}
                 r={8}
                 opacity={frame.active.opacity}
               />
             )}
-            <text class="strong" x={line.watchersX} y={y - 10} font-size={layout.text + 1}>
-              {truncateToWidth(name, maxWidth, layout.text + 1, 600)}
+            <text class="strong" x={flow.watchersX} y={y - 10} font-size={layout.fontSize + 1}>
+              {truncateToWidth(name, maxWidth, layout.fontSize + 1, 600)}
             </text>
             <text
               class={isFresh && progress === 1 ? 'active' : 'muted'}
-              x={line.watchersX}
+              x={flow.watchersX}
               y={y + 11}
-              font-size={layout.text}
+              font-size={layout.fontSize}
             >
-              {truncateToWidth(isFresh && progress === 1 ? last : does, maxWidth, layout.text)}
+              {truncateToWidth(
+                isFresh && progress === 1 ? lastEvent : description,
+                maxWidth,
+                layout.fontSize,
+              )}
             </text>
           </g>
         );

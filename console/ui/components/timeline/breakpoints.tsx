@@ -5,24 +5,24 @@ import type { Throughput } from '../../view-model/throughput.js';
 
 /** Draws a high request rate as a single line whose width reflects the rate. */
 export function ThroughputIndicator({ layout, frame }: TimelineContext) {
-  const { now, places, log, text } = layout;
+  const { nowX, markerYs, logY, fontSize } = layout;
   const { stream } = frame;
   if (stream === undefined) return null;
   return (
     <g>
       <line
         class="stream"
-        x1={now}
-        x2={now}
-        y1={places.client}
-        y2={log + 12}
+        x1={nowX}
+        x2={nowX}
+        y1={markerYs.client}
+        y2={logY + 12}
         stroke-width={throughputStrokeWidth(stream)}
       />
       <text
         class="halo strong active"
-        x={now - 24}
-        y={places.client}
-        font-size={text}
+        x={nowX - 24}
+        y={markerYs.client}
+        font-size={fontSize}
         text-anchor="end"
       >
         {stream.perSecond.toLocaleString('en')} req/s
@@ -40,7 +40,7 @@ export const throughputStrokeWidth = ({ perSecond }: Throughput): number =>
  */
 export function TimelineBreakpoints(all: TimelineContext) {
   const { app, layout, frame } = all;
-  const { now, text, isNarrow, places, members } = layout;
+  const { nowX, fontSize, isNarrow, markerYs, memberYs } = layout;
   if (isNarrow || app.filter.value !== undefined) return null;
   // There is no space for breakpoint labels while the stages show notes.
   const isQuiet = frame.stream === undefined && (frame.active?.opacity ?? 0) < 0.3;
@@ -50,20 +50,20 @@ export function TimelineBreakpoints(all: TimelineContext) {
         const isLast = breakpoint.breakpoint === 'followers';
         // Safe because the others have positions.
         const y = isLast
-          ? (members.at(-1) ?? 0) + 20
-          : places[`before:${breakpoint.breakpoint}` as 'before:disk'];
+          ? (memberYs.at(-1) ?? 0) + 20
+          : markerYs[`before:${breakpoint.breakpoint}` as 'before:disk'];
         const gap = breakpoint.isBlocking ? 0 : 8;
         return (
           <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
-            <rect class="hit-area" x={now - 24} y={y - 11} width={150} height={22} />
-            <line x1={now - 15} x2={now - gap} y1={y} y2={y} />
-            <line x1={now + gap} x2={now + 15} y1={y} y2={y} />
-            {(isQuiet || y > places.transaction) && (
+            <rect class="hit-area" x={nowX - 24} y={y - 11} width={150} height={22} />
+            <line x1={nowX - 15} x2={nowX - gap} y1={y} y2={y} />
+            <line x1={nowX + gap} x2={nowX + 15} y1={y} y2={y} />
+            {(isQuiet || y > markerYs.transaction) && (
               <text
                 class={`halo ${isQuiet ? 'visible' : ''}`}
-                x={now + 32}
+                x={nowX + 32}
                 y={y}
-                font-size={text - 1}
+                font-size={fontSize - 1}
               >
                 {breakpoint.label}
               </text>

@@ -17,19 +17,19 @@ export interface TimelineContext {
 export function createTimelineContext(app: AppState): TimelineContext {
   const layout = app.layout.value;
   const frame = app.frame.value;
-  const width = layout.column / frame.density;
-  const x = (place: number): number => layout.now - (frame.position - place) * width;
+  const width = layout.columnWidth / frame.density;
+  const x = (place: number): number => layout.nowX - (frame.position - place) * width;
   const fade = (place: number): number =>
-    clamp((x(place) - layout.left + 14) / 22) * clamp((layout.now + 14 - x(place)) / 12);
+    clamp((x(place) - layout.left + 14) / 22) * clamp((layout.nowX + 14 - x(place)) / 12);
   return { app, layout, frame, x, fade };
 }
 
-export const bottomOf = ({ members, log }: Layout): number => (members.at(-1) ?? log) + 16;
+export const bottomOf = ({ memberYs, logY }: Layout): number => (memberYs.at(-1) ?? logY) + 16;
 
 /** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
 export function labelInterval({ layout, frame }: TimelineContext): number {
-  const labelWidth = String(frame.revision).length * layout.text * 0.75 + 8;
-  const needed = labelWidth / (layout.column / frame.density);
+  const labelWidth = String(frame.revision).length * layout.fontSize * 0.75 + 8;
+  const needed = labelWidth / (layout.columnWidth / frame.density);
   return [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000].find((each) => each >= needed) ?? 5000;
 }
 

@@ -11,7 +11,7 @@ import { conflictingRevision, type TimelineContext } from './context.js';
 
 /** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
 export function rowY({ layout, frame }: TimelineContext, key: string | undefined): number {
-  let y = layout.keys;
+  let y = layout.keysY;
   for (const row of frame.rows) {
     if (row.key === key) return y;
     y += layout.keyHeight * row.size;
@@ -42,24 +42,28 @@ function isListed({ app, frame: { cue }, row }: RowProps): boolean {
 
 function KeyRow(all: RowProps) {
   const { app, layout, frame, x, row, y } = all;
-  const { left, now, right, pad, text, isNarrow, width } = layout;
+  const { left, nowX, right, pad, fontSize, isNarrow, width } = layout;
   const { key, state, spans, size } = row;
   const compactedPlace =
     row.dots.findLast(({ revision }) => revision <= frame.compacted)?.place ?? -Infinity;
   const isMarked = app.registry.marked.value === key;
-  const [prefix, name] = truncateKey(shortKey(key), isNarrow ? width - 80 : left - pad - 14, text);
+  const [prefix, name] = truncateKey(
+    shortKey(key),
+    isNarrow ? width - 80 : left - pad - 14,
+    fontSize,
+  );
   return (
     <g opacity={size}>
       {isListed(all) && (
-        <rect class="key-range" x={pad - 6} y={y - 13} width={now - pad + 6} height={26} rx={5} />
+        <rect class="key-range" x={pad - 6} y={y - 13} width={nowX - pad + 6} height={26} rx={5} />
       )}
-      <line class="rail" x1={left} x2={now} y1={y} y2={y} />
+      <line class="rail" x1={left} x2={nowX} y1={y} y2={y} />
       {spans.map(([from, to]) => (
         <line
           key={from}
           class={to <= compactedPlace ? 'key compacted' : 'key'}
           x1={Math.max(left, x(from))}
-          x2={Math.min(now, Math.max(left, x(to)))}
+          x2={Math.min(nowX, Math.max(left, x(to)))}
           y1={y}
           y2={y}
         />
@@ -68,7 +72,7 @@ function KeyRow(all: RowProps) {
         class={`clickable ${state === undefined ? 'faint' : ''}`}
         x={pad}
         y={isNarrow ? y - 15 : y}
-        font-size={isNarrow ? text - 1 : text}
+        font-size={isNarrow ? fontSize - 1 : fontSize}
         onClick={() => {
           app.openKey(key);
         }}
@@ -79,8 +83,8 @@ function KeyRow(all: RowProps) {
       </text>
       <Dots {...all} />
       {!isNarrow && state !== undefined && (
-        <text class="muted" x={right} y={y} font-size={text}>
-          {truncateToWidth(describeValue(app, state), width - right - pad, text)}
+        <text class="muted" x={right} y={y} font-size={fontSize}>
+          {truncateToWidth(describeValue(app, state), width - right - pad, fontSize)}
         </text>
       )}
     </g>
@@ -96,10 +100,14 @@ function describeValue({ scheduler, filter }: AppState, { revision, summary }: K
 const freshSeconds = 2.5;
 
 /** Returns true if the change is recent enough to be highlighted. */
-function isFresh({ scheduler: { eventStore, schedule }, shown }: AppState, place: number): boolean {
+function isFresh(
+  { scheduler: { eventStore, schedule }, playbackTime }: AppState,
+  place: number,
+): boolean {
   if (place < eventStore.nextPlace - 200) return false;
   const at = eventStore.column(place)?.appliedAt;
-  const since = at === undefined || at === 0 ? Infinity : shown.value - schedule.shownAt(at);
+  const since =
+    at === undefined || at === 0 ? Infinity : playbackTime.value - schedule.playbackTimeAt(at);
   return since >= 0 && since < freshSeconds;
 }
 
@@ -127,7 +135,7 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
           class={`dot ${toneOf(dot)} ${isSelected(dot.revision) ? 'selected' : ''}`}
           cx={x(dot.place)}
           cy={y}
-          r={dot.place === own ? layout.dot + 1 : layout.dot}
+          r={dot.place === own ? layout.dotRadius + 1 : layout.dotRadius}
           opacity={fade(dot.place)}
           onClick={() => {
             app.openKey(key, dot.revision);
@@ -141,21 +149,21 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
 }
 
 function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: number }) {
-  const { left, now, pad, text, isNarrow, right, width } = layout;
+  const { left, nowX, pad, fontSize, isNarrow, right, width } = layout;
   const { count, dots, last } = frame.others;
   const open = (): void => {
     app.open('');
   };
   return (
     <g>
-      <line class="key" x1={left} x2={now} y1={y} y2={y} />
+      <line class="key" x1={left} x2={nowX} y1={y} y2={y} />
       {dots.map(({ place, revision, changes }) => (
         <circle
           key={place}
           class={`dot ${isFresh(app, place) ? 'fill-active' : 'fill-ink'}`}
           cx={x(place)}
           cy={y}
-          r={layout.dot * Math.min(1, 3 / frame.density)}
+          r={layout.dotRadius * Math.min(1, 3 / frame.density)}
           opacity={fade(place)}
           onClick={() => {
             app.select({ type: 'column', place });
@@ -168,14 +176,18 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
         class={`clickable strong ${isNarrow ? 'halo' : ''}`}
         x={pad}
         y={isNarrow ? y - 15 : y}
-        font-size={isNarrow ? text - 1 : text}
+        font-size={isNarrow ? fontSize - 1 : fontSize}
         onClick={open}
       >
         {`${count.toLocaleString('en')} ${frame.rows.length > 0 ? 'other ' : ''}${count === 1 ? 'key' : 'keys'}`}
       </text>
       {!isNarrow && (
-        <text class="muted" x={right} y={y} font-size={text}>
-          {truncateToWidth(last === '' ? '' : `last: ${shortKey(last)}`, width - right - pad, text)}
+        <text class="muted" x={right} y={y} font-size={fontSize}>
+          {truncateToWidth(
+            last === '' ? '' : `last: ${shortKey(last)}`,
+            width - right - pad,
+            fontSize,
+          )}
         </text>
       )}
     </g>

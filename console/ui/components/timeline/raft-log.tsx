@@ -26,7 +26,7 @@ export function TimelineRaftLogs(all: TimelineContext) {
           key={`${member} ${place}`}
           class="cross"
           d="M-5-5 5 5M5-5-5 5"
-          transform={`translate(${x(place)} ${layout.members[member] ?? 0})`}
+          transform={`translate(${x(place)} ${layout.memberYs[member] ?? 0})`}
         />
       ))}
     </g>
@@ -35,19 +35,19 @@ export function TimelineRaftLogs(all: TimelineContext) {
 
 /** Shows the current term, and marks the first entry of each new one. */
 function Terms({ layout, frame, x, fade }: TimelineContext) {
-  const { right, log, small } = layout;
+  const { right, logY, smallFontSize } = layout;
   const bottom = bottomOf(layout);
   const term = Math.max(...frame.members.map((member) => member.term));
   const firstEntries = frame.columns
     .map(({ column }) => column)
     .filter((column, n, all) => column.term > (all[n - 1]?.term || Infinity));
   return (
-    <g font-size={small}>
-      {term > 0 && <text class="strong" x={right} y={log}>{`term ${term}`}</text>}
+    <g font-size={smallFontSize}>
+      {term > 0 && <text class="strong" x={right} y={logY}>{`term ${term}`}</text>}
       {firstEntries.map(({ place, term: next }) => (
         <g key={place} transform={`translate(${x(place - 0.5)})`} opacity={fade(place)}>
-          <line class="compaction-boundary" y1={log + 12} y2={bottom + 12} />
-          <text class="halo" x={-6} y={bottom + 4} font-size={small - 2} text-anchor="end">
+          <line class="compaction-boundary" y1={logY + 12} y2={bottom + 12} />
+          <text class="halo" x={-6} y={bottom + 4} font-size={smallFontSize - 2} text-anchor="end">
             {`term ${next} starts`}
           </text>
         </g>
@@ -65,29 +65,29 @@ function Member({
   member,
   n,
 }: TimelineContext & { member: MemberView; n: number }) {
-  const { left, now, pad, text, isNarrow } = layout;
-  const y = layout.members[n];
+  const { left, nowX, pad, fontSize, isNarrow } = layout;
+  const y = layout.memberYs[n];
   if (y === undefined) return null;
   const size = Math.min(
     isNarrow ? maxSquareSize - 3 : maxSquareSize,
-    ((layout.column * frame.step) / frame.density) * 0.7,
+    ((layout.columnWidth * frame.step) / frame.density) * 0.7,
   );
   const [status, tone] = memberStatusLabel(member);
-  const maxWidth = left - pad - 14 - status.length * text * 0.56;
+  const maxWidth = left - pad - 14 - status.length * fontSize * 0.56;
   return (
     <g>
-      <line class="rail" x1={left} x2={now} y1={y} y2={y} />
+      <line class="rail" x1={left} x2={nowX} y1={y} y2={y} />
       <text
         class="clickable"
         x={pad}
         y={isNarrow ? y - 16 : y}
-        font-size={isNarrow ? text - 1 : text}
+        font-size={isNarrow ? fontSize - 1 : fontSize}
         onClick={() => {
           app.select({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">
-          {isNarrow ? member.name : truncateToWidth(member.name, maxWidth, text, 600)}
+          {isNarrow ? member.name : truncateToWidth(member.name, maxWidth, fontSize, 600)}
         </tspan>
         <tspan class={tone}>{`\u2002${status}`}</tspan>
       </text>

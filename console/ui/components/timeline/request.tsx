@@ -28,9 +28,9 @@ export function TimelineRequest(all: TimelineContext) {
 function placeY(all: TimelineContext, place: MarkerLocation): number {
   const { layout, frame } = all;
   if (place === 'key') return rowY(all, keyOf(all));
-  if (place !== 'log') return layout.places[place];
+  if (place !== 'log') return layout.markerYs[place];
   const leader = frame.members.findIndex(({ role }) => role === 'leader');
-  return layout.members[Math.max(0, leader)] ?? layout.log;
+  return layout.memberYs[Math.max(0, leader)] ?? layout.logY;
 }
 
 function keyOf({ frame }: TimelineContext): string | undefined {
@@ -46,7 +46,7 @@ const markerY = (all: TimelineContext, { from, to, progress }: RequestPosition):
 
 function RequestPath(all: TimelineContext & { active: RequestPosition }) {
   const { layout, frame, active, x } = all;
-  const { now, places, left } = layout;
+  const { nowX, markerYs, left } = layout;
   const y = markerY(all, active);
   const deepest = Math.max(y, ...[...active.visited].map((place) => placeY(all, place)));
   const tone = active.isRejected ? 'error' : 'active';
@@ -58,7 +58,9 @@ function RequestPath(all: TimelineContext & { active: RequestPosition }) {
   const previousChange = frame.rows
     .find((row) => row.key === key)
     ?.dots.findLast(({ place }) => place !== active.request.place);
-  const beamEndX = previousChange ? Math.max(left, x(previousChange.place) + layout.dot) : left;
+  const beamEndX = previousChange
+    ? Math.max(left, x(previousChange.place) + layout.dotRadius)
+    : left;
   // The beam fades as the marker leaves the key.
   const beamOpacity = active.to === 'key' ? 1 : active.from === 'key' ? 1 - active.progress : 0;
   const isComparing =
@@ -77,24 +79,24 @@ function RequestPath(all: TimelineContext & { active: RequestPosition }) {
       {isComparing && (
         <line
           class={`beam ${tone}`}
-          x1={lerp(now, beamEndX, easedProgress(compares, 0, 0.8))}
-          x2={now}
+          x1={lerp(nowX, beamEndX, easedProgress(compares, 0, 0.8))}
+          x2={nowX}
           y1={keyAt}
           y2={keyAt}
           opacity={active.isRejected ? 1 : beamOpacity}
         />
       )}
-      <line class={`request-path ${tone}`} x1={now} x2={now} y1={places.client} y2={y} />
+      <line class={`request-path ${tone}`} x1={nowX} x2={nowX} y1={markerYs.client} y2={y} />
       {isBack && (
         <line
           class={`request-path thin ${active.isRejected ? 'error' : 'ink'}`}
-          x1={now}
-          x2={now}
+          x1={nowX}
+          x2={nowX}
           y1={y}
           y2={deepest}
         />
       )}
-      {isTentative && <circle class="tentative" cx={now} cy={keyAt} r={layout.dot + 1} />}
+      {isTentative && <circle class="tentative" cx={nowX} cy={keyAt} r={layout.dotRadius + 1} />}
     </g>
   );
 }
@@ -108,19 +110,19 @@ export function RequestMarker(all: TimelineContext) {
   if (active === undefined) return null;
   const y = markerY(all, active);
   const tone = active.isRejected ? 'error' : 'active';
-  const { now, text, isNarrow, watchers, ruler } = layout;
+  const { nowX, fontSize, isNarrow, watcherYs, rulerY } = layout;
   const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
   // Hide the elapsed time among the rows, where it would cover earlier changes.
-  const labelOpacity = clamp(((watchers[0] ?? ruler) - 18 - y) / 10);
+  const labelOpacity = clamp(((watcherYs[0] ?? rulerY) - 18 - y) / 10);
   return (
     <g opacity={active.opacity} class="marker">
-      <circle class={`fill-${tone}`} cx={now} cy={y} r={layout.dot + 1} />
+      <circle class={`fill-${tone}`} cx={nowX} cy={y} r={layout.dotRadius + 1} />
       {!isNarrow && (
         <text
           class={`halo strong ${tone}`}
-          x={now - 20}
+          x={nowX - 20}
           y={y}
-          font-size={text}
+          font-size={fontSize}
           text-anchor="end"
           opacity={isWaiting ? 1 : labelOpacity}
         >
@@ -143,8 +145,8 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
     <text
       class={hasQuorum ? 'active strong' : 'muted'}
       x={layout.right}
-      y={layout.log}
-      font-size={layout.text}
+      y={layout.logY}
+      font-size={layout.fontSize}
     >
       {`${disks} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
     </text>
@@ -153,9 +155,9 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
 
 function StageLabel(all: TimelineContext & { stage: RequestStage }) {
   const { layout, frame, stage, app } = all;
-  const { now, right, isNarrow, text, small, pad, width, places } = layout;
+  const { nowX, right, isNarrow, fontSize, smallFontSize, pad, width, markerYs } = layout;
   const { active } = frame;
-  const y = places[stage];
+  const y = markerYs[stage];
   const isReached = active?.visited.has(stage) === true && active.opacity > 0.3;
   const tone =
     active?.isRejected === true ? 'error' : active?.hasResponse === true ? 'ink' : 'active';
@@ -174,16 +176,18 @@ function StageLabel(all: TimelineContext & { stage: RequestStage }) {
   if (app.filter.value !== undefined) return null;
   return (
     <g class={active ? 'clickable' : ''} onClick={select}>
-      <circle class={isReached ? `fill-${tone}` : 'stop'} cx={now} cy={y} r={4} />
+      <circle class={isReached ? `fill-${tone}` : 'stop'} cx={nowX} cy={y} r={4} />
       {isNarrow ? (
         <text
           class={isReached ? 'strong' : 'muted'}
-          x={now - 18}
+          x={nowX - 18}
           y={y}
-          font-size={text}
+          font-size={fontSize}
           text-anchor="end"
         >
-          {stage === 'client' && note !== '' ? truncateToWidth(note, now - 40, text, 600) : title}
+          {stage === 'client' && note !== ''
+            ? truncateToWidth(note, nowX - 40, fontSize, 600)
+            : title}
         </text>
       ) : (
         <>
@@ -191,13 +195,13 @@ function StageLabel(all: TimelineContext & { stage: RequestStage }) {
             class={isReached ? 'strong' : 'muted'}
             x={right}
             y={note === '' ? y : y - 10}
-            font-size={text}
+            font-size={fontSize}
           >
-            {truncateToWidth(title, width - right - pad, text, isReached ? 600 : 400)}
+            {truncateToWidth(title, width - right - pad, fontSize, isReached ? 600 : 400)}
           </text>
           {note !== '' && (
-            <text class={noteTone} x={right} y={y + 10} font-size={small}>
-              {truncateToWidth(note, width - right - pad, small, 500)}
+            <text class={noteTone} x={right} y={y + 10} font-size={smallFontSize}>
+              {truncateToWidth(note, width - right - pad, smallFontSize, 500)}
             </text>
           )}
         </>

@@ -18,8 +18,8 @@ import type { ColumnView } from '../../view-model/types.js';
 export function Timeline({ app }: { readonly app: AppState }) {
   const all = createTimelineContext(app);
   const { layout, frame } = all;
-  const { width, height, now, places, watchers, ruler, pad } = layout;
-  const top = (watchers[0] ?? ruler) - 14;
+  const { width, height, nowX, markerYs, watcherYs, rulerY, pad } = layout;
+  const top = (watcherYs[0] ?? rulerY) - 14;
   return (
     <svg
       id="diagram"
@@ -31,12 +31,12 @@ export function Timeline({ app }: { readonly app: AppState }) {
         class="grab"
         x={pad}
         y={top}
-        width={now - pad}
+        width={nowX - pad}
         height={Math.max(0, bottomOf(layout) - top)}
       />
       {!layout.isNarrow && <Regions {...all} />}
       <CompactedArea {...all} />
-      <line class="rail" x1={now} x2={now} y1={places.client} y2={bottomOf(layout)} />
+      <line class="rail" x1={nowX} x2={nowX} y1={markerYs.client} y2={bottomOf(layout)} />
       <Columns {...all} />
       <TimelineWatchers {...all} />
       <TimelineKeys {...all} />
@@ -49,11 +49,23 @@ export function Timeline({ app }: { readonly app: AppState }) {
 }
 
 function Regions({ app, layout }: TimelineContext) {
-  const { pad, width, left, now, right, ruler, log, places, members, text, small } = layout;
-  const frame = { left: pad - 12, right: width - pad + 12, fontSize: text };
+  const {
+    pad,
+    width,
+    left,
+    nowX,
+    right,
+    rulerY,
+    logY,
+    markerYs,
+    memberYs,
+    fontSize,
+    smallFontSize,
+  } = layout;
+  const frame = { left: pad - 12, right: width - pad + 12, fontSize: fontSize };
   const isBrowsing = app.filter.value !== undefined;
   const heading = (label: string, y: number) => (
-    <text class="muted" x={left - 14} y={y} font-size={small} text-anchor="end">
+    <text class="muted" x={left - 14} y={y} font-size={smallFontSize} text-anchor="end">
       {label}
     </text>
   );
@@ -63,44 +75,44 @@ function Regions({ app, layout }: TimelineContext) {
         <Region
           {...frame}
           title="API server"
-          left={now - 26}
-          indent={right - now + 26}
-          top={places.client + 26}
-          bottom={places.transaction + 26}
+          left={nowX - 26}
+          indent={right - nowX + 26}
+          top={markerYs.client + 26}
+          bottom={markerYs.transaction + 26}
         />
       )}
       <Region
         {...frame}
         title={isBrowsing ? '' : 'Key-value store'}
-        top={ruler - titleOffset}
-        bottom={places['before:disk'] - 11}
+        top={rulerY - titleOffset}
+        bottom={markerYs['before:disk'] - 11}
       />
-      {!isBrowsing && heading('revision', ruler)}
-      <text class="muted" x={right} y={ruler} font-size={small}>
+      {!isBrowsing && heading('revision', rulerY)}
+      <text class="muted" x={right} y={rulerY} font-size={smallFontSize}>
         keys under /registry/
       </text>
-      {members.length > 0 && (
+      {memberYs.length > 0 && (
         <Region
           {...frame}
           title="Raft log"
-          top={log - titleOffset}
+          top={logY - titleOffset}
           bottom={bottomOf(layout) + 15}
         />
       )}
-      {members.length > 0 && heading('index', log)}
+      {memberYs.length > 0 && heading('index', logY)}
     </g>
   );
 }
 
 /** Shades the revisions before the last compaction. */
 function CompactedArea({ layout, frame, x }: TimelineContext) {
-  const { left, ruler, places, small, isNarrow } = layout;
+  const { left, rulerY, markerYs, smallFontSize, isNarrow } = layout;
   const last = frame.columns.findLast(
     ({ column }) => (column.revision ?? Infinity) < frame.compacted,
   );
   const boundary = last === undefined ? left : x(last.column.place + 0.5);
   if (boundary <= left) return null;
-  const [top, bottom] = [ruler + 14, places['before:disk'] - 11];
+  const [top, bottom] = [rulerY + 14, markerYs['before:disk'] - 11];
   return (
     <g>
       <rect class="compacted-area" x={left} y={top} width={boundary - left} height={bottom - top} />
@@ -110,7 +122,7 @@ function CompactedArea({ layout, frame, x }: TimelineContext) {
           class="muted"
           x={boundary - 8}
           y={bottom + 11}
-          font-size={small - 1}
+          font-size={smallFontSize - 1}
           text-anchor="end"
         >{`compacted before revision ${frame.compacted}`}</text>
       )}
@@ -119,14 +131,14 @@ function CompactedArea({ layout, frame, x }: TimelineContext) {
 }
 
 function Columns({ layout, frame, x, fade }: TimelineContext) {
-  const { ruler, log, places } = layout;
+  const { rulerY, logY, markerYs } = layout;
   // The lines leave a gap between the regions, where labels go.
-  const inLog = layout.members.length > 0 ? `M0 ${log - titleOffset}V${bottomOf(layout)}` : '';
-  const path = `M0 ${ruler + 14}V${places['before:disk'] - 11}${inLog}`;
+  const inLog = layout.memberYs.length > 0 ? `M0 ${logY - titleOffset}V${bottomOf(layout)}` : '';
+  const path = `M0 ${rulerY + 14}V${markerYs['before:disk'] - 11}${inLog}`;
   return (
     <g>
-      {frame.columns.map((shown) => {
-        const { column, isNew, isApplied } = shown;
+      {frame.columns.map((columnView) => {
+        const { column, isNew, isApplied } = columnView;
         if (isNew && frame.active && frame.active.opacity > 0.05 && !isApplied) return null;
         return (
           <path
@@ -150,8 +162,8 @@ function ColumnLabels(all: TimelineContext) {
     isNew || (step > 1 ? (place + 1) % every < step : place % every === 0);
   return (
     <g>
-      {columns.filter(hasLabel).map((shown) => (
-        <ColumnLabel key={shown.column.place} {...all} shown={shown} />
+      {columns.filter(hasLabel).map((columnView) => (
+        <ColumnLabel key={columnView.column.place} {...all} columnView={columnView} />
       ))}
     </g>
   );
@@ -164,12 +176,12 @@ function ColumnLabel({
   frame,
   x,
   fade,
-  shown,
-}: TimelineContext & { readonly shown: ColumnView }) {
-  const { column, isNew, isApplied } = shown;
-  const { ruler, log, text, small } = layout;
+  columnView,
+}: TimelineContext & { readonly columnView: ColumnView }) {
+  const { column, isNew, isApplied } = columnView;
+  const { rulerY, logY, fontSize, smallFontSize } = layout;
   const at = x(column.place);
-  const isPast = frame.real === 0;
+  const isPast = frame.realTime === 0;
   const isLast = isPast && column.revision === frame.revision;
   const isConflict =
     frame.active?.isRejected === true && column.revision === (conflictingRevision(frame) ?? 0);
@@ -179,7 +191,7 @@ function ColumnLabel({
   };
   const { revision, firstRevision = revision } = column;
   const hasSpace =
-    `${firstRevision ?? ''}–${revision ?? ''}`.length * (text - 3) * 0.62 < layout.column;
+    `${firstRevision ?? ''}–${revision ?? ''}`.length * (fontSize - 3) * 0.62 < layout.columnWidth;
   const isShared = firstRevision !== revision && frame.density === 1 && hasSpace;
   const label = isShared ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
   const sizeChange = isShared ? -3 : (isNew && isApplied) || isLast ? 3 : 1;
@@ -190,14 +202,19 @@ function ColumnLabel({
         <text
           class={`halo ${isNew ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
           x={at}
-          y={ruler}
-          font-size={revision === undefined ? small : text + sizeChange}
+          y={rulerY}
+          font-size={revision === undefined ? smallFontSize : fontSize + sizeChange}
         >
           {label}
         </text>
       )}
-      {column.index !== undefined && layout.members.length > 0 && (
-        <text class={`halo ${isNew ? 'wide active' : 'muted'}`} x={at} y={log} font-size={small}>
+      {column.index !== undefined && layout.memberYs.length > 0 && (
+        <text
+          class={`halo ${isNew ? 'wide active' : 'muted'}`}
+          x={at}
+          y={logY}
+          font-size={smallFontSize}
+        >
           {column.index}
         </text>
       )}

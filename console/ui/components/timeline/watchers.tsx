@@ -8,33 +8,37 @@ const flySeconds = 0.7;
 
 export function TimelineWatchers(all: TimelineContext) {
   const { layout, frame, x, fade, app } = all;
-  const { left, now, right, pad, text, watchers: ys, isNarrow } = layout;
+  const { left, nowX, right, pad, fontSize, watcherYs: ys, isNarrow } = layout;
   const { schedule } = app.scheduler;
   const own = frame.active?.request.txn?.key;
-  const maxWidth = isNarrow ? now - pad : left - pad - 22;
+  const maxWidth = isNarrow ? nowX - pad : left - pad - 22;
   return (
     <g>
-      {frame.watchers.map(({ id, name, does, delivered, last }, n) => {
+      {frame.watchers.map(({ id, name, description, delivered, lastEvent }, n) => {
         const y = ys[n];
         if (y === undefined) return null;
         const isFlying = delivered.some(
-          ({ at }) => frame.shown < schedule.shownAt(at) + flySeconds,
+          ({ at }) => frame.playbackTime < schedule.playbackTimeAt(at) + flySeconds,
         );
         return (
           <g key={id}>
-            <line class="rail" x1={left} x2={now} y1={y} y2={y} />
-            <text x={pad} y={isNarrow ? y - 12 : y} font-size={isNarrow ? text - 1 : text}>
-              <tspan class="strong">{truncateToWidth(name, maxWidth * 0.62, text, 600)}</tspan>
+            <line class="rail" x1={left} x2={nowX} y1={y} y2={y} />
+            <text x={pad} y={isNarrow ? y - 12 : y} font-size={isNarrow ? fontSize - 1 : fontSize}>
+              <tspan class="strong">{truncateToWidth(name, maxWidth * 0.62, fontSize, 600)}</tspan>
               <tspan class="muted">
                 {'\u2002'}
-                {truncateToWidth(does, maxWidth - widthOf(name, maxWidth * 0.62, text), text)}
+                {truncateToWidth(
+                  description,
+                  maxWidth - widthOf(name, maxWidth * 0.62, fontSize),
+                  fontSize,
+                )}
               </tspan>
             </text>
             {delivered.map(({ place, at }) => {
               const arrived = easedProgress(
-                frame.shown,
-                schedule.shownAt(at),
-                schedule.shownAt(at) + flySeconds,
+                frame.playbackTime,
+                schedule.playbackTimeAt(at),
+                schedule.playbackTimeAt(at) + flySeconds,
               );
               const isNew = place === frame.active?.request.place;
               const from = own === undefined ? y : rowY(all, own);
@@ -49,9 +53,9 @@ export function TimelineWatchers(all: TimelineContext) {
                 />
               );
             })}
-            {!isNarrow && last !== '' && !isFlying && (
-              <text class="muted" x={right} y={y} font-size={text}>
-                {truncateToWidth(last, layout.width - right - pad, text)}
+            {!isNarrow && lastEvent !== '' && !isFlying && (
+              <text class="muted" x={right} y={y} font-size={fontSize}>
+                {truncateToWidth(lastEvent, layout.width - right - pad, fontSize)}
               </text>
             )}
           </g>

@@ -13,12 +13,15 @@ const { events } = buildFullScenario();
 scheduler.handleEvents(events);
 scheduler.scheduleUpTo((events.at(-1)?.at ?? 0) + 5000);
 const { schedule, eventStore } = scheduler;
-const story = { label: '1×', of: 'narration', factor: 1 } as const;
+const story = { label: '1×', relativeTo: 'narration', factor: 1 } as const;
 
 describe('playback', () => {
   test('converts between real time and playback time in both directions', () => {
-    for (let shown = 1; shown < schedule.end; shown += 0.7) {
-      expect(schedule.shownAt(schedule.realAt(shown))).toBeCloseTo(shown, 1);
+    for (let playbackTime = 1; playbackTime < schedule.end; playbackTime += 0.7) {
+      expect(schedule.playbackTimeAt(schedule.realTimeAt(playbackTime))).toBeCloseTo(
+        playbackTime,
+        1,
+      );
     }
   });
 
@@ -30,10 +33,10 @@ describe('playback', () => {
   });
 
   test('plays one millisecond per second at 1/1000 speed', () => {
-    const speed = { label: '1/1000', of: 'real', factor: 1 / 1000 } as const;
+    const speed = { label: '1/1000', relativeTo: 'real', factor: 1 / 1000 } as const;
     const from = schedule.tracks[1]?.from ?? 0;
     const next = advancePlayback(schedule, from, 1, { speed, isLive: false });
-    expect(schedule.realAt(next) - schedule.realAt(from)).toBeCloseTo(1, 1);
+    expect(schedule.realTimeAt(next) - schedule.realTimeAt(from)).toBeCloseTo(1, 1);
   });
 
   test('speeds up in live mode when far behind', () => {
@@ -50,10 +53,10 @@ describe('playback', () => {
 
   test('restores the playback position from a permalink', () => {
     const view = { columns: 9, rows: 4, watchers: 2 };
-    for (const shown of [18, 44, 63]) {
-      const picture = computeFrame(scheduler, shown, view);
+    for (const playbackTime of [18, 44, 63]) {
+      const picture = computeFrame(scheduler, playbackTime, view);
       const cleanup = resolvePermalink(scheduler, buildPermalink(eventStore, picture));
-      expect(cleanup).toBeCloseTo(shown, 1);
+      expect(cleanup).toBeCloseTo(playbackTime, 1);
     }
   });
 });

@@ -17,7 +17,7 @@ function scheduleScript(script: EventScript = buildFullScenario()): PlaybackSche
 
 const scheduler = scheduleScript();
 const { eventStore, schedule } = scheduler;
-const at = (shown: number): Frame => computeFrame(scheduler, shown, view);
+const at = (playbackTime: number): Frame => computeFrame(scheduler, playbackTime, view);
 /** Returns the playback time at the end of the first caption with this prefix. */
 function endOf(headline: string): number {
   const { cues, end } = schedule;
@@ -233,10 +233,10 @@ describe('a frame', () => {
   });
 
   test('is deterministic for a given playback time', () => {
-    const shown = endOf('409 Conflict:');
-    const first = JSON.stringify(at(shown));
+    const playbackTime = endOf('409 Conflict:');
+    const first = JSON.stringify(at(playbackTime));
     at(3);
-    expect(JSON.stringify(at(shown))).toBe(first);
+    expect(JSON.stringify(at(playbackTime))).toBe(first);
   });
 
   test('has no new column for a rejected write', () => {

@@ -12,12 +12,18 @@ const scheduler = new PlaybackScheduler(new EventStore());
 const { events } = buildFullScenario();
 scheduler.handleEvents(events);
 scheduler.scheduleUpTo((events.at(-1)?.at ?? 0) + 5000);
-const window = { width: 1280, height: 720, members: 3, isProjector: false, isOpen: false };
+const window = {
+  width: 1280,
+  height: 720,
+  memberCount: 3,
+  isProjector: false,
+  isKeyBrowserOpen: false,
+};
 const line = computeFlowLayout(layoutFor(window));
 const [first] = scheduler.schedule.tracks;
 
-function at(shown: number) {
-  const picture = computeFrame(scheduler, shown, { columns: 9, rows: 4, watchers: 2 });
+function at(playbackTime: number) {
+  const picture = computeFrame(scheduler, playbackTime, { columns: 9, rows: 4, watchers: 2 });
   return picture.active && getFlowPosition(line, picture, picture.active);
 }
 
@@ -28,27 +34,27 @@ describe('request flow layout', () => {
     const xs = places.map((place) => Math.round(place?.x ?? 0));
     const farthest = xs.indexOf(Math.max(...xs));
     expect(xs[0]).toBe(Math.round(line.stops.client));
-    expect(xs[farthest]).toBe(Math.round(line.revision));
+    expect(xs[farthest]).toBe(Math.round(line.revisionX));
     expect(xs.slice(0, farthest + 1)).toEqual(xs.slice(0, farthest + 1).sort((a, b) => a - b));
     expect(xs.at(-1)).toBe(Math.round(line.stops.client));
   });
 
   test('draws a request as a capsule until it becomes a log entry', () => {
-    expect(at((first?.from ?? 0) + 1)?.isCapsule).toBe(1);
-    expect(at((first?.until ?? 0) - 1)?.isCapsule).toBe(0);
+    expect(at((first?.from ?? 0) + 1)?.expansion).toBe(1);
+    expect(at((first?.until ?? 0) - 1)?.expansion).toBe(0);
   });
 
   test('fits up to five members on every screen size', () => {
-    for (const members of [0, 1, 3, 5])
+    for (const memberCount of [0, 1, 3, 5])
       for (const [width, height] of [
         [1280, 720],
         [1920, 1080],
         [390, 844],
       ] as const) {
-        const layout = layoutFor({ ...window, width, height, members });
-        const { members: ys, commandY, panel } = computeFlowLayout(layout);
-        expect(ys).toHaveLength(members);
-        expect(Math.max(0, ...ys)).toBeLessThan(layout.bar - 20);
+        const layout = layoutFor({ ...window, width, height, memberCount });
+        const { memberYs: ys, commandY, panel } = computeFlowLayout(layout);
+        expect(ys).toHaveLength(memberCount);
+        expect(Math.max(0, ...ys)).toBeLessThan(layout.barY - 20);
         expect(commandY).toBeLessThan(panel.top);
         expect(panel.height).toBeGreaterThan(40);
       }
