@@ -4,7 +4,7 @@
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.js';
 import { defaultRbac } from './default-rbac.js';
 import { asSeedTemplate, nowPlaceholder, seed } from './seed.js';
@@ -14,7 +14,7 @@ let commonObjects: readonly KubeObject[] | undefined;
 
 /** Seeds the cluster. `extraObjects` are those that controllers would otherwise create at once. */
 export async function bootstrap(
-  deps: RestDeps,
+  deps: ApiDeps,
   extraObjects: readonly KubeObject[] = [],
 ): Promise<void> {
   commonObjects ??= buildCommonObjects().map(asSeedTemplate);

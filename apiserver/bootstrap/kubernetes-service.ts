@@ -5,7 +5,7 @@ import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import { seedMissing } from './seed.js';
 
 export interface ServerAddress {
@@ -24,7 +24,7 @@ const service = 'kubernetes';
  * Creates the Service if it is missing, and points its Endpoints and EndpointSlice at the current
  * address.
  */
-export async function publishAddress(deps: RestDeps, address: ServerAddress): Promise<void> {
+export async function publishAddress(deps: ApiDeps, address: ServerAddress): Promise<void> {
   const endpoints = [buildEndpoints(address), buildEndpointSlice(address)];
   const ranges = address.serviceRanges;
   const now = formatTime(deps.clock.now());
@@ -40,7 +40,7 @@ export async function publishAddress(deps: RestDeps, address: ServerAddress): Pr
  * Updates an endpoints object, because the address can change between starts. Writes to storage
  * directly, because API validation rejects loopback endpoints.
  */
-async function refresh(deps: RestDeps, desired: KubeObject): Promise<void> {
+async function refresh(deps: ApiDeps, desired: KubeObject): Promise<void> {
   const group = desired.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
   const resource = deps.resources.findKind(group, 'v1', desired.kind);
   if (resource === undefined) return;

@@ -5,7 +5,7 @@ import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import { mapStoreErrors } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/keys.js';
 import type { Compare, Op } from '../../store/index.js';
@@ -29,7 +29,7 @@ export function asSeedTemplate(object: KubeObject): KubeObject {
 /** The number of objects per transaction. etcd's default limit is 128 operations. */
 const maxObjectsPerTxn = 120;
 
-export async function seed(deps: RestDeps, objects: readonly KubeObject[]): Promise<void> {
+export async function seed(deps: ApiDeps, objects: readonly KubeObject[]): Promise<void> {
   const now = formatTime(deps.clock.now());
   const ops = objects.flatMap((object) => createOp(deps, object, now) ?? []);
   for (let from = 0; from < ops.length; from += maxObjectsPerTxn) {
@@ -39,7 +39,7 @@ export async function seed(deps: RestDeps, objects: readonly KubeObject[]): Prom
 }
 
 /** Like `seed`, but reads first, so that nothing is written to the log if the objects exist. */
-export async function seedMissing(deps: RestDeps, objects: readonly KubeObject[]): Promise<void> {
+export async function seedMissing(deps: ApiDeps, objects: readonly KubeObject[]): Promise<void> {
   const lookups = objects.map(async (object) => {
     const key = keyOf(deps, object);
     if (key === undefined) return [];
@@ -50,7 +50,7 @@ export async function seedMissing(deps: RestDeps, objects: readonly KubeObject[]
   if (missing.length > 0) await seed(deps, missing);
 }
 
-function keyOf(deps: RestDeps, { apiVersion, kind, metadata }: KubeObject): Uint8Array | undefined {
+function keyOf(deps: ApiDeps, { apiVersion, kind, metadata }: KubeObject): Uint8Array | undefined {
   const { group, version } = parseApiVersion(apiVersion);
   const resource = deps.resources.findKind(group, version, kind);
   const { namespace, name = '' } = metadata;
@@ -61,7 +61,7 @@ function keyOf(deps: RestDeps, { apiVersion, kind, metadata }: KubeObject): Uint
  * Returns a nested transaction that creates the object and its allocations if they are absent.
  * Returns undefined if the kind is not served.
  */
-function createOp(deps: RestDeps, object: KubeObject, now: string): Op | undefined {
+function createOp(deps: ApiDeps, object: KubeObject, now: string): Op | undefined {
   const { group, version } = parseApiVersion(object.apiVersion);
   const resource = deps.resources.findKind(group, version, object.kind);
   if (resource === undefined) return undefined;

@@ -7,7 +7,7 @@ import { formatTime } from '../apimachinery/time.js';
 import { ipAddressKeyPrefix } from '../kinds/core/service/allocation.js';
 import type { Resource } from '../kinds/resource.js';
 import { getObject } from '../kinds/validation/field-accessors.js';
-import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import { listKeySuffixes } from '../storage/allocations.js';
 import type { Allocation } from '../storage/storage-types.js';
@@ -25,7 +25,7 @@ export interface ServiceAllocationRepair {
 }
 
 export function createServiceAllocationRepair(
-  deps: RestDeps,
+  deps: ApiDeps,
   services: Resource,
 ): ServiceAllocationRepair {
   const repairOne = (path: string): Promise<void> => restoreAllocations(deps, services, path);
@@ -40,13 +40,13 @@ export function createServiceAllocationRepair(
  * Releases unused node port allocations. A kube-apiserver on the same store does not delete them
  * when it deletes a Service.
  */
-async function releaseStalePorts(deps: RestDeps, services: Resource): Promise<void> {
+async function releaseStalePorts(deps: ApiDeps, services: Resource): Promise<void> {
   const prefix = encodeKey(deps.layout.root + nodePortKeyPrefix);
   const { kvs } = await mapStoreErrors(deps.store.range({ key: prefix, end: prefixEnd(prefix) }));
   const ports = await portsInBitmap(deps.store, deps.layout.root);
   if (ports === undefined) return;
   // Services are read after the allocations, so every allocation in use has its Service here.
-  const cache = cacheOf(deps, services);
+  const cache = deps.caches.for(services);
   await cache.ready({ type: 'fresh' });
   const used = new Set(ports.map((port) => `${deps.layout.root}${nodePortKeyPrefix}${port}`));
   for (const entry of cache.all()) {
@@ -63,10 +63,10 @@ async function releaseStalePorts(deps: RestDeps, services: Resource): Promise<vo
 
 /** Yields the paths of the Services that have a missing allocation. */
 async function* servicesMissingAllocations(
-  deps: RestDeps,
+  deps: ApiDeps,
   services: Resource,
 ): AsyncGenerator<string> {
-  const cache = cacheOf(deps, services);
+  const cache = deps.caches.for(services);
   await cache.ready({ type: 'fresh' });
   const all = cache.all();
   if (all.length === 0) return;
@@ -83,10 +83,10 @@ async function* servicesMissingAllocations(
   }
 }
 
-async function restoreAllocations(deps: RestDeps, services: Resource, path: string): Promise<void> {
+async function restoreAllocations(deps: ApiDeps, services: Resource, path: string): Promise<void> {
   // Retries if the Service changes concurrently.
   for (let isDone = false; !isDone;) {
-    const service = await cacheOf(deps, services).get(path, { type: 'fresh' });
+    const service = await deps.caches.for(services).get(path, { type: 'fresh' });
     const allocations = service === undefined ? [] : getAllocations(deps, services, service);
     if (service === undefined || allocations.length === 0) return;
     const key = encodeKey(service.key);
@@ -104,7 +104,7 @@ async function restoreAllocations(deps: RestDeps, services: Resource, path: stri
 /**
  * Writes an allocation unless it exists, so that another Service's allocation is not overwritten.
  */
-function putIfAbsent(deps: RestDeps, allocation: Allocation): Op {
+function putIfAbsent(deps: ApiDeps, allocation: Allocation): Op {
   const key = encodeKey(allocation.key);
   const value = encodeUtf8(stringifyJson(withNewIdentity(deps, allocation.value)));
   const isAbsent = { key, target: 'create', result: 'equal', number: 0 } as const;
@@ -115,7 +115,7 @@ function putIfAbsent(deps: RestDeps, allocation: Allocation): Op {
 }
 
 /** Gives a recreated IPAddress a new UID and creation time. */
-function withNewIdentity(deps: RestDeps, value: JsonObject): JsonObject {
+function withNewIdentity(deps: ApiDeps, value: JsonObject): JsonObject {
   const metadata = getObject(value, 'metadata');
   if (metadata === undefined) return value;
   const creationTimestamp = formatTime(deps.clock.now());
@@ -123,7 +123,7 @@ function withNewIdentity(deps: RestDeps, value: JsonObject): JsonObject {
 }
 
 function getAllocations(
-  deps: RestDeps,
+  deps: ApiDeps,
   services: Resource,
   entry: StoredEntry,
 ): readonly Allocation[] {

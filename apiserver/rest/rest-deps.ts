@@ -1,6 +1,5 @@
 // The dependencies of the verb handlers, built once at startup.
 import type { Clock } from '../../runtime/clock.js';
-import type { KeyValueStore } from '../../store/index.js';
 import type { AdmissionChain } from '../admission/chain.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { TokenReviewResult } from '../auth/authentication/authenticator.js';
@@ -10,28 +9,18 @@ import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import type { Validator } from '../schema/validator.js';
-import type { WatchCache, WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import type { StorageProvider } from '../storage/index.js';
-import type { KeyLayout } from '../storage/keys.js';
-import type { WebhookConverter } from '../webhook-client/conversion-review.js';
 import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { RestReply, RestRequest } from './rest-request.js';
 
 export interface RestDeps {
-  readonly store: KeyValueStore;
   readonly storage: StorageProvider<Resource>;
-  readonly caches: WatchCacheManager;
-  readonly layout: KeyLayout;
   readonly resources: ResourceRegistry;
   readonly types: TypeRegistry;
   readonly validator: Validator;
-  /** For custom resources whose versions a webhook converts. */
-  readonly convertByWebhook: WebhookConverter;
   /** With simulated nodes, returns the warning for a clientConfig whose webhook is skipped. */
   readonly findConversionWarning?:
     ((client: JsonObject) => Promise<string | undefined>) | undefined;
-  /** Serves such resources only as they are stored, so that no webhook is called. */
-  readonly skipsConversionWebhooks?: boolean;
   readonly admission: AdmissionChain;
   /** Evaluates SubjectAccessReviews. */
   readonly authorizer: Authorizer;
@@ -80,13 +69,9 @@ export interface SimulationHooks {
    * Answers a request for a Pod's log, exec, attach, portforward or proxy subresource. Resolves to
    * undefined if the Pod's Node is not simulated.
    */
-  connectToPod(
-    deps: RestDeps,
-    request: RestRequest,
-    pod: KubeObject,
-  ): Promise<RestReply | undefined>;
+  connectToPod(request: RestRequest, pod: KubeObject): Promise<RestReply | undefined>;
   /** Answers a get or a list in the group metrics.k8s.io. */
-  readMetrics(deps: RestDeps, request: RestRequest): Promise<RestReply>;
+  readMetrics(request: RestRequest): Promise<RestReply>;
 }
 
 /** Returns the time for the timestamps of objects. Credentials always use the server's clock. */
@@ -98,10 +83,3 @@ export type AuditHook = (
   request: RestRequest,
   work: (request: RestRequest) => Promise<RestReply>,
 ) => Promise<RestReply>;
-
-export const cacheOf = (deps: RestDeps, resource: Resource): WatchCache =>
-  deps.caches.for(resource);
-
-/** Returns the object's watch cache key: `namespace/name` or `name`. */
-export const pathOf = (resource: Resource, namespace: string | undefined, name: string): string =>
-  resource.scope === 'Namespaced' ? `${namespace ?? ''}/${name}` : name;

@@ -17,8 +17,6 @@ import { handleSubresource } from './subresources/subresources.js';
 import { update } from './verbs/update.js';
 import { watch } from './verbs/watch.js';
 
-export type { RestDeps } from './rest-deps.js';
-
 /** Reads run in the storage version and are then converted. Writes run in the requested version. */
 const readVerbs: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 

@@ -43,7 +43,7 @@ export async function review(deps: RestDeps, request: RestRequest): Promise<Rest
   const { resource, verb } = request;
   if (resource.plural === 'componentstatuses') return noComponents(deps, request);
   if (resource.group === 'metrics.k8s.io' && deps.simulation !== undefined)
-    return deps.simulation.readMetrics(deps, request);
+    return deps.simulation.readMetrics(request);
   if (verb !== 'create') throw methodNotSupported(resource, verb);
   if (resource.plural === 'bindings') {
     const pods = deps.resources.find('', 'v1', 'pods');

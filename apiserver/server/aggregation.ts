@@ -5,7 +5,7 @@ import { Aggregator } from '../aggregator/aggregator.js';
 import { availabilityController } from '../aggregator/availability-controller.js';
 import type { Controller } from '../controllers/framework/types.js';
 import type { Config } from '../flags/config.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import { openFrontProxyCa } from './certs/front-proxy-ca.js';
 import type { ServerContext } from './server-context.js';
 import { retryUntilStoreAvailable } from './storage-backend/read-retry-store.js';
@@ -20,7 +20,7 @@ export interface Aggregation {
 export async function startAggregation(
   config: Config,
   context: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   onCasChanged: () => void,
 ): Promise<Aggregation> {
   const { credentials, clock, starting, lifetime } = context;

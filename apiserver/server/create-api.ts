@@ -15,7 +15,7 @@ import { builtInKinds } from '../kinds/built-in-kinds.js';
 import type { LocalClient } from '../apimachinery/local-client-types.js';
 import { apiServer } from '../apimachinery/user-info.js';
 import { localClient } from '../rest/local-client.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import type { WatchCacheManager } from '../storage/cache/watch-cache-manager.js';
 import { KeyLayout } from '../storage/keys.js';
 import { loadBuiltInTypes } from '../schema/type-registry.js';
@@ -46,7 +46,7 @@ export function createApi(
   config: Config,
   context: ServerContext,
   { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
-): RestDeps {
+): ApiDeps {
   const { clock, random, lifetime } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const resources = createResourceRegistry(config);
@@ -67,7 +67,7 @@ export function createApi(
     webhookClients,
     client,
   };
-  const deps: RestDeps = {
+  const deps: ApiDeps = {
     store,
     storage,
     caches,
@@ -89,7 +89,7 @@ export function createApi(
     clock,
     random,
     newUid: randomUUID,
-    simulation: context.simulation && createSimulationHooks(context.simulation),
+    simulation: context.simulation && createSimulationHooks(context.simulation, () => deps),
     proxy: mayProxy(context)
       ? { kubeletAddressTypes: config.kubelet.addressTypes, services: webhookClients.services }
       : undefined,
@@ -107,7 +107,7 @@ const mayProxy = ({ store, neverProxies }: ServerContext): boolean =>
 const conversionDeps = (
   { lifetime, simulation, isBackup }: ServerContext,
   { client, services }: WebhookClients,
-): Pick<RestDeps, 'convertByWebhook' | 'findConversionWarning' | 'skipsConversionWebhooks'> => ({
+): Pick<ApiDeps, 'convertByWebhook' | 'findConversionWarning' | 'skipsConversionWebhooks'> => ({
   convertByWebhook: createWebhookConverter(client, services, lifetime.signal, randomUUID),
   findConversionWarning: simulation && ((config) => findConversionWarning(config, services)),
   skipsConversionWebhooks: isBackup === true,

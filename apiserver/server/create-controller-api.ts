@@ -17,7 +17,8 @@ import { buildCrdResources } from '../crd/served-resources.js';
 import { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
 import { localClient } from '../rest/local-client.js';
-import { cacheOf, objectTimeMs, type RestDeps, type SimulationHooks } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
+import { objectTimeMs, type SimulationHooks } from '../rest/rest-deps.js';
 import { get } from '../rest/verbs/get.js';
 import { list } from '../rest/verbs/list.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
@@ -27,7 +28,7 @@ import { FencedStore } from '../storage/fence.js';
 import { startInformer, type Informer, type InformerHandlers } from '../storage/informer.js';
 import type { CacheListener } from '../storage/cache/watch-cache.js';
 
-export function createControllerApi(deps: RestDeps): ControllerApi {
+export function createControllerApi(deps: ApiDeps): ControllerApi {
   const { clock, store, caches } = deps;
   return {
     clock,
@@ -54,31 +55,34 @@ export function createControllerApi(deps: RestDeps): ControllerApi {
 }
 
 /** Returns the functions through which the REST layer calls simulated nodes. */
-export const createSimulationHooks = (simulation: Simulation): SimulationHooks => ({
+export const createSimulationHooks = (
+  simulation: Simulation,
+  getDeps: () => ApiDeps,
+): SimulationHooks => ({
   clock: simulation.clock,
-  connectToPod: (deps, request, pod) =>
-    simulation.connectToPod(createControllerApi(deps), request, pod),
-  readMetrics: (deps, request) =>
-    simulation.readMetrics(createControllerApi(deps), request, async (source) =>
-      source.verb === 'get' ? get(deps, source) : list(deps, source),
+  connectToPod: (request, pod) =>
+    simulation.connectToPod(createControllerApi(getDeps()), request, pod),
+  readMetrics: (request) =>
+    simulation.readMetrics(createControllerApi(getDeps()), request, async (source) =>
+      source.verb === 'get' ? get(getDeps(), source) : list(getDeps(), source),
     ),
 });
 
 const createClient = (
-  deps: RestDeps,
+  deps: ApiDeps,
   user: UserInfo,
   { fieldManager, preconditions, returnsOnlyMetadata = false }: ClientOptions,
 ): LocalClient =>
   localClient(deps, user, { manager: fieldManager, preconditions, returnsOnlyMetadata });
 
 function watchResource(
-  deps: RestDeps,
+  deps: ApiDeps,
   find: () => Resource | undefined,
   handlers: InformerHandlers,
 ): Informer {
   const cache = () => {
     const resource = find();
-    return resource && cacheOf(deps, resource);
+    return resource && deps.caches.for(resource);
   };
   return startInformer({ ...handlers, clock: deps.clock, cache });
 }
@@ -86,16 +90,16 @@ function watchResource(
 const fresh: ReadVersion = { type: 'fresh' };
 
 class CacheLister implements Lister {
-  readonly #deps: RestDeps;
+  readonly #deps: ApiDeps;
   readonly #resource: Resource;
 
-  constructor(deps: RestDeps, resource: Resource) {
+  constructor(deps: ApiDeps, resource: Resource) {
     this.#deps = deps;
     this.#resource = resource;
   }
 
   get #cache() {
-    return cacheOf(this.#deps, this.#resource);
+    return this.#deps.caches.for(this.#resource);
   }
 
   get(key: string, version = fresh): Promise<StoredEntry | undefined> {
@@ -131,7 +135,7 @@ class CacheLister implements Lister {
   }
 }
 
-function createDirectStorage(deps: RestDeps): DirectStorage {
+function createDirectStorage(deps: ApiDeps): DirectStorage {
   const { resources, types, convertByWebhook } = deps;
   /** A built-in resource can shadow a custom resource, which is then not served. */
   const findServed = ({ group, version, plural }: Resource): Resource | undefined => {
@@ -146,7 +150,7 @@ function createDirectStorage(deps: RestDeps): DirectStorage {
     publishAddress: (address) => publishAddress(deps, address),
     isDecodable: (resource, { value, modRevision }) => {
       try {
-        cacheOf(deps, resource).kind.codec.decode(value, modRevision);
+        deps.caches.for(resource).kind.codec.decode(value, modRevision);
         return true;
       } catch {
         return false;

@@ -22,7 +22,8 @@ import type { Resource } from '../kinds/resource.js';
 import { firstAddress, servingSans } from '../pki/serving-sans.js';
 import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
-import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
+import type { WriteObserver } from '../rest/rest-deps.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
@@ -183,7 +184,7 @@ async function withDetectedLayout(config: Config, context: ServerContext): Promi
 }
 
 const activityOf = (
-  deps: RestDeps,
+  deps: ApiDeps,
   simulation: Simulation | undefined,
 ): Pick<RunningServer, 'settled' | 'idle' | 'observeWrites' | 'observeReads' | 'resources'> => ({
   settled: (choice) => settle(deps, simulation, choice),
@@ -265,7 +266,7 @@ async function stop(
 async function openAggregation(
   config: Config,
   context: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   caBundle: CaBundle,
 ): Promise<Partial<Aggregation>> {
   if (config.aggregation === undefined) return {};
@@ -316,7 +317,7 @@ const openOwnPki = (config: Config): Promise<RenewablePki> =>
 async function prepare(
   config: Config,
   context: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   pki: Pki,
   controllers: readonly Controller[],
 ): Promise<CaBundle> {
@@ -336,7 +337,7 @@ async function prepare(
 function controllersOptions(
   { serviceIpRanges: serviceRanges, compactEveryMs, eventTtlMs }: Config,
   { lifetime, leadership, log }: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   { ip, port }: ServedApi,
   {
     pki,

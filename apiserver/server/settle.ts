@@ -1,7 +1,8 @@
 // Waits until the cluster is at rest. The store's changes decide that, and the API's write requests
 // explain who made them if it times out.
 import { sleep, systemClock } from '../../runtime/clock.js';
-import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
+import type { WriteObserver } from '../rest/rest-deps.js';
 import type { RestRequest } from '../rest/rest-request.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import { WaitTimeoutError } from './cluster-error.js';
@@ -35,7 +36,7 @@ const sampleMs = 250;
 
 /** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
 export async function settle(
-  deps: RestDeps,
+  deps: ApiDeps,
   simulation: Simulation | undefined,
   { quietMs, timeoutMs, signal, clients }: SettleOptions,
 ): Promise<void> {
@@ -67,7 +68,7 @@ export async function settle(
  * @throws ClusterError on timeout, as when two controllers keep undoing each other's writes.
  */
 export async function waitUntilIdle(
-  deps: RestDeps,
+  deps: ApiDeps,
   simulation: Simulation,
   { timeoutMs, signal }: WaitOptions,
 ): Promise<void> {
@@ -124,13 +125,13 @@ class Activity {
   changeCount = 0;
   readonly inFlight = new Set<RestRequest>();
   readonly stop: () => void;
-  readonly #deps: RestDeps;
+  readonly #deps: ApiDeps;
   /** The changed objects under each storage path. */
   readonly #changed = new Map<string, Set<string>>();
   /** Keyed by the result of `describeWrite`. */
   readonly #requests = new Map<string, Requests>();
 
-  constructor(deps: RestDeps) {
+  constructor(deps: ApiDeps) {
     this.#deps = deps;
     const stopObserving = deps.caches.observe((storagePath, path) => {
       if (storagePath === 'leases' || storagePath === 'masterleases') return;

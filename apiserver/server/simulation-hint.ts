@@ -1,5 +1,5 @@
 // Explains once why a workload stays pending in a cluster without simulated nodes.
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import type { Log } from './logger.js';
 
 const workloads = [
@@ -14,10 +14,7 @@ const workloads = [
 ] as const;
 
 /** Observes only keys, so that it loads no watch cache. */
-export function hintAtSimulation(
-  { resources: registry, layout, caches }: RestDeps,
-  log: Log,
-): void {
+export function hintAtSimulation({ resources: registry, layout, caches }: ApiDeps, log: Log): void {
   const resources = workloads.flatMap(
     ([group, plural]) => registry.find(group, 'v1', plural) ?? [],
   );

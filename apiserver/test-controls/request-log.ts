@@ -5,7 +5,7 @@ import { isJsonObject, type Json, type ObjectMeta } from '../apimachinery/kube-o
 import { testControlsPrefix } from '../http/filters/request-info.js';
 import type { Reply, RequestContext } from '../http/request-context.js';
 import { getString } from '../kinds/validation/field-accessors.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import {
   withRequestChanges,
   type Rest,
@@ -36,7 +36,7 @@ export interface LoggedRequest {
 export class RequestLog {
   /** Serves requests in place of `run`, to inject faults. */
   interceptor: ((request: LoggedRequest) => Promise<RestReply>) | undefined;
-  readonly #deps: RestDeps;
+  readonly #deps: ApiDeps;
   readonly #open = new Map<MutableRecord, RequestContext>();
   /** A ring buffer whose oldest entry is at `#next`. */
   #finished: RequestRecord[] = [];
@@ -44,7 +44,7 @@ export class RequestLog {
   #lastId = 0;
   readonly #listeners = new Set<(record: RequestRecord) => void>();
 
-  constructor(deps: RestDeps) {
+  constructor(deps: ApiDeps) {
     this.#deps = deps;
   }
 

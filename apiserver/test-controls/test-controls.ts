@@ -9,7 +9,7 @@ import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import { localClient } from '../rest/local-client.js';
-import type { RestDeps } from '../rest/rest-deps.js';
+import type { ApiDeps } from '../api-deps.js';
 import { ClusterError, WaitTimeoutError } from '../server/cluster-error.js';
 import type { ResetPoint } from '../server/initial-objects/reset.js';
 import { settle, waitUntilIdle } from '../server/settle.js';
@@ -42,7 +42,7 @@ import type {
 } from './types.js';
 
 export interface TestControlsDeps {
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly requestLog: RequestLog;
   /** The administrator's client. */
   readonly client: LocalClient;

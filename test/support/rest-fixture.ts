@@ -16,7 +16,8 @@ import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
 import type { Kind } from '../../apiserver/kinds/kind.js';
 import type { RestRequest, RestReply } from '../../apiserver/rest/rest-request.js';
-import { RestHandler, type RestDeps } from '../../apiserver/rest/rest-handler.js';
+import type { ApiDeps } from '../../apiserver/api-deps.js';
+import { RestHandler } from '../../apiserver/rest/rest-handler.js';
 import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
 import { Validator } from '../../apiserver/schema/validator.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
@@ -51,7 +52,7 @@ const admin = { name: 'admin', uid: '', groups: ['system:masters'], extra: {} };
 export class RestFixture {
   readonly clock = new SteppedClock(Date.UTC(2026, 0, 1));
   readonly store: KeyValueStore;
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly handler: RestHandler;
   readonly warnings: string[] = [];
   private readonly aborter = new AbortController();

@@ -7,7 +7,7 @@ import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
 import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-error.js';
 import type { Resource } from '../../kinds/resource.js';
-import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
 import type { KeyValue, StoreStatus } from '../../../store/index.js';
@@ -17,7 +17,7 @@ import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js'
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
 export interface ObjectHistoryDeps {
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly authorizer: Authorizer;
   readonly timeline: Timeline;
 }
@@ -57,7 +57,7 @@ export async function objectHistoryReply(
   };
 }
 
-function locateObject({ resources, layout }: RestDeps, info: ResourceInfo): ObjectLocation {
+function locateObject({ resources, layout }: ApiDeps, info: ResourceInfo): ObjectLocation {
   const { group, version, plural, namespace, name } = info;
   const resource = resources.find(group, version, plural);
   if (resource === undefined || resource.virtual) throw noSuchResource();
@@ -83,7 +83,7 @@ async function streamHistory({
   timeline,
 }: HistoryStream): Promise<void> {
   const { revision } = status;
-  const cache = cacheOf(deps, location.resource);
+  const cache = deps.caches.for(location.resource);
   const stop = new AbortController();
   output.onClose(() => {
     stop.abort();

@@ -43,7 +43,7 @@ export async function connect(deps: RestDeps, request: RestRequest): Promise<Res
       if (subresource === 'log') return { type: 'nothing' };
       throw badRequest(`pod ${name} does not have a host assigned`);
     }
-    const simulated = await deps.simulation?.connectToPod(deps, request, object);
+    const simulated = await deps.simulation?.connectToPod(request, object);
     if (simulated !== undefined) return simulated;
   }
   const { proxy } = deps;

@@ -14,7 +14,7 @@ import type { Config } from '../../flags/config.js';
 import { apiServer } from '../../apimachinery/user-info.js';
 import { readFileIfExists, writePrivate } from '../../pki/pki.js';
 import { localClient } from '../../rest/local-client.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import { ensureDirectory } from '../../../store/index.js';
 import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFile } from '../flag-files.js';
@@ -42,7 +42,7 @@ function keysIn(pem: string): readonly ServiceAccountKey[] {
 export async function openServiceAccountTokens(
   config: Config,
   context: CaBundleDeps,
-  deps: RestDeps,
+  deps: ApiDeps,
 ): Promise<void> {
   const client = localClient(deps, apiServer, { manager: 'kube-apiserver' });
   const keys = await openKeys(config, context, deps.layout.root);
@@ -54,7 +54,7 @@ export async function openServiceAccountTokens(
 }
 
 /** Returns a lookup of current core/v1 objects in the watch caches. */
-export function createObjectFinder({ resources, caches }: RestDeps): FindObject {
+export function createObjectFinder({ resources, caches }: ApiDeps): FindObject {
   const look = createEntryGetter(resources, caches);
   return (plural, path) => look({ group: '', version: 'v1', plural }, path);
 }

@@ -6,7 +6,7 @@ import type { Config } from '../../flags/config.js';
 import type { TestHooks } from '../../http/filter-chain.js';
 import type { FaultHandle } from '../../test-controls/types.js';
 import type { TestSupport } from './test-controls.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { createKeyToResource } from './key-to-resource.js';
@@ -43,7 +43,7 @@ export const recordedOf = (
 export function createMemberLink(
   recorded: RecorderSource,
   { simulation }: ServerContext,
-  { caches }: RestDeps,
+  { caches }: ApiDeps,
   { testControls }: TestSupport,
 ): MemberLink {
   let lag: FaultHandle | undefined;
@@ -104,7 +104,7 @@ export function createConsoleHost(
 interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
   readonly context: ServerContext;
   readonly access: AccessControl;
-  readonly deps: Pick<RestDeps, 'resources' | 'layout' | 'store'>;
+  readonly deps: Pick<ApiDeps, 'resources' | 'layout' | 'store'>;
   readonly keyRoot: string;
   readonly kubeconfigPath: string | undefined;
 }

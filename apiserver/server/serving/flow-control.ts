@@ -4,11 +4,11 @@ import { bootstrapFlowControlObjects } from '../../kinds/flowcontrol/bootstrap-c
 import type { Config } from '../../flags/config.js';
 import { FlowController } from '../../http/flow-control/controller.js';
 import type { RequestMetrics } from '../../http/filters/request-metrics.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 
 export function createFlowControl(
   { inFlight, isApfEnabled }: Config,
-  { resources, caches, admission, clock }: RestDeps,
+  { resources, caches, admission, clock }: ApiDeps,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {

@@ -23,7 +23,7 @@ import type { FailureLog } from '../../http/filters/error-to-status.js';
 import type { RequestMetrics } from '../../http/filters/request-metrics.js';
 import type { RequestInfo } from '../../http/filters/request-info.js';
 import { ResourceRoutes } from '../../http/endpoints/resource-routes.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import type { Rest } from '../../rest/rest-request.js';
 import { recordedOf } from './console.js';
@@ -44,7 +44,7 @@ const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.j
 export interface HandlerDeps {
   readonly config: Config;
   readonly isBackup?: true;
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly rest: Rest;
   readonly authenticator: Authenticator;
   readonly authorizer: Authorizer;
@@ -203,7 +203,7 @@ function prettyPrintIfRequested(
 }
 
 /** Counts the stored objects of each resource, for /metrics. */
-async function countObjects({ resources, layout, store }: RestDeps): Promise<Map<string, number>> {
+async function countObjects({ resources, layout, store }: ApiDeps): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   for (const resource of resources.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;

@@ -8,7 +8,8 @@ import { ProtobufRenderer } from '../../http/response/protobuf-response.js';
 import type { Config } from '../../flags/config.js';
 import { isUnspecified } from '../../pki/serving-sans.js';
 import type { Pki } from '../../pki/pki.js';
-import { RestHandler, type RestDeps } from '../../rest/rest-handler.js';
+import type { ApiDeps } from '../../api-deps.js';
+import { RestHandler } from '../../rest/rest-handler.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
@@ -42,7 +43,7 @@ function proxyDeps(config: Config, { credentials }: ServerContext, pki: Pki): Ha
 export async function serveApi(
   config: Config,
   context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
-  deps: RestDeps,
+  deps: ApiDeps,
   access: AccessControl,
   pki: Pki,
 ): Promise<ServedApi> {

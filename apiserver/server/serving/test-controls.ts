@@ -5,7 +5,7 @@ import { UsageError, type Config } from '../../flags/config.js';
 import type { TestHooks } from '../../http/filter-chain.js';
 import { adminName } from '../../pki/pki.js';
 import { localClient } from '../../rest/local-client.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import type { RequestLog } from '../../test-controls/request-log.js';
 import type { Rules } from '../../test-controls/rules-file.js';
 import type { TestControls } from '../../test-controls/test-controls.js';
@@ -14,7 +14,7 @@ import { ResetPoint } from '../initial-objects/reset.js';
 import type { ServerContext } from '../server-context.js';
 
 /** Returns a function that starts the log at its first call, and always returns the same log. */
-function lazyRequestLog(deps: RestDeps, hooks: TestHooks): () => Promise<RequestLog> {
+function lazyRequestLog(deps: ApiDeps, hooks: TestHooks): () => Promise<RequestLog> {
   let started: Promise<RequestLog> | undefined;
   return () =>
     (started ??= import('../../test-controls/request-log.js').then(({ RequestLog }) => {
@@ -64,7 +64,7 @@ export const admin: UserInfo = {
 export async function prepareForTests(
   config: Config,
   context: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   hooks: TestHooks,
 ): Promise<TestSupport> {
   const client = localClient(deps, admin, { onAnyWarning: context.onWarning });
@@ -79,7 +79,7 @@ export async function prepareForTests(
 }
 
 interface StartTestControlsDeps {
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly hooks: TestHooks;
   readonly startRequestLog: () => Promise<RequestLog>;
   /** The administrator's client. */

@@ -11,7 +11,7 @@ import { FixedRevisionStore } from './fixed-revision-store.js';
 import { setMaxListeners } from 'node:events';
 import { serveCrds } from '../../crd/crd-serving.js';
 import type { Config } from '../../flags/config.js';
-import type { RestDeps } from '../../rest/rest-deps.js';
+import type { ApiDeps } from '../../api-deps.js';
 import { createApi, type AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 
@@ -163,7 +163,7 @@ export async function openHistoricalApi(
   access: AccessControl,
   store: KeyValueStore,
   signal: AbortSignal,
-): Promise<RestDeps> {
+): Promise<ApiDeps> {
   // Every watched resource adds a listener.
   setMaxListeners(0, signal);
   // Configuration warnings were already logged at startup.
