@@ -47,7 +47,7 @@ interface ServedCrd {
   readonly definition: ParsedCrd;
   readonly built: CrdResources;
   /** The serialized inputs of `built`, used to skip rebuilding when they are unchanged. */
-  readonly source: string;
+  readonly fingerprint: string;
 }
 
 class CrdServer {
@@ -105,29 +105,29 @@ class CrdServer {
     }
     const { acceptedNames } = definition;
     const names = { ...acceptedNames, shortNames: [...acceptedNames.shortNames] };
-    const source = stringifyJson([
+    const fingerprint = stringifyJson([
       object.metadata.uid ?? '',
       object['spec'] ?? null,
       { ...names, categories: [...acceptedNames.categories] },
     ]);
-    if (this.#served.get(name)?.source === source) return;
+    if (this.#served.get(name)?.fingerprint === fingerprint) return;
     this.#unregister(name);
     const { resources: registry, types, caches, convertByWebhook } = this.#deps;
     const served = { ...definition, typeKind: this.#typeKindOf(definition) };
-    const create =
+    const build =
       this.#deps.skipsConversionWebhooks === true ? buildStoredCrdResources : buildCrdResources;
-    const built = create(served, {
+    const built = build(served, {
       types,
       convertByWebhook,
       definition: () => this.#states.get(name),
     });
     for (const [type, node] of built.types) types.put(type, node);
-    const resources = built.rows.filter(
+    const resources = built.resources.filter(
       ({ group, version }) => !this.#builtIn.has(`${group}/${version}`),
     );
     registry.put(resources);
     for (const resource of resources) caches.for(resource);
-    this.#served.set(name, { definition: served, built, source });
+    this.#served.set(name, { definition: served, built, fingerprint });
   }
 
   /**
@@ -148,7 +148,7 @@ class CrdServer {
     const { resources, types, caches } = this.#deps;
     const { definition, built } = served;
     resources.remove(definition.group, definition.names.plural);
-    for (const resource of built.rows) caches.remove(resource);
+    for (const resource of built.resources) caches.remove(resource);
     for (const type of built.types.keys()) types.delete(type);
   }
 }

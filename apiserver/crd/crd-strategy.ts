@@ -104,11 +104,11 @@ function applyDefaults(object: KubeObject): void {
  */
 function recordStorageVersion(object: KubeObject): void {
   const status = getOrCreateObject(object, 'status');
-  const storage = getObjects(object, 'spec', 'versions').find((version) =>
+  const storageVersion = getObjects(object, 'spec', 'versions').find((version) =>
     getBool(version, 'storage'),
   );
   const stored = getStrings(status, 'storedVersions');
-  const name = getString(storage, 'name');
+  const name = getString(storageVersion, 'name');
   if (name !== '' && !stored.includes(name)) status['storedVersions'] = [...stored, name];
 }
 
@@ -180,11 +180,11 @@ function approvalErrors(object: KubeObject, old: KubeObject | undefined): FieldE
   if (!isProtectedGroup(group) || (old !== undefined && value === oldValue)) return [];
   const field = `metadata.annotations[${approvalAnnotation}]`;
   const requirement = `protected groups must have approval annotation "${approvalAnnotation}"`;
-  const see = 'see https://github.com/kubernetes/enhancements/pull/1111';
-  if (value === '') return [required(field, `${requirement}, ${see}`)];
+  const seeAlso = 'see https://github.com/kubernetes/enhancements/pull/1111';
+  if (value === '') return [required(field, `${requirement}, ${seeAlso}`)];
   if (value.startsWith('unapproved') || isAbsoluteUrl(value)) return [];
-  const either = 'with either a URL or a reason starting with "unapproved"';
-  return [invalid(field, value, `${requirement} ${either}, ${see}`)];
+  const allowedValues = 'with either a URL or a reason starting with "unapproved"';
+  return [invalid(field, value, `${requirement} ${allowedValues}, ${seeAlso}`)];
 }
 
 const isAbsoluteUrl = (value: string): boolean =>

@@ -16,7 +16,7 @@ type Step =
       readonly stride: number;
     }
   | { readonly type: 'all' }
-  | { readonly type: 'below' }
+  | { readonly type: 'descendants' }
   | { readonly type: 'filter'; readonly filter: Filter };
 
 /** `[a,b]` yields the results of `a` for all values, and then those of `b`. */
@@ -39,7 +39,7 @@ type Operand =
   | { readonly type: 'path'; readonly path: JsonPath };
 
 /** Returns the matching values. Returns none if the evaluation exceeds its step budget. */
-export type JsonPath = (root: Json, steps?: JsonPathBudget) => Json[];
+export type JsonPath = (root: Json, budget?: JsonPathBudget) => Json[];
 
 /**
  * Limits how many values an evaluation visits. `..a[*]..b` can traverse a large object a thousand
@@ -64,29 +64,34 @@ const maxPathLength = 4_096;
 export function parseJsonPath(text: string, { checksBounds = false } = {}): JsonPath {
   if (text.length > maxPathLength)
     throw new JsonPathError(`longer than ${maxPathLength} characters`);
-  const path = new Parser(text).steps();
-  return (root, steps = new JsonPathBudget()) => {
-    const found = evaluate(path, [root], steps, checksBounds);
-    return steps.remaining < 0 ? [] : found;
+  const path = new Parser(text).parseSteps();
+  return (root, budget = new JsonPathBudget()) => {
+    const results = evaluate(path, [root], budget, checksBounds);
+    return budget.remaining < 0 ? [] : results;
   };
 }
 
-function evaluate(path: Path, roots: Json[], steps: JsonPathBudget, checksBounds: boolean): Json[] {
-  let found = roots;
+function evaluate(
+  path: Path,
+  roots: Json[],
+  budget: JsonPathBudget,
+  checksBounds: boolean,
+): Json[] {
+  let results = roots;
   for (const step of path) {
-    const values = found;
+    const values = results;
     if (step.type === 'union') {
-      found = step.paths.flatMap((member) => evaluate(member, values, steps, checksBounds));
+      results = step.paths.flatMap((member) => evaluate(member, values, budget, checksBounds));
       continue;
     }
-    found = [];
+    results = [];
     for (const value of values) {
-      if (--steps.remaining < 0) return [];
+      if (--budget.remaining < 0) return [];
       if (checksBounds && step.type === 'index') checkBounds(value, step.index);
-      applyStep(value, step, found, steps);
+      applyStep(value, step, results, budget);
     }
   }
-  return found;
+  return results;
 }
 
 function checkBounds(value: Json, index: number): void {
@@ -94,57 +99,57 @@ function checkBounds(value: Json, index: number): void {
     throw new JsonPathError(`array index out of bounds: index ${index}, length ${value.length}`);
 }
 
-function applyStep(value: Json, step: Step, found: Json[], steps: JsonPathBudget): void {
+function applyStep(value: Json, step: Step, results: Json[], budget: JsonPathBudget): void {
   switch (step.type) {
     case 'field': {
       const child =
         isJsonObject(value) && Object.hasOwn(value, step.name) ? value[step.name] : undefined;
-      if (child !== undefined) found.push(child);
+      if (child !== undefined) results.push(child);
       return;
     }
     case 'index': {
       const item = Array.isArray(value) ? value.at(step.index) : undefined;
-      if (item !== undefined) found.push(item);
+      if (item !== undefined) results.push(item);
       return;
     }
     case 'slice':
       if (!Array.isArray(value)) return;
       collectAll(
-        value.slice(step.from, step.to).filter((_item, at) => at % step.stride === 0),
-        found,
-        steps,
+        value.slice(step.from, step.to).filter((_item, index) => index % step.stride === 0),
+        results,
+        budget,
       );
       return;
     case 'all':
-      collectAll(childValues(value), found, steps);
+      collectAll(childValues(value), results, budget);
       return;
-    case 'below':
-      collectDescendants(value, found, steps);
+    case 'descendants':
+      collectDescendants(value, results, budget);
       return;
     case 'filter':
       if (!Array.isArray(value)) return;
       for (const item of value) {
-        if (--steps.remaining < 0) return;
-        if (matchesFilter(item, step.filter, steps)) found.push(item);
+        if (--budget.remaining < 0) return;
+        if (matchesFilter(item, step.filter, budget)) results.push(item);
       }
   }
 }
 
-function collectAll(values: readonly Json[], found: Json[], steps: JsonPathBudget): void {
+function collectAll(values: readonly Json[], results: Json[], budget: JsonPathBudget): void {
   for (const value of values) {
-    if (--steps.remaining < 0) return;
-    found.push(value);
+    if (--budget.remaining < 0) return;
+    results.push(value);
   }
 }
 
 /** Recursive descent: collects the value and all of its descendants in pre-order. */
-function collectDescendants(value: Json, found: Json[], steps: JsonPathBudget): void {
-  if (--steps.remaining < 0) return;
-  found.push(value);
+function collectDescendants(value: Json, results: Json[], budget: JsonPathBudget): void {
+  if (--budget.remaining < 0) return;
+  results.push(value);
   if (typeof value !== 'object') return;
   for (const child of childValues(value)) {
-    if (steps.remaining < 0) return;
-    collectDescendants(child, found, steps);
+    if (budget.remaining < 0) return;
+    collectDescendants(child, results, budget);
   }
 }
 
@@ -157,19 +162,19 @@ function childValues(value: Json): Json[] {
 function matchesFilter(
   item: Json,
   { left, operator, right }: Filter,
-  steps: JsonPathBudget,
+  budget: JsonPathBudget,
 ): boolean {
-  const found = evaluateOperand(item, left, steps);
-  if (operator === 'exists') return found !== undefined;
-  const expected = evaluateOperand(item, right, steps);
-  if (found === undefined || expected === undefined) return false;
+  const actual = evaluateOperand(item, left, budget);
+  if (operator === 'exists') return actual !== undefined;
+  const expected = evaluateOperand(item, right, budget);
+  if (actual === undefined || expected === undefined) return false;
   switch (operator) {
     case '==':
-      return found === expected;
+      return actual === expected;
     case '!=':
-      return found !== expected;
+      return actual !== expected;
     default:
-      return compare(found, expected, operator);
+      return compare(actual, expected, operator);
   }
 }
 
@@ -177,6 +182,7 @@ function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
   const areNumbers = isNumber(a) && isNumber(b);
   if (!areNumbers && !(typeof a === 'string' && typeof b === 'string')) return false;
   const order = compareAscending(a, b);
+  // Equal values satisfy only the two-character operators, <= and >=.
   if (order === 0) return operator.length === 2;
   return operator.startsWith('<') ? order < 0 : order > 0;
 }
@@ -184,56 +190,56 @@ function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
 const isNumber = (value: Json): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-const evaluateOperand = (item: Json, operand: Operand, steps: JsonPathBudget): Json | undefined =>
-  operand.type === 'value' ? operand.value : operand.path(item, steps)[0];
+const evaluateOperand = (item: Json, operand: Operand, budget: JsonPathBudget): Json | undefined =>
+  operand.type === 'value' ? operand.value : operand.path(item, budget)[0];
 
 class Parser {
   readonly #text: string;
-  #at = 0;
+  #position = 0;
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  steps(): Path {
+  parseSteps(): Path {
     const steps: (Step | Union)[] = [];
-    while (this.#at < this.#text.length) {
-      const character = this.#text[this.#at];
-      if (character === '[') steps.push(this.#bracket());
-      else if (character === '.' && this.#text[this.#at + 1] === '.') {
-        this.#at += 1;
+    while (this.#position < this.#text.length) {
+      const character = this.#text[this.#position];
+      if (character === '[') steps.push(this.#parseBracket());
+      else if (character === '.' && this.#text[this.#position + 1] === '.') {
+        this.#position += 1;
         // A repeated recursive descent would only add duplicates.
-        if (steps.at(-1)?.type !== 'below') steps.push({ type: 'below' });
-      } else if (character === '.') this.#dot(steps);
-      else if (character === '$' || character === '@') this.#at += 1;
-      else steps.push(this.#name());
+        if (steps.at(-1)?.type !== 'descendants') steps.push({ type: 'descendants' });
+      } else if (character === '.') this.#parseDot(steps);
+      else if (character === '$' || character === '@') this.#position += 1;
+      else steps.push(this.#parseName());
     }
     return steps;
   }
 
   /** Parses a dot. On its own it selects the whole object, and `.[0]` is an index. */
-  #dot(steps: (Step | Union)[]): void {
-    this.#at += 1;
-    const next = this.#text[this.#at];
-    if (next !== undefined && next !== '[' && next !== '.') steps.push(this.#name());
+  #parseDot(steps: (Step | Union)[]): void {
+    this.#position += 1;
+    const next = this.#text[this.#position];
+    if (next !== undefined && next !== '[' && next !== '.') steps.push(this.#parseName());
   }
 
   /** Parses a field name up to the next unescaped dot or bracket. */
-  #name(): Step {
+  #parseName(): Step {
     let name = '';
-    for (; this.#at < this.#text.length; this.#at++) {
-      const character = this.#text.charAt(this.#at);
+    for (; this.#position < this.#text.length; this.#position++) {
+      const character = this.#text.charAt(this.#position);
       if (character === '.' || character === '[') break;
-      if (character === '\\') this.#at += 1;
-      name += this.#text.charAt(this.#at);
+      if (character === '\\') this.#position += 1;
+      name += this.#text.charAt(this.#position);
     }
     return name === '*' ? { type: 'all' } : { type: 'field', name };
   }
 
-  #bracket(): Step | Union {
-    const end = this.#closing();
-    const inner = this.#text.slice(this.#at + 1, end).trim();
-    this.#at = end + 1;
+  #parseBracket(): Step | Union {
+    const end = this.#findClosingBracket();
+    const inner = this.#text.slice(this.#position + 1, end).trim();
+    this.#position = end + 1;
     if (inner === '*') return { type: 'all' };
     if (inner.startsWith('?(') && inner.endsWith(')'))
       return { type: 'filter', filter: parseFilter(inner.slice(2, -1)) };
@@ -254,19 +260,19 @@ class Parser {
   }
 
   /** Returns the index of the matching closing bracket, ignoring brackets inside quotes. */
-  #closing(): number {
+  #findClosingBracket(): number {
     let depth = 0;
     let quote = '';
-    for (let at = this.#at; at < this.#text.length; at++) {
-      const character = this.#text.charAt(at);
+    for (let index = this.#position; index < this.#text.length; index++) {
+      const character = this.#text.charAt(index);
       if (quote !== '') {
-        if (character === '\\') at += 1;
+        if (character === '\\') index += 1;
         else if (character === quote) quote = '';
       } else if (character === '"' || character === "'") quote = character;
       else if (character === '[') depth += 1;
       else if (character === ']') {
         depth -= 1;
-        if (depth === 0) return at;
+        if (depth === 0) return index;
       }
     }
     throw new JsonPathError('unterminated array');
@@ -275,24 +281,24 @@ class Parser {
 
 /** A quoted member is a path, as in `['metadata.name', 'status.capacity']`. */
 const parseUnionMember = (text: string): Path =>
-  new Parser(unquote(text) === undefined ? `[${text}]` : `.${text.slice(1, -1)}`).steps();
+  new Parser(unquote(text) === undefined ? `[${text}]` : `.${text.slice(1, -1)}`).parseSteps();
 
 function parseFilter(text: string): Filter {
-  const split = /^((?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^=!<>"'])+)(==|!=|<=|>=|<|>)(.+)$/.exec(
+  const match = /^((?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^=!<>"'])+)(==|!=|<=|>=|<|>)(.+)$/.exec(
     text.trim(),
   );
   const none: Operand = { type: 'value', value: null };
-  if (split === null) return { left: operand(text.trim()), operator: 'exists', right: none };
-  const [, left = '', operator = '==', right = ''] = split;
+  if (match === null) return { left: parseOperand(text.trim()), operator: 'exists', right: none };
+  const [, left = '', operator = '==', right = ''] = match;
   return {
-    left: operand(left.trim()),
+    left: parseOperand(left.trim()),
     // Safe because the pattern matches only these operators.
     operator: operator as Filter['operator'],
-    right: operand(right.trim()),
+    right: parseOperand(right.trim()),
   };
 }
 
-function operand(text: string): Operand {
+function parseOperand(text: string): Operand {
   if (text.startsWith('@')) return { type: 'path', path: parseJsonPath(text.slice(1)) };
   const quoted = unquote(text);
   if (quoted !== undefined) return { type: 'value', value: quoted };

@@ -10,7 +10,7 @@ import type { Column } from '../kinds/resource.js';
 import type { CrdPrinterColumn } from './crd.js';
 import { JsonPathError, parseJsonPath, JsonPathBudget, type JsonPath } from './json-path.js';
 
-const age: CrdPrinterColumn = {
+const ageColumn: CrdPrinterColumn = {
   name: 'Age',
   type: 'date',
   format: '',
@@ -20,7 +20,7 @@ const age: CrdPrinterColumn = {
 };
 
 export function buildPrinterColumns(printerColumns: readonly CrdPrinterColumn[]): Column[] {
-  const columns = printerColumns.length === 0 ? [age] : printerColumns;
+  const columns = printerColumns.length === 0 ? [ageColumn] : printerColumns;
   const budgets = new WeakMap<JsonObject, JsonPathBudget>();
   return [nameColumn, ...columns.map((column) => buildColumn(column, budgets))];
 }
@@ -45,13 +45,13 @@ function buildColumn(
         : description,
     priority,
     cell: (object, nowMs) => {
-      const steps = budgets.get(object) ?? new JsonPathBudget();
-      budgets.set(object, steps);
-      const [value] = path(object, steps);
+      const budget = budgets.get(object) ?? new JsonPathBudget();
+      budgets.set(object, budget);
+      const [value] = path(object, budget);
       const formatted =
         value === undefined || value === null ? null : (formatCell?.(value, nowMs) ?? null);
       if (typeof formatted === 'string')
-        steps.remaining -= Math.trunc(formatted.length / charactersPerStep);
+        budget.remaining -= Math.trunc(formatted.length / charactersPerStep);
       return formatted;
     },
   };

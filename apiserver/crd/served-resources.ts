@@ -30,7 +30,7 @@ import { customResourceStrategy } from './custom-resource-strategy.js';
 
 export interface CrdResources {
   /** One descriptor per served version. */
-  readonly rows: readonly Resource[];
+  readonly resources: readonly Resource[];
   /**
    * The descriptor of the storage version, even if it is not served. Controllers use it to find the
    * custom resources.
@@ -60,26 +60,28 @@ export interface CrdResourceDeps {
 
 export function buildCrdResources(definition: ParsedCrd, deps: CrdResourceDeps): CrdResources {
   const storage = definition.versions.find(({ isStorage }) => isStorage);
-  if (storage === undefined) return { rows: [], stored: undefined, types: new Map() };
+  if (storage === undefined) return { resources: [], stored: undefined, types: new Map() };
   const versionDeps = {
     ...deps,
     // Safe because this is called only after all descriptors have been built.
     stored: (): Resource => stored as Resource,
     unserved: (): readonly Resource[] => unserved,
   };
-  const built = definition.versions.map((version) => ({
+  const versions = definition.versions.map((version) => ({
     version,
     type: buildCrdVersionSchema(definition, version),
-    row: buildResource(definition, version, storage, versionDeps),
+    resource: buildResource(definition, version, storage, versionDeps),
   }));
-  const stored = built.find(({ version }) => version === storage)?.row;
+  const stored = versions.find(({ version }) => version === storage)?.resource;
   const resourcesWhere = (areServed: boolean): readonly Resource[] =>
-    built.filter(({ version }) => version.isServed === areServed).map(({ row }) => row);
+    versions
+      .filter(({ version }) => version.isServed === areServed)
+      .map(({ resource }) => resource);
   const unserved = resourcesWhere(false);
   return {
-    rows: resourcesWhere(true),
+    resources: resourcesWhere(true),
     stored,
-    types: new Map(built.map(({ row, type }) => [row.schema, type])),
+    types: new Map(versions.map(({ resource, type }) => [resource.schema, type])),
   };
 }
 
@@ -95,7 +97,7 @@ export function buildStoredCrdResources(
   if (built.stored?.converter === undefined) return built;
   const stored = { ...built.stored };
   delete stored.converter;
-  return { ...built, rows: [stored], stored };
+  return { ...built, resources: [stored], stored };
 }
 
 function buildResource(
@@ -105,7 +107,7 @@ function buildResource(
   deps: CrdResourceDeps &
     Required<Pick<Resource, 'unserved'>> & { readonly stored: () => Resource },
 ): Resource {
-  const { types, definition: state, unserved } = deps;
+  const { types, definition: getCrdState, unserved } = deps;
   const { group, acceptedNames: names, scope } = definition;
   const schema = customSchemaName(group, version.name, definition.typeKind);
   const warning = deprecationWarning(definition, version);
@@ -138,7 +140,7 @@ function buildResource(
     virtual: false,
     isCustom: true,
     unserved,
-    definition: state,
+    definition: getCrdState,
     apiVersions: new Set(definition.versions.map(({ name }) => apiVersionOf(group, name))),
     ...(version.scale === undefined ? {} : { scale: version.scale }),
     ...(converter && { converter }),
@@ -161,14 +163,21 @@ function buildConverter(
     },
     client: conversion.client,
     convert: async (objects, apiVersion, { fairnessKey, keepsUnknown } = {}) => {
-      const others = objects.filter((object) => object.apiVersion !== apiVersion);
-      if (others.length === 0) return objects;
-      const converted = await convertByWebhook(conversion, others, apiVersion, fairnessKey);
+      const inOtherVersions = objects.filter((object) => object.apiVersion !== apiVersion);
+      if (inOtherVersions.length === 0) return objects;
+      const converted = await convertByWebhook(
+        conversion,
+        inOtherVersions,
+        apiVersion,
+        fairnessKey,
+      );
       const { version } = parseApiVersion(apiVersion);
       const type = typeOf(customSchemaName(group, version, typeKind), types);
       if (keepsUnknown !== true) for (const object of converted) prune(object, type);
-      const built = new Map(others.map((object, index) => [object, converted[index] ?? object]));
-      return objects.map((object) => built.get(object) ?? object);
+      const convertedByOriginal = new Map(
+        inOtherVersions.map((object, index) => [object, converted[index] ?? object]),
+      );
+      return objects.map((object) => convertedByOriginal.get(object) ?? object);
     },
   };
 }
@@ -206,22 +215,22 @@ function buildStorage(
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
   const keepsVersion = definition.conversion !== undefined;
-  const repair = (object: KubeObject, instead?: DefaultsSharing): boolean => {
+  const repair = (object: KubeObject, sharing?: DefaultsSharing): boolean => {
     // The writer may have omitted apiVersion.
     const { version: storedVersion } = parseApiVersion(getString(object, 'apiVersion'));
     const storedSchema = customSchemaName(group, storedVersion, typeKind);
-    const isKnown = storedSchema !== schema && types.has(storedSchema);
+    const isOtherKnownVersion = storedSchema !== schema && types.has(storedSchema);
     // Defaults must be real copies if the object is then pruned to another version.
-    const isRepaired = isKnown
+    const isRepaired = isOtherKnownVersion
       ? coerceStored(object, storedSchema, types)
-      : coerceStored(object, schema, types, instead);
-    if (isKnown && keepsVersion) return isRepaired;
-    if (isKnown) prune(object, typeOf(schema, types));
+      : coerceStored(object, schema, types, sharing);
+    if (isOtherKnownVersion && keepsVersion) return isRepaired;
+    if (isOtherKnownVersion) prune(object, typeOf(schema, types));
     object.apiVersion = apiVersionOf(group, version.name);
     return isRepaired || storedSchema !== schema;
   };
-  const fromStored = (object: KubeObject, instead?: DefaultsSharing): KubeObject => {
-    repair(object, instead);
+  const fromStored = (object: KubeObject, sharing?: DefaultsSharing): KubeObject => {
+    repair(object, sharing);
     return object;
   };
   const toStored = (object: KubeObject): KubeObject => {

@@ -25,7 +25,7 @@ export function crdFromV1beta1(crd: KubeObject): KubeObject {
   const { version = null } = spec;
   const listed = getObjects(spec, 'versions');
   const versions = listed.length > 0 ? listed : [{ name: version, served: true, storage: true }];
-  spec['versions'] = versions.map((it) => convertVersion(it, spec));
+  spec['versions'] = versions.map((entry) => convertVersion(entry, spec));
   for (const name of ['version', ...Object.keys(sharedFields)]) Reflect.deleteProperty(spec, name);
   // The default is true in v1beta1 and false in v1, where false is omitted.
   if (spec['preserveUnknownFields'] === false) delete spec['preserveUnknownFields'];
@@ -54,10 +54,10 @@ function convertConversion(conversion: JsonObject): JsonObject {
   const strategy = getString(conversion, 'strategy');
   if (strategy !== 'Webhook') return { strategy };
   const clientConfig = getObject(conversion, 'webhookClientConfig');
-  const reviews = getStrings(conversion, 'conversionReviewVersions');
+  const reviewVersions = getStrings(conversion, 'conversionReviewVersions');
   const webhook = {
     ...(clientConfig === undefined ? {} : { clientConfig }),
-    conversionReviewVersions: reviews.length > 0 ? [...reviews] : ['v1beta1'],
+    conversionReviewVersions: reviewVersions.length > 0 ? [...reviewVersions] : ['v1beta1'],
   };
   return { strategy, webhook };
 }

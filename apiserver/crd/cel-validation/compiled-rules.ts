@@ -35,8 +35,8 @@ const rulesCache = new WeakMap<SchemaNode, NodeRules>();
  * regardless of the schema.
  */
 export function getCompiledRules(node: SchemaNode, isResource: boolean): NodeRules {
-  const found = rulesCache.get(node);
-  if (found !== undefined) return found;
+  const cached = rulesCache.get(node);
+  if (cached !== undefined) return cached;
   const self = schemaToCelType(node, isResource);
   const rules = rulesOf(node).map((rule, index) =>
     compileRule({ ...rule, index }, node, self?.type),
@@ -51,13 +51,13 @@ const noTypeMessage = 'rule declared on schema that does not support validation 
 function compileRule(
   rule: ValidationRule & { readonly index: number },
   node: SchemaNode,
-  self: Type | undefined,
+  selfType: Type | undefined,
 ): CompiledRule {
   const compileAsType = (text: string, type: Type, wrongTypeMessage: string): CompileResult => {
-    if (self === undefined) return noTypeMessage;
-    const oldSelf = rule.optionalOldSelf ? optionalOf(self) : self;
+    if (selfType === undefined) return noTypeMessage;
+    const oldSelf = rule.optionalOldSelf ? optionalOf(selfType) : selfType;
     try {
-      const program = compile(text, { variables: { self, oldSelf } });
+      const program = compile(text, { variables: { self: selfType, oldSelf } });
       return isSameType(program.type, type) ? program : wrongTypeMessage;
     } catch (error) {
       if (error instanceof CompileError) return error.validationMessage;
@@ -81,7 +81,7 @@ function compileRule(
       return typeof this.program !== 'string' && this.program.referencedVariables.has('oldSelf');
     },
     get messageProgram() {
-      if (message === '' || self === undefined) return undefined;
+      if (message === '' || selfType === undefined) return undefined;
       messageProgram ??= compileAsType(message, types.string, 'must evaluate to a string');
       return messageProgram;
     },
@@ -94,15 +94,15 @@ const hasRulesCache = new WeakMap<SchemaNode, boolean>();
  * Returns true if the node or a descendant has rules. Most subtrees have none and can be skipped.
  */
 export function hasRules(node: SchemaNode): boolean {
-  const found = hasRulesCache.get(node);
-  if (found !== undefined) return found;
+  const cached = hasRulesCache.get(node);
+  if (cached !== undefined) return cached;
   const { additionalProperties, items, properties = {} } = node;
   const rules = node['x-kubernetes-validations'];
-  const has =
+  const hasAny =
     (Array.isArray(rules) && rules.length > 0) ||
     (items !== undefined && hasRules(items)) ||
     (typeof additionalProperties === 'object' && hasRules(additionalProperties)) ||
     Object.values(properties).some(hasRules);
-  hasRulesCache.set(node, has);
-  return has;
+  hasRulesCache.set(node, hasAny);
+  return hasAny;
 }

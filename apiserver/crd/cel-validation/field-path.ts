@@ -11,9 +11,9 @@ const segmentPattern = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/g
 export function resolveRuleFieldPath(text: string, schema: SchemaNode): string | undefined {
   let node: SchemaNode | undefined = schema;
   let path = '';
-  for (const [all, name, quoted, other] of text.matchAll(segmentPattern)) {
-    if (other !== undefined) return undefined;
-    const key: string = name ?? quoted?.replace(/\\(['\\])/g, '$1') ?? all;
+  for (const [segment, name, quoted, malformed] of text.matchAll(segmentPattern)) {
+    if (malformed !== undefined) return undefined;
+    const key: string = name ?? quoted?.replace(/\\(['\\])/g, '$1') ?? segment;
     const { properties, additionalProperties }: SchemaNode = node;
     if (properties !== undefined) {
       node = Object.hasOwn(properties, key) ? properties[key] : undefined;

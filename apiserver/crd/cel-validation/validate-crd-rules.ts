@@ -28,7 +28,7 @@ interface SchemaPosition {
    */
   readonly maxCardinality: number | undefined;
   /** The path of the outermost enclosing list whose items cannot be correlated with old ones. */
-  readonly uncorrelated: string | undefined;
+  readonly uncorrelatedListPath: string | undefined;
 }
 
 interface ValidationState {
@@ -41,7 +41,7 @@ interface ValidationState {
 export function* validateSchemaRules(schema: SchemaNode, path: string): Incremental<FieldError[]> {
   const state: ValidationState = { errors: [], costs: [], compileBudget: new CompileBudget() };
   yield* visit(
-    { node: schema, path, isResource: true, maxCardinality: 1, uncorrelated: undefined },
+    { node: schema, path, isResource: true, maxCardinality: 1, uncorrelatedListPath: undefined },
     state,
   );
   const total = state.costs.reduce((sum, { cost }) => sum + cost, 0);
@@ -80,25 +80,25 @@ function* visit(position: SchemaPosition, state: ValidationState): Incremental<v
     );
   if (typeof additionalProperties === 'object') {
     const nested = { node: additionalProperties, path: `${path}.additionalProperties` };
-    const count = multiplyCardinality(maxCardinality, node['maxProperties']);
+    const cardinality = multiplyCardinality(maxCardinality, node['maxProperties']);
     yield* visit(
       {
         ...position,
         ...nested,
         isResource: isEmbeddedResource(additionalProperties),
-        maxCardinality: count,
+        maxCardinality: cardinality,
       },
       state,
     );
   }
   if (items !== undefined) {
     const isKeyed = node['x-kubernetes-list-type'] === 'map';
-    const uncorrelated = position.uncorrelated ?? (isKeyed ? undefined : path);
+    const uncorrelatedListPath = position.uncorrelatedListPath ?? (isKeyed ? undefined : path);
     const nested = {
       node: items,
       path: `${path}.items`,
       isResource: isEmbeddedResource(items),
-      uncorrelated,
+      uncorrelatedListPath,
     };
     yield* visit(
       { ...nested, maxCardinality: multiplyCardinality(maxCardinality, node['maxItems']) },
@@ -107,7 +107,7 @@ function* visit(position: SchemaPosition, state: ValidationState): Incremental<v
   }
   const { rules, minBytes } = getCompiledRules(node, position.isResource);
   // Each value needs at least one more byte for a comma.
-  const count = maxCardinality ?? Math.floor(maxRequestBytes / (minBytes + 1));
+  const cardinality = maxCardinality ?? Math.floor(maxRequestBytes / (minBytes + 1));
   const withInvalidPath = rules.filter(
     ({ fieldPath }) => fieldPath !== '' && !isValidFieldPath(fieldPath, node),
   );
@@ -118,7 +118,7 @@ function* visit(position: SchemaPosition, state: ValidationState): Incremental<v
   // kube-apiserver compiles none of the node's rules in this case.
   if (withInvalidPath.length > 0) return;
   for (const rule of rules) {
-    checkRule(rule, position, count, state);
+    checkRule(rule, position, cardinality, state);
     if (state.compileBudget.shouldYield(rule.rule + rule.messageExpression)) yield;
   }
 }
@@ -129,17 +129,17 @@ const isValidFieldPath = (fieldPath: string, node: SchemaNode): boolean =>
 function checkRule(
   rule: CompiledRule,
   position: SchemaPosition,
-  count: number,
+  cardinality: number,
   { errors, costs }: ValidationState,
 ): void {
-  const at = `${position.path}.x-kubernetes-validations[${rule.index}]`;
+  const rulePath = `${position.path}.x-kubernetes-validations[${rule.index}]`;
   // Safe because the compiled rules were read from this array.
   const rawRule = (position.node['x-kubernetes-validations'] as readonly JsonObject[])[rule.index];
   const checkProgram = (
     name: 'rule' | 'messageExpression',
     program: CompiledExpression | string,
   ): void => {
-    const field = `${at}.${name}`;
+    const field = `${rulePath}.${name}`;
     if (typeof program === 'string') {
       const problem =
         name === 'rule' ? program : `messageExpression ${program.replace(/^program /, '')}`;
@@ -148,7 +148,7 @@ function checkRule(
     }
     // A message is evaluated only for a violation, so its cost is not multiplied by the
     // cardinality.
-    const cost = program.maxCost * (name === 'rule' ? count : 1);
+    const cost = program.maxCost * (name === 'rule' ? cardinality : 1);
     costs.push({ path: field, cost });
     const subject = name === 'rule' ? 'estimated rule cost' : 'estimated messageExpression cost';
     if (cost > maxRuleCost)
@@ -159,12 +159,12 @@ function checkRule(
   if (typeof rule.program !== 'string' && rule.messageProgram !== undefined)
     checkProgram('messageExpression', rule.messageProgram);
   const optionalOldSelf = rawRule?.['optionalOldSelf'] ?? null;
-  if (rule.usesOldSelf && position.uncorrelated !== undefined) {
-    const message = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${position.uncorrelated}`;
-    errors.push(invalid(`${at}.rule`, rule.rule, message));
+  if (rule.usesOldSelf && position.uncorrelatedListPath !== undefined) {
+    const message = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${position.uncorrelatedListPath}`;
+    errors.push(invalid(`${rulePath}.rule`, rule.rule, message));
   } else if (optionalOldSelf !== null && !rule.usesOldSelf) {
     const message = 'may not be set if oldSelf is not used in rule';
-    errors.push(invalid(`${at}.optionalOldSelf`, optionalOldSelf, message));
+    errors.push(invalid(`${rulePath}.optionalOldSelf`, optionalOldSelf, message));
   }
 }
 

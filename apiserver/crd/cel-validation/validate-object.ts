@@ -99,10 +99,10 @@ function* visit(visited: VisitedValue, state: ValidationState): Incremental<void
     visited.isCorrelated && old !== undefined
       ? memoizeUnchanged(value, old, node)
       : visited.isUnchangedValue;
-  const here = { ...visited, isUnchangedValue };
-  if (node['x-kubernetes-validations'] !== undefined) yield* evaluateRules(here, state);
-  if (Array.isArray(value)) yield* visitItems(value, here, state);
-  else if (isJsonObject(value)) yield* visitProperties(value, here, state);
+  const current = { ...visited, isUnchangedValue };
+  if (node['x-kubernetes-validations'] !== undefined) yield* evaluateRules(current, state);
+  if (Array.isArray(value)) yield* visitItems(value, current, state);
+  else if (isJsonObject(value)) yield* visitProperties(value, current, state);
 }
 
 /** Returns a memoized comparison, because one large value may contain a thousand violations. */
@@ -118,13 +118,13 @@ function* visitItems(
 ): Incremental<void> {
   const { node, old, path, isUnchangedValue } = visited;
   if (node.items === undefined || !hasRules(node.items)) return;
-  const find = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
+  const findOldItem = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
   for (const [index, value] of items.entries()) {
-    const correlated = find?.(value);
-    const at = { value, old: correlated, node: node.items, path: `${path}[${index}]` };
+    const correlated = findOldItem?.(value);
+    const position = { value, old: correlated, node: node.items, path: `${path}[${index}]` };
     const isCorrelated = correlated !== undefined;
     yield* visit(
-      { isCorrelated, isResource: isEmbeddedResource(node.items), isUnchangedValue, ...at },
+      { isCorrelated, isResource: isEmbeddedResource(node.items), isUnchangedValue, ...position },
       state,
     );
     if (state.remainingBudget < 0) return;
@@ -149,11 +149,11 @@ function* visitProperties(
     const child = isDeclared ? properties[key] : additionalProperties;
     if (value === undefined || typeof child !== 'object') continue;
     const oldValue = correlated && Object.hasOwn(correlated, key) ? correlated[key] : undefined;
-    const name = isDeclared ? (path === '' ? key : `${path}.${key}`) : `${path}[${key}]`;
-    const at = { value, old: oldValue, node: child, path: name };
+    const childPath = isDeclared ? (path === '' ? key : `${path}.${key}`) : `${path}[${key}]`;
+    const position = { value, old: oldValue, node: child, path: childPath };
     const isCorrelated = oldValue !== undefined;
     yield* visit(
-      { isCorrelated, isResource: isEmbeddedResource(child), isUnchangedValue, ...at },
+      { isCorrelated, isResource: isEmbeddedResource(child), isUnchangedValue, ...position },
       state,
     );
     if (state.remainingBudget < 0) return;
@@ -169,11 +169,9 @@ function* evaluateRules(visited: VisitedValue, state: ValidationState): Incremen
     if (shouldYield(ruleStartCost + (rule.isCompiled ? 0 : rule.rule.length * compileCostPerChar)))
       yield;
     if (rule.usesOldSelf && correlated === undefined && !rule.optionalOldSelf) continue;
-    const oldSelf = rule.optionalOldSelf
-      ? correlated === undefined
-        ? optionalNone
-        : optional(correlated)
-      : (correlated ?? null);
+    let oldSelf: CelResult = correlated ?? null;
+    if (rule.optionalOldSelf)
+      oldSelf = correlated === undefined ? optionalNone : toOptional(correlated);
     const problem = yield* evaluateRule(rule, { self, oldSelf }, visited, state);
     if (problem !== undefined)
       state.errors.push(invalid(path === '' ? '<nil>' : path, node.type ?? '', problem));
@@ -187,12 +185,12 @@ function* evaluateRules(visited: VisitedValue, state: ValidationState): Incremen
  */
 function* evaluateRule(
   rule: CompiledRule,
-  values: RuleVariables,
+  variables: RuleVariables,
   visited: VisitedValue,
   state: ValidationState,
 ): Incremental<string | undefined> {
   if (typeof rule.program === 'string') return `rule compile error: ${rule.program}`;
-  const outcome = yield* evaluateAndCharge(state, rule.program, values);
+  const outcome = yield* evaluateAndCharge(state, rule.program, variables);
   if (outcome === undefined) {
     state.remainingBudget = -1;
     return `'operation cancelled: actual cost limit exceeded': no further validation rules will be run due to call cost exceeds limit for rule: ${describeRule(rule)}`;
@@ -201,7 +199,7 @@ function* evaluateRule(
     return 'validation failed due to running out of cost budget, no further validation rules will be run';
   if (outcome instanceof CelError) return evaluationErrorMessage(outcome, rule);
   if (outcome === true) return undefined;
-  const detail = yield* violationMessage(rule, values, state);
+  const detail = yield* violationMessage(rule, variables, state);
   if (typeof detail !== 'string') return detail.problem;
   reportViolation(visited, rule, detail, state);
   return undefined;
@@ -218,7 +216,7 @@ function messageVariables({ self, oldSelf }: RuleVariables): RuleVariables {
   return { self, oldSelf: oldSelf.value === undefined ? noOldSelf : oldSelf.value };
 }
 
-const optional = (value: ReturnType<typeof jsonToCel>): Optional | CelError =>
+const toOptional = (value: ReturnType<typeof jsonToCel>): Optional | CelError =>
   value instanceof CelError ? value : new Optional(value);
 
 interface RuleVariables {
@@ -254,17 +252,17 @@ const maxMessageBytes = 5 * 1024;
 /** Returns a violation's message, or a `problem` if messageExpression exceeded a cost limit. */
 function* violationMessage(
   rule: CompiledRule,
-  values: RuleVariables,
+  variables: RuleVariables,
   state: ValidationState,
 ): Incremental<string | { readonly problem: string }> {
   const program = rule.messageProgram;
   if (program !== undefined && typeof program !== 'string') {
-    const result = yield* evaluateAndCharge(state, program, messageVariables(values));
+    const result = yield* evaluateAndCharge(state, program, messageVariables(variables));
     if (result === undefined) {
       state.remainingBudget = -1;
-      const name = JSON.stringify(rule.messageExpression);
+      const expression = JSON.stringify(rule.messageExpression);
       return {
-        problem: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${name}`,
+        problem: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,
       };
     }
     if (state.remainingBudget < 0) return { problem: messageOutOfBudget };

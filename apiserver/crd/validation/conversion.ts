@@ -70,10 +70,10 @@ function checkUrl(value: string, field: string, errors: FieldError[]): void {
   }
   const url = new URL(value);
   if (url.protocol !== 'https:') {
-    const found = JSON.stringify(url.protocol.replace(/:$/, ''));
+    const quotedScheme = JSON.stringify(url.protocol.replace(/:$/, ''));
     const message = `'https' is the only allowed URL scheme; ${formatHint}`;
     // Safe because `found` is a JSON string.
-    errors.push(invalid(field, JSON.parse(found) as Json, message));
+    errors.push(invalid(field, JSON.parse(quotedScheme) as Json, message));
   }
   if (url.host === '') errors.push(invalid(field, '', `host must be specified; ${formatHint}`));
   const parts: readonly (readonly [string, string])[] = [

@@ -77,14 +77,14 @@ export function validateCrdSchema(
   if (hasStatusSubresource) checkRoot(schema, path, errors);
   if (schema['nullable'] === true)
     errors.push(forbiddenField(`${path}.nullable`, 'nullable cannot be true at the root'));
-  const keywords = keywordErrors(schema, path);
-  if (keywords.length === 0 || !hasUnsupportedKeywords(schema, path)) {
+  const keywordProblems = keywordErrors(schema, path);
+  if (keywordProblems.length === 0 || !hasUnsupportedKeywords(schema, path)) {
     const structural = structuralErrors(schema, path);
-    const found = structural.length === 0 ? defaultErrors(schema, path) : structural;
-    errors.push(...found);
-    if (found.length === 0 && keywords.length === 0) validSchemaPaths.set(schema, path);
+    const problems = structural.length === 0 ? defaultErrors(schema, path) : structural;
+    errors.push(...problems);
+    if (problems.length === 0 && keywordProblems.length === 0) validSchemaPaths.set(schema, path);
   }
-  errors.push(...keywords);
+  errors.push(...keywordProblems);
 }
 
 function checkRoot(schema: SchemaNode, path: string, errors: FieldError[]): void {

@@ -81,7 +81,7 @@ function hasMoreObjects(value: Json | undefined, max: number): boolean {
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (typeof next !== 'object' || next === null) continue;
     if (!Array.isArray(next) && ++count > max) return true;
-    for (const inner of Object.values(next)) if (typeof inner === 'object') pending.push(inner);
+    for (const child of Object.values(next)) if (typeof child === 'object') pending.push(child);
   }
   return false;
 }
@@ -109,15 +109,15 @@ const nameFormat = (messagePrefix = ''): FieldValidator =>
       return problems.length === 0 ? [] : [messagePrefix + problems.join(',')];
     }),
   );
-const mixedCase = nameFormat('may have mixed case, but should otherwise match: ');
+const kindFormat = nameFormat('may have mixed case, but should otherwise match: ');
 
 /** Validates `spec.names` or `status.acceptedNames`. Empty names are reported by the caller. */
 const namesValidator = objectValidator(
   {
     plural: nameFormat(),
     singular: nameFormat(),
-    kind: mixedCase,
-    listKind: mixedCase,
+    kind: kindFormat,
+    listKind: kindFormat,
     shortNames: list(dns1035Label),
   },
   (names, ctx) => {
@@ -135,8 +135,8 @@ export function validateCrdNames(names: JsonObject | undefined, path: string): F
 }
 
 function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): void {
-  const shared = (key: string): boolean => isShared(versions, key);
-  const isSchemaShared = shared('schema');
+  const isSharedKey = (key: string): boolean => isShared(versions, key);
+  const isSchemaShared = isSharedKey('schema');
   for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${index}]`;
     if (getObject(version, 'schema', 'openAPIV3Schema') === undefined)
@@ -147,10 +147,10 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
     checkDeprecation(version, path, errors);
   }
   const hasStatusByVersion = versions.map((version) => hasStatus(version));
-  forEachVersionField(versions, isSchemaShared, 'schema', 'validation', (part, path, index) => {
+  forEachVersionField(versions, isSchemaShared, 'schema', 'validation', (value, path, index) => {
     const status = isSchemaShared ? hasStatusByVersion.includes(true) : hasStatusByVersion[index];
     validateCrdSchema(
-      getObject(part, 'openAPIV3Schema'),
+      getObject(value, 'openAPIV3Schema'),
       `${path}.openAPIV3Schema`,
       status === true,
       errors,
@@ -158,24 +158,24 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
   });
   forEachVersionField(
     versions,
-    shared('subresources'),
+    isSharedKey('subresources'),
     'subresources',
     'subresources',
-    (part, path) => {
-      validateCrdSubresources(part, path, errors);
+    (value, path) => {
+      validateCrdSubresources(value, path, errors);
     },
   );
   const columns = 'additionalPrinterColumns';
-  const columnOwners = shared(columns) ? versions.slice(0, 1) : versions;
+  const columnOwners = isSharedKey(columns) ? versions.slice(0, 1) : versions;
   for (const [index, version] of columnOwners.entries()) {
-    const path = shared(columns) ? `spec.${columns}` : `spec.versions[${index}].${columns}`;
-    for (const [at, column] of getObjects(version, columns).entries())
-      validatePrinterColumn(column, `${path}[${at}]`, errors);
+    const path = isSharedKey(columns) ? `spec.${columns}` : `spec.versions[${index}].${columns}`;
+    for (const [columnIndex, column] of getObjects(version, columns).entries())
+      validatePrinterColumn(column, `${path}[${columnIndex}]`, errors);
   }
   const fields = 'selectableFields';
-  const fieldOwners = shared(fields) ? versions.slice(0, 1) : versions;
+  const fieldOwners = isSharedKey(fields) ? versions.slice(0, 1) : versions;
   for (const [index, version] of fieldOwners.entries()) {
-    const path = shared(fields) ? `spec.${fields}` : `spec.versions[${index}].${fields}`;
+    const path = isSharedKey(fields) ? `spec.${fields}` : `spec.versions[${index}].${fields}`;
     validateSelectableFields(version, path, errors);
   }
   checkVersionList(versions, errors);
@@ -187,20 +187,20 @@ function forEachVersionField(
   isSharedField: boolean,
   key: string,
   sharedKey: string,
-  visit: (part: JsonObject, path: string, index: number) => void,
+  visit: (value: JsonObject, path: string, index: number) => void,
 ): void {
   for (const [index, version] of versions.entries()) {
-    const part = getObject(version, key);
-    if (part === undefined || (isSharedField && index > 0)) continue;
-    visit(part, isSharedField ? `spec.${sharedKey}` : `spec.versions[${index}].${key}`, index);
+    const value = getObject(version, key);
+    if (value === undefined || (isSharedField && index > 0)) continue;
+    visit(value, isSharedField ? `spec.${sharedKey}` : `spec.versions[${index}].${key}`, index);
   }
 }
 
 const isShared = (versions: readonly JsonObject[], key: string): boolean =>
   versions.every((version) => {
-    const part = version[key];
+    const value = version[key];
     const first = versions[0]?.[key];
-    return part !== undefined && first !== undefined && equalJson(part, first);
+    return value !== undefined && first !== undefined && equalJson(value, first);
   });
 
 const hasStatus = (version: JsonObject): boolean =>
@@ -219,12 +219,12 @@ function checkDeprecation(version: JsonObject, path: string, errors: FieldError[
   }
   if (Buffer.byteLength(warning) > 256) report('must be <= 256 characters long');
   if (warning === '') report('must not be an empty string');
-  const at = Array.from(warning).findIndex(
+  const unprintableIndex = Array.from(warning).findIndex(
     (character) => !/^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character),
   );
-  if (at >= 0)
+  if (unprintableIndex >= 0)
     report(
-      `must only contain printable UTF-8 characters; non-printable character found at index ${at}`,
+      `must only contain printable UTF-8 characters; non-printable character found at index ${unprintableIndex}`,
     );
 }
 
@@ -245,18 +245,18 @@ const maxVersions = 100;
 
 /** Returns warnings for unrecognized formats. As in kube-apiserver, they are allowed. */
 export function schemaWarnings(object: KubeObject): string[] {
-  const found = new Set<string>();
+  const unknownFormats = new Set<string>();
   for (const version of getObjects(object, 'spec', 'versions')) {
     // Safe because the value was decoded as JSONSchemaProps.
     const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
-    if (schema !== undefined) collectFormats(schema, found);
+    if (schema !== undefined) collectFormats(schema, unknownFormats);
   }
-  return [...found].map((format) => `unrecognized format ${JSON.stringify(format)}`);
+  return [...unknownFormats].map((format) => `unrecognized format ${JSON.stringify(format)}`);
 }
 
 const numberFormats = new Set(['int32', 'int64', 'float', 'double']);
 
-function collectFormats(node: SchemaNode, found: Set<string>): void {
+function collectFormats(node: SchemaNode, unknownFormats: Set<string>): void {
   const { additionalProperties, format, items, properties } = node;
   if (
     typeof format === 'string' &&
@@ -264,8 +264,9 @@ function collectFormats(node: SchemaNode, found: Set<string>): void {
     formatCheck(format) === undefined &&
     !numberFormats.has(format)
   )
-    found.add(format);
-  for (const inner of Object.values(properties ?? {})) collectFormats(inner, found);
-  if (items !== undefined && !Array.isArray(items)) collectFormats(items, found);
-  if (typeof additionalProperties === 'object') collectFormats(additionalProperties, found);
+    unknownFormats.add(format);
+  for (const child of Object.values(properties ?? {})) collectFormats(child, unknownFormats);
+  if (items !== undefined && !Array.isArray(items)) collectFormats(items, unknownFormats);
+  if (typeof additionalProperties === 'object')
+    collectFormats(additionalProperties, unknownFormats);
 }

@@ -64,9 +64,9 @@ export function validatePrinterColumn(
 ): void {
   if (getString(column, 'name') === '') errors.push(required(`${path}.name`));
   const type = getString(column, 'type');
-  const types = `must be one of ${columnTypes.join(',')}`;
-  if (type === '') errors.push(required(`${path}.type`, types));
-  else if (!columnTypes.includes(type)) errors.push(invalid(`${path}.type`, type, types));
+  const typeMessage = `must be one of ${columnTypes.join(',')}`;
+  if (type === '') errors.push(required(`${path}.type`, typeMessage));
+  else if (!columnTypes.includes(type)) errors.push(invalid(`${path}.type`, type, typeMessage));
   const format = getString(column, 'format');
   if (format !== '' && !columnFormats.includes(format))
     errors.push(invalid(`${path}.format`, format, `must be one of ${columnFormats.join(',')}`));
@@ -96,14 +96,14 @@ export function validateSelectableFields(
       errors.push(required(field));
       continue;
     }
-    const found = resolvePath(schema, jsonPath);
-    if (typeof found === 'string') {
-      errors.push(invalid(field, jsonPath, `is an invalid path: ${found}`));
+    const resolved = resolvePath(schema, jsonPath);
+    if (typeof resolved === 'string') {
+      errors.push(invalid(field, jsonPath, `is an invalid path: ${resolved}`));
       continue;
     }
     if (/^\.metadata(\.|$)/.test(jsonPath))
       errors.push(invalid(field, jsonPath, 'must not point to fields in metadata'));
-    if (!selectableTypes.includes(found.type ?? ''))
+    if (!selectableTypes.includes(resolved.type ?? ''))
       errors.push(
         invalid(
           field,
