@@ -33,7 +33,7 @@ const leaf = (kind: LeafKind, goType: string, scalar: ScalarType): Type => ({
   map: undefined,
   list: undefined,
 });
-const text = leaf('string', 'string', 'string');
+const plainString = leaf('string', 'string', 'string');
 const bytes = leaf('bytes', '[]uint8', 'string');
 const int32 = leaf('int32', 'int32', 'numeric');
 const int64 = leaf('int64', 'int64', 'numeric');
@@ -86,8 +86,8 @@ const rootContext = (name: SchemaName, types: TypeRegistry): CompileContext => (
 });
 
 function compileDefinition(name: SchemaName, types: TypeRegistry): Type {
-  const known = customDecodedTypes[name];
-  if (known !== undefined) return known;
+  const customDecoded = customDecodedTypes[name];
+  if (customDecoded !== undefined) return customDecoded;
   const node = types.get(name);
   const context = rootContext(name, types);
   if (!context.isBuiltIn)
@@ -183,6 +183,7 @@ class CompiledMap implements MapType {
   readonly #resource: 'root' | 'embedded' | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
   #zeros: MapType['zeros'] | undefined;
+  /** The type of undeclared keys. Undefined until it is compiled, and 'none' if there is none. */
   #others: Type | 'none' | undefined;
   #defaults: ReadonlyMap<string, Default> | undefined;
   #withDefaultsBelow: ReadonlyMap<string, Type> | undefined;
@@ -239,9 +240,9 @@ class CompiledMap implements MapType {
 
   /** A CRD may declare defaults for an embedded resource's metadata, although its type is fixed. */
   #typeWithDefaults(name: string, node: SchemaNode): Type {
-    const known = this.fields.get(name)?.type;
-    const isHeader = this.#resource !== undefined && known === objectMeta();
-    return known === undefined || isHeader ? compileNode(node, this.#context) : known;
+    const declared = this.fields.get(name)?.type;
+    const isHeader = this.#resource !== undefined && declared === objectMeta();
+    return declared === undefined || isHeader ? compileNode(node, this.#context) : declared;
   }
 
   #compileOthers(): Type | undefined {
@@ -284,8 +285,13 @@ class CompiledMap implements MapType {
   #addHeader(fields: Map<string, Field>): void {
     const header = { isRequired: false, isNullable: false, patchStrategy: '', patchMergeKey: '' };
     const zero = this.#resource === 'root' ? {} : undefined;
-    fields.set('apiVersion', { ...header, type: text, element: 'f:apiVersion', zero: undefined });
-    fields.set('kind', { ...header, type: text, element: 'f:kind', zero: undefined });
+    fields.set('apiVersion', {
+      ...header,
+      type: plainString,
+      element: 'f:apiVersion',
+      zero: undefined,
+    });
+    fields.set('kind', { ...header, type: plainString, element: 'f:kind', zero: undefined });
     fields.set('metadata', { ...header, type: objectMeta(), element: 'f:metadata', zero });
   }
 }

@@ -14,8 +14,8 @@ const quickTests: Readonly<Record<string, QuickTest>> = {
     // Safe because json-schema.ts generated the keyword's value.
     const { supported, orEmpty } = keywordValue as Choices;
     return [...supported, ...(orEmpty ? [''] : [])]
-      .map((choice) => _`${value} === ${choice}`)
-      .reduce((one, other) => _`${one} || ${other}`);
+      .map((allowed) => _`${value} === ${allowed}`)
+      .reduce((left, right) => _`${left} || ${right}`);
   },
   atLeast: (value, bound) => _`${value} === null || ${value} >= ${Number(bound)}`,
   atMost: (value, bound) => _`${value} <= ${Number(bound)}`,
@@ -26,21 +26,23 @@ const quickTests: Readonly<Record<string, QuickTest>> = {
 const instancePath = new Name('instancePath');
 
 /** In the generated code, `this` is the Walk. */
-const keywords: CodeKeywordDefinition[] = Object.entries(quickTests).map(([keyword, passes]) => ({
-  keyword,
-  // This only affects ajv's keyword order: duplicates are reported after errors in the items.
-  ...(keyword === 'distinct' && { type: 'array' as const }),
-  code: ({ gen, data, schema, it }) => {
-    const method = new Name(keyword);
-    const pointer = str`${instancePath}${it.errorPath}`;
-    gen.if(
-      _`!(${passes(data, schema)})`,
-      _`this.${method}(${data}, ${stringify(schema)}, ${pointer})`,
-    );
-  },
-}));
+const keywords: CodeKeywordDefinition[] = Object.entries(quickTests).map(
+  ([keyword, quickTest]) => ({
+    keyword,
+    // This only affects ajv's keyword order: duplicates are reported after errors in the items.
+    ...(keyword === 'distinct' && { type: 'array' as const }),
+    code: ({ gen, data, schema, it }) => {
+      const method = new Name(keyword);
+      const pointer = str`${instancePath}${it.errorPath}`;
+      gen.if(
+        _`!(${quickTest(data, schema)})`,
+        _`this.${method}(${data}, ${stringify(schema)}, ${pointer})`,
+      );
+    },
+  }),
+);
 
-const needsKeyword: CodeKeywordDefinition = {
+const requiredFieldsKeyword: CodeKeywordDefinition = {
   keyword: 'needs',
   code: ({ gen, data, schema }) => {
     for (const [field, need] of Object.entries(schema as Readonly<Record<string, Need>>)) {
@@ -62,7 +64,7 @@ export function compileChecks(definitions: Definitions): Map<SchemaName, string>
     validateSchema: false,
     meta: false,
     addUsedSchema: false,
-    keywords: [...keywords, needsKeyword],
+    keywords: [...keywords, requiredFieldsKeyword],
   });
   const checks = new Map<SchemaName, string>();
   for (const name of types.names()) {

@@ -10,7 +10,7 @@ import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 export function findDecodeError(value: Json, type: Type): string | undefined {
   const walk = new DecodeWalk();
   walk.check(value, type);
-  return walk.fatal ?? walk.saved;
+  return walk.fatalError ?? walk.firstError;
 }
 
 /** Like `findDecodeError`, but checks only one field of the object. */
@@ -22,8 +22,8 @@ export function findFieldDecodeError(
   const field = map?.fields.get(name);
   if (field === undefined) return undefined;
   const walk = new DecodeWalk();
-  walk.member(object[name], name, field.type, goType);
-  return walk.fatal ?? walk.saved;
+  walk.checkField(object[name], name, field.type, goType);
+  return walk.fatalError ?? walk.firstError;
 }
 
 /** Go's decoder rejects `45.0` in an integer field. Returns its message, or undefined. */
@@ -54,117 +54,119 @@ const maxInt64 = 2n ** 63n - 1n;
 
 interface TypeMismatch {
   /** The value as Go describes it, such as `number 1.5`. */
-  readonly what: string;
+  readonly description: string;
   readonly goType: string;
 }
 
 class DecodeWalk {
-  fatal: string | undefined;
-  saved: string | undefined;
+  /** The error of an UnmarshalJSON method, which ends decoding. */
+  fatalError: string | undefined;
+  /** The first error after which Go continues to decode. */
+  firstError: string | undefined;
   mismatch: TypeMismatch | undefined;
   readonly #path: string[] = [];
   /** The Go name of the struct being decoded, such as `v1.PodSpec`. */
   #struct = '';
 
   check(value: Json | undefined, type: Type): void {
-    if (value === null || value === undefined || this.fatal !== undefined) return;
+    if (value === null || value === undefined || this.fatalError !== undefined) return;
     const { goType, leaf, list, map, objectsAs } = type;
-    if (objectsAs !== undefined) this.#union(value, objectsAs, goType);
-    else if (leaf !== undefined) this.#leaf(value, leaf, goType);
+    if (objectsAs !== undefined) this.#checkUnion(value, objectsAs, goType);
+    else if (leaf !== undefined) this.#checkLeaf(value, leaf, goType);
     else if (map !== undefined) {
-      if (!isJsonObject(value)) this.#recordMismatch(describe(value), goType);
-      else if (map.isStruct) this.#fields(value, map, goType);
+      if (!isJsonObject(value)) this.#recordMismatch(describeJsonType(value), goType);
+      else if (map.isStruct) this.#checkFields(value, map, goType);
       else if (map.others !== undefined)
         for (const key of Object.keys(value)) this.check(value[key], map.others);
     } else if (list !== undefined) {
       if (Array.isArray(value)) for (const item of value) this.check(item, list.item);
-      else this.#recordMismatch(describe(value), goType);
+      else this.#recordMismatch(describeJsonType(value), goType);
     }
   }
 
   /** Decodes a union type. Go uses a nested decoder for it, so errors omit the inner path. */
-  #union(value: Json, type: Type, goType: string): void {
+  #checkUnion(value: Json, type: Type, goType: string): void {
     if (isJsonObject(value)) {
       const inner = new DecodeWalk();
       inner.check(value, type);
-      this.fatal = inner.fatal;
+      this.fatalError = inner.fatalError;
       if (inner.mismatch !== undefined)
-        this.#recordMismatch(inner.mismatch.what, inner.mismatch.goType);
+        this.#recordMismatch(inner.mismatch.description, inner.mismatch.goType);
     } else if (goType.endsWith('OrBool') && typeof value !== 'boolean')
-      this.fatal = 'boolean or JSON schema expected';
+      this.fatalError = 'boolean or JSON schema expected';
   }
 
-  #fields(value: JsonObject, map: MapType, goType: string): void {
+  #checkFields(value: JsonObject, map: MapType, goType: string): void {
     const outer = this.#struct;
     for (const key of Object.keys(value)) {
       const field = map.fields.get(key);
-      if (field !== undefined) this.member(value[key], key, field.type, goType);
+      if (field !== undefined) this.checkField(value[key], key, field.type, goType);
     }
     this.#struct = outer;
   }
 
-  member(value: Json | undefined, name: string, type: Type, struct: string): void {
+  checkField(value: Json | undefined, name: string, type: Type, struct: string): void {
     this.#struct = struct;
     this.#path.push(name);
     this.check(value, type);
     this.#path.pop();
   }
 
-  #leaf(value: Json, kind: LeafKind, goType: string): void {
+  #checkLeaf(value: Json, kind: LeafKind, goType: string): void {
     switch (kind) {
       case 'string':
-        if (typeof value !== 'string') this.#recordMismatch(describe(value), goType);
+        if (typeof value !== 'string') this.#recordMismatch(describeJsonType(value), goType);
         return;
       case 'bool':
-        if (typeof value !== 'boolean') this.#recordMismatch(describe(value), goType);
+        if (typeof value !== 'boolean') this.#recordMismatch(describeJsonType(value), goType);
         return;
       case 'int32':
       case 'int64':
-        this.#integer(value, kind);
+        this.#checkInteger(value, kind);
         return;
       case 'double':
         if (typeof value !== 'number' && typeof value !== 'bigint')
-          this.#recordMismatch(describe(value), goType);
+          this.#recordMismatch(describeJsonType(value), goType);
         return;
       case 'bytes':
-        this.#bytes(value, goType);
+        this.#checkBytes(value, goType);
         return;
       case 'any':
         return;
       default:
-        this.fatal = unmarshalError(value, kind);
+        this.fatalError = unmarshalError(value, kind);
     }
   }
 
-  #integer(value: Json, kind: IntegerKind): void {
+  #checkInteger(value: Json, kind: IntegerKind): void {
     if (typeof value !== 'number' && typeof value !== 'bigint')
-      this.#recordMismatch(describe(value), kind);
+      this.#recordMismatch(describeJsonType(value), kind);
     else if (!isInteger(value, kind)) this.#recordMismatch(`number ${value}`, kind);
   }
 
   /** Go decodes `[]byte` from a base64 string or from an array of numbers. */
-  #bytes(value: Json, goType: string): void {
+  #checkBytes(value: Json, goType: string): void {
     if (Array.isArray(value)) {
-      for (const item of value) if (item !== null) this.#integer(item, 'uint8');
+      for (const item of value) if (item !== null) this.#checkInteger(item, 'uint8');
       return;
     }
     if (typeof value !== 'string') {
-      this.#recordMismatch(describe(value), goType);
+      this.#recordMismatch(describeJsonType(value), goType);
       return;
     }
-    const at = illegalBase64(value);
-    if (at !== undefined) this.saved ??= `illegal base64 data at input byte ${at}`;
+    const offset = findIllegalBase64(value);
+    if (offset !== undefined) this.firstError ??= `illegal base64 data at input byte ${offset}`;
   }
 
-  #recordMismatch(what: string, goType: string): void {
-    if (this.saved !== undefined) return;
-    this.mismatch = { what, goType };
+  #recordMismatch(description: string, goType: string): void {
+    if (this.firstError !== undefined) return;
+    this.mismatch = { description, goType };
     const struct = this.#struct.slice(this.#struct.lastIndexOf('.') + 1);
     const target =
       this.#path.length === 0
         ? `Go value of type ${goType}`
         : `Go struct field ${struct}.${this.#path.join('.')} of type ${goType}`;
-    this.saved = `json: cannot unmarshal ${what} into ${target}`;
+    this.firstError = `json: cannot unmarshal ${description} into ${target}`;
   }
 }
 
@@ -179,7 +181,7 @@ function isInteger(value: number | bigint, kind: IntegerKind): boolean {
 }
 
 /** Returns Go's name for the JSON type of a value. */
-function describe(value: Json): string {
+function describeJsonType(value: Json): string {
   if (typeof value === 'string') return 'string';
   if (typeof value === 'boolean') return 'bool';
   if (typeof value === 'number' || typeof value === 'bigint') return 'number';
@@ -191,19 +193,19 @@ function unmarshalError(
   value: Json,
   kind: 'quantity' | 'int-or-string' | 'time' | 'micro-time' | 'raw',
 ): string | undefined {
-  const mismatch = (what: string, goType: string): string =>
-    `json: cannot unmarshal ${what} into Go value of type ${goType}`;
+  const mismatch = (description: string, goType: string): string =>
+    `json: cannot unmarshal ${description} into Go value of type ${goType}`;
   switch (kind) {
     case 'quantity':
       return quantityError(trimQuantity(value));
     case 'int-or-string':
       if (typeof value === 'string') return undefined;
       if (typeof value !== 'number' && typeof value !== 'bigint')
-        return mismatch(describe(value), 'int32');
+        return mismatch(describeJsonType(value), 'int32');
       return isInteger(value, 'int32') ? undefined : mismatch(`number ${value}`, 'int32');
     case 'time':
     case 'micro-time':
-      if (typeof value !== 'string') return mismatch(describe(value), 'string');
+      if (typeof value !== 'string') return mismatch(describeJsonType(value), 'string');
       return timeError(value, kind === 'time' ? 'time' : 'microTime');
     case 'raw':
       return undefined;
@@ -230,25 +232,25 @@ const isPlainBase64 = (text: string): boolean =>
  * Returns the offset that Go reports, or undefined for valid Base64. Line breaks are allowed
  * anywhere. A regular expression would overflow the stack on megabytes of input.
  */
-function illegalBase64(text: string): number | undefined {
+function findIllegalBase64(text: string): number | undefined {
   if (isPlainBase64(text)) return undefined;
   let digits = 0;
   let quantumStart = 0;
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
+  for (let offset = 0; offset < text.length; offset++) {
+    const code = text.charCodeAt(offset);
     if (isBase64Digit[code] === 1) {
-      if ((digits & 3) === 0) quantumStart = at;
+      if ((digits & 3) === 0) quantumStart = offset;
       digits++;
-    } else if (code === padding) return badPadding(text, at, digits & 3);
-    else if (code !== newline && code !== carriageReturn) return at;
+    } else if (code === padding) return findBadPadding(text, offset, digits & 3);
+    else if (code !== newline && code !== carriageReturn) return offset;
   }
   return (digits & 3) === 0 ? undefined : quantumStart;
 }
 
-function badPadding(text: string, first: number, digits: number): number | undefined {
-  if (digits < 2) return first;
-  const rest = text.slice(first).replaceAll(/[\r\n]/g, '');
+function findBadPadding(text: string, paddingStart: number, digits: number): number | undefined {
+  if (digits < 2) return paddingStart;
+  const tail = text.slice(paddingStart).replaceAll(/[\r\n]/g, '');
   const padding = digits === 2 ? '==' : '=';
-  if (rest === padding) return undefined;
-  return rest === '=' ? text.length : first + padding.length;
+  if (tail === padding) return undefined;
+  return tail === '=' ? text.length : paddingStart + padding.length;
 }

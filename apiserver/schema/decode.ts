@@ -44,12 +44,16 @@ export function requireObjectBody(
 ): Decoded<JsonObject> {
   const { value, duplicates } = decoded;
   if (isJsonObject(value)) return { ...decoded, value };
-  const what = Array.isArray(value) ? 'array' : typeof value === 'bigint' ? 'number' : typeof value;
+  const jsonType = Array.isArray(value)
+    ? 'array'
+    : typeof value === 'bigint'
+      ? 'number'
+      : typeof value;
   if (value === null) return { value: {}, duplicates };
   throw badJson(
     bytes,
     kind,
-    `json: cannot unmarshal ${what === 'boolean' ? 'bool' : what} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
+    `json: cannot unmarshal ${jsonType === 'boolean' ? 'bool' : jsonType} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
   );
 }
 
@@ -82,16 +86,16 @@ export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): De
   }
 }
 
-const badJson = (bytes: Uint8Array, kind: string, why: string): ApiError =>
-  notRecognised(bytes, kind, `couldn't get version/kind; json parse error: ${why}`);
+const badJson = (bytes: Uint8Array, kind: string, reason: string): ApiError =>
+  unrecognizedObjectError(bytes, kind, `couldn't get version/kind; json parse error: ${reason}`);
 
-const badYaml = (bytes: Uint8Array, kind: string, why: string): ApiError =>
-  notRecognised(bytes, kind, `yaml: ${why}`);
+const badYaml = (bytes: Uint8Array, kind: string, reason: string): ApiError =>
+  unrecognizedObjectError(bytes, kind, `yaml: ${reason}`);
 
-function notRecognised(bytes: Uint8Array, kind: string, why: string): ApiError {
-  if (kind === '') return badRequest(why);
+function unrecognizedObjectError(bytes: Uint8Array, kind: string, reason: string): ApiError {
+  if (kind === '') return badRequest(reason);
   return badRequest(
-    `the object provided is unrecognized (must be of type ${kind}): ${why} (${summary(bytes)})`,
+    `the object provided is unrecognized (must be of type ${kind}): ${reason} (${summarizeBody(bytes)})`,
   );
 }
 
@@ -100,7 +104,7 @@ const maxSummaryBytes = 30;
 /**
  * Formats the start of a body as kube-apiserver does: as text if it looks like JSON, else as hex.
  */
-function summary(bytes: Uint8Array): string {
+function summarizeBody(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
   const head = bytes.subarray(0, maxSummaryBytes);
   const preview = bytes[0] === 0x7b ? utf8.decode(head) : Buffer.from(head).toString('hex');

@@ -15,23 +15,23 @@ export function defaultsOf(node: SchemaNode): ReadonlyMap<string, Default> {
   return defaults;
 }
 
-const known = new WeakMap<SchemaNode, boolean>();
+const holdsDefaultsCache = new WeakMap<SchemaNode, boolean>();
 
 /** Whether anything below the node has a default. */
 export function holdsDefaults(node: SchemaNode, types: TypeRegistry): boolean {
   const name = refName(node);
   if (name !== undefined) return !types.isBuiltIn(name) && holdsDefaults(types.get(name), types);
-  const cached = known.get(node);
+  const cached = holdsDefaultsCache.get(node);
   if (cached !== undefined) return cached;
   // Ends the recursion for self-referential types, which have no defaults.
-  known.set(node, false);
+  holdsDefaultsCache.set(node, false);
   const { additionalProperties, items, properties = {} } = node;
-  const found =
+  const hasDefaults =
     (items !== undefined && holdsDefaults(items, types)) ||
     (typeof additionalProperties === 'object' && holdsDefaults(additionalProperties, types)) ||
     Object.values(properties).some(
       (child) => child.default !== undefined || holdsDefaults(child, types),
     );
-  known.set(node, found);
-  return found;
+  holdsDefaultsCache.set(node, hasDefaults);
+  return hasDefaults;
 }

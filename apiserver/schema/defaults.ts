@@ -11,15 +11,16 @@ import type { Default, MapType, Type } from '../apimachinery/compiled-type.js';
 export const maxDefaultBytes = 1.5 * 2 ** 20;
 
 /** A slowly decaying maximum of the bytes that defaults recently added, by type. */
-const added = new WeakMap<Type, number>();
+const addedBytesByType = new WeakMap<Type, number>();
 const decayRate = 1 / 128;
 
 /** Estimates how many bytes defaults will add to the next object of this type. */
-export const addedBytesOf = (type: Type): number => added.get(type) ?? 0;
+export const addedBytesOf = (type: Type): number => addedBytesByType.get(type) ?? 0;
 
 function recordAddedBytes(type: Type, bytes: number): void {
-  const known = addedBytesOf(type);
-  if (known !== bytes) added.set(type, Math.max(bytes, known - Math.ceil(known * decayRate)));
+  const estimate = addedBytesOf(type);
+  if (estimate !== bytes)
+    addedBytesByType.set(type, Math.max(bytes, estimate - Math.ceil(estimate * decayRate)));
 }
 
 interface DefaultingState {
@@ -45,11 +46,12 @@ export function fillDefaults(
 }
 
 function fill(value: Json, type: Type, state: DefaultingState): void {
-  const gaps = state.sharing === 'shared' ? undefined : state.sharing;
-  const gapsBefore = gaps?.count;
+  // The serializer must descend into every ancestor of a default that it splices in.
+  const splicedDefaults = state.sharing === 'shared' ? undefined : state.sharing;
+  const countBefore = splicedDefaults?.count;
   fillValue(value, type, state);
-  if (gaps?.count !== gapsBefore && typeof value === 'object' && value !== null)
-    gaps?.markAncestor(value);
+  if (splicedDefaults?.count !== countBefore && typeof value === 'object' && value !== null)
+    splicedDefaults?.markAncestor(value);
 }
 
 function fillValue(value: Json, { map, list }: Type, state: DefaultingState): void {
@@ -74,12 +76,12 @@ function fillFields(object: JsonObject, map: MapType, state: DefaultingState): v
     if (state.bytesLeft < 0) return;
     state.isChanged = true;
     const { sharing } = state;
-    const text = sharing && getSerializedDefault(fieldDefault, map.withDefaultsBelow.get(name));
-    if (text === undefined) setKey(object, name, cloneJson(fieldDefault.value));
+    const json = sharing && getSerializedDefault(fieldDefault, map.withDefaultsBelow.get(name));
+    if (json === undefined) setKey(object, name, cloneJson(fieldDefault.value));
     else if (sharing === 'shared') setKey(object, name, fieldDefault.value);
     else {
       setKey(object, name, null);
-      sharing?.put(object, name, text);
+      sharing?.put(object, name, json);
     }
   }
   for (const name of candidateNames(object, map.withDefaultsBelow)) {
@@ -102,10 +104,10 @@ function getSerializedDefault(
   type: Type | undefined,
 ): Uint8Array | undefined {
   if (fieldDefault.bytes <= maxCopiedBytes) return undefined;
-  const text =
+  const json =
     serializedDefaults.get(fieldDefault) ?? serializeIfComplete(fieldDefault.value, type) ?? 'none';
-  serializedDefaults.set(fieldDefault, text);
-  return text === 'none' ? undefined : text;
+  serializedDefaults.set(fieldDefault, json);
+  return json === 'none' ? undefined : json;
 }
 
 function serializeIfComplete(value: Json, type: Type | undefined): Uint8Array | undefined {

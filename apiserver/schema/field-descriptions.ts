@@ -10,7 +10,8 @@ export type FieldDescriptions = Readonly<
   Record<string, readonly [type: string, fields: Readonly<Record<string, string>>]>
 >;
 
-const notBuilt = 'The texts of types and fields are not here yet: "npm run build" adds them.';
+const notBuiltMessage =
+  'The texts of types and fields are not here yet: "npm run build" adds them.';
 
 const conventions =
   'More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md';
@@ -31,22 +32,22 @@ export const listDescriptions = {
 
 export class Descriptions {
   readonly #load: () => FieldDescriptions | undefined;
-  #texts: FieldDescriptions | 'none' | undefined;
+  #descriptions: FieldDescriptions | 'none' | undefined;
 
   constructor(load: () => FieldDescriptions | undefined = readFieldDescriptions) {
     this.#load = load;
   }
 
   ofType(schema: SchemaName): string | undefined {
-    const texts = this.#read();
-    if (texts === 'none') return notBuilt;
-    const text = entryOf(texts, schema)?.[0];
+    const descriptions = this.#read();
+    if (descriptions === 'none') return notBuiltMessage;
+    const text = findModel(descriptions, schema)?.[0];
     return text === '' ? undefined : text;
   }
 
   ofField(schema: SchemaName, field: string): string | undefined {
-    const texts = this.#read();
-    const fields = texts === 'none' ? undefined : entryOf(texts, schema)?.[1];
+    const descriptions = this.#read();
+    const fields = descriptions === 'none' ? undefined : findModel(descriptions, schema)?.[1];
     if (fields !== undefined && Object.hasOwn(fields, field)) return fields[field];
     if (field === 'metadata' && schema.endsWith('List')) return listDescriptions.metadata;
     return Object.hasOwn(commonDescriptions, field) ? commonDescriptions[field] : undefined;
@@ -60,23 +61,23 @@ export class Descriptions {
   }
 
   #read(): FieldDescriptions | 'none' {
-    return (this.#texts ??= this.#load() ?? 'none');
+    return (this.#descriptions ??= this.#load() ?? 'none');
   }
 }
 
 /** Model names include the group only if the kind is ambiguous: CoreV1Event, but V1Pod. */
-function entryOf(
-  texts: FieldDescriptions,
+function findModel(
+  descriptions: FieldDescriptions,
   schema: SchemaName,
 ): FieldDescriptions[string] | undefined {
   const [group = '', version = '', kind = ''] = schema.split('.').slice(-3);
-  const short = `${upper(version)}${kind}`;
-  const long = `${upper(group)}${short}`;
-  if (Object.hasOwn(texts, long)) return texts[long];
-  return Object.hasOwn(texts, short) ? texts[short] : undefined;
+  const shortName = `${capitalize(version)}${kind}`;
+  const qualifiedName = `${capitalize(group)}${shortName}`;
+  if (Object.hasOwn(descriptions, qualifiedName)) return descriptions[qualifiedName];
+  return Object.hasOwn(descriptions, shortName) ? descriptions[shortName] : undefined;
 }
 
-const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
+const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
 function readFieldDescriptions(): FieldDescriptions | undefined {
   const file = bundlePath('field-texts.json');

@@ -13,30 +13,31 @@ export function resolvePointer(pointer: string, root: Type): FieldPosition {
   const ranks: number[] = [];
   let field = '';
   let type: Type | undefined = root;
-  for (const part of segments(pointer)) {
+  for (const segment of splitPointer(pointer)) {
     const { leaf, map, list }: Partial<Type> = type ?? {};
     if (leaf === undefined && map?.isStruct === false) {
-      field += `[${part}]`;
+      field += `[${segment}]`;
       ranks.push(0);
       type = map.others;
     } else if (leaf === undefined && list !== undefined) {
-      field += `[${part}]`;
-      ranks.push(Number(part));
+      field += `[${segment}]`;
+      ranks.push(Number(segment));
       type = list.item;
     } else {
-      field += field === '' ? part : `.${part}`;
-      if (leaf === undefined && map !== undefined) ranks.push([...map.fields.keys()].indexOf(part));
-      type = map?.fields.get(part)?.type;
+      field += field === '' ? segment : `.${segment}`;
+      if (leaf === undefined && map !== undefined)
+        ranks.push([...map.fields.keys()].indexOf(segment));
+      type = map?.fields.get(segment)?.type;
     }
   }
   return { field, ranks };
 }
 
-const segments = (pointer: string): string[] =>
+const splitPointer = (pointer: string): string[] =>
   pointer
     .split('/')
     .slice(1)
-    .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
+    .map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~'));
 
 export function compareRanks(a: readonly number[], b: readonly number[]): number {
   for (const [index, rank] of a.entries()) {

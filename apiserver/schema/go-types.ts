@@ -1,7 +1,7 @@
 // The names Go's API types give to some of their strings, needed only to word decode errors exactly
 // (`cannot unmarshal number into Go struct field ServiceSpec.spec.type of type v1.ServiceType`).
 
-const named: Readonly<Record<string, string>> = {
+const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.Container.imagePullPolicy': 'v1.PullPolicy',
   'v1.Container.terminationMessagePolicy': 'v1.TerminationMessagePolicy',
   'v1.ContainerPort.protocol': 'v1.Protocol',
@@ -43,4 +43,4 @@ const named: Readonly<Record<string, string>> = {
 };
 
 /** `where` is the struct's Go type and the JSON field name: `v1.PodSpec.restartPolicy`. */
-export const goStringType = (where: string): string => named[where] ?? 'string';
+export const goStringType = (goPath: string): string => stringTypeByField[goPath] ?? 'string';

@@ -27,12 +27,12 @@ export type PropertyPath = readonly string[];
 
 export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema {
   const fields = types.derived(fieldSchemas, name);
-  const needs = fields.filter(({ missed }) => missed.length > 0);
+  const requiredFields = fields.filter(({ pathsIfMissing }) => pathsIfMissing.length > 0);
   const constrained = fields.filter(({ schema }) => hasConstraints(schema, types, new Set()));
   return {
-    ...(needs.length === 0
+    ...(requiredFields.length === 0
       ? {}
-      : { needs: Object.fromEntries(needs.map(({ key, need }) => [key, need])) }),
+      : { needs: Object.fromEntries(requiredFields.map(({ key, need }) => [key, need])) }),
     properties: Object.fromEntries(constrained.map(({ key, schema }) => [key, schema])),
   };
 }
@@ -47,7 +47,7 @@ function hasConstraints(schema: JsonSchema, types: TypeRegistry, seen: Set<Schem
   seen.add(struct);
   return types
     .derived(fieldSchemas, struct)
-    .some((field) => field.missed.length > 0 || hasConstraints(field.schema, types, seen));
+    .some((field) => field.pathsIfMissing.length > 0 || hasConstraints(field.schema, types, seen));
 }
 
 /** `content` also rejects an empty string or list. */
@@ -60,7 +60,9 @@ export function missedPaths(
   types: TypeRegistry,
 ): readonly PropertyPath[] {
   return (
-    types.derived(fieldSchemas, name).find(({ key }) => key === fieldName)?.missed ?? [[fieldName]]
+    types.derived(fieldSchemas, name).find(({ key }) => key === fieldName)?.pathsIfMissing ?? [
+      [fieldName],
+    ]
   );
 }
 
@@ -68,30 +70,31 @@ interface FieldSchema {
   readonly key: string;
   readonly schema: JsonSchema;
   readonly need: Need;
-  readonly missed: readonly PropertyPath[];
+  /** The paths to report as required if the field is missing. Empty for an optional field. */
+  readonly pathsIfMissing: readonly PropertyPath[];
 }
 
 function fieldSchemas(name: SchemaName, types: TypeRegistry): readonly FieldSchema[] {
   const { goType, map } = typeOf(name, types);
   if (map?.isStruct !== true) return [];
   const node = types.get(name);
-  const isTop = node['x-kubernetes-group-version-kind'] !== undefined;
+  const isKind = node['x-kubernetes-group-version-kind'] !== undefined;
   return Object.entries(node.properties ?? {}).map(([key, child]): FieldSchema => {
     const type = map.fields.get(key)?.type;
-    const free = { key, need: 'value', missed: [] } as const;
-    if (type === undefined) return { ...free, schema: {} };
-    // kube-apiserver trusts status writers. List metadata is never written; ObjectMeta has own
-    // rules.
-    if (isTop && refName(child) === objectMetaName)
-      return { ...free, schema: { struct: objectMetaName } };
-    if (isTop && (key === 'status' || key === 'metadata') && type.map !== undefined)
-      return { ...free, schema: {} };
+    const optionalField = { key, need: 'value', pathsIfMissing: [] } as const;
+    if (type === undefined) return { ...optionalField, schema: {} };
+    // ObjectMeta has its own schema. Status is not checked, because kube-apiserver trusts its
+    // writers, and list metadata is never written.
+    if (isKind && refName(child) === objectMetaName)
+      return { ...optionalField, schema: { struct: objectMetaName } };
+    if (isKind && (key === 'status' || key === 'metadata') && type.map !== undefined)
+      return { ...optionalField, schema: {} };
     const structName = goType.slice(goType.lastIndexOf('.') + 1);
     return fieldSchema(key, child, type, { name, structName, types });
   });
 }
 
-interface Owner {
+interface OwningStruct {
   readonly name: SchemaName;
   readonly structName: string;
   readonly types: TypeRegistry;
@@ -101,7 +104,7 @@ function fieldSchema(
   key: string,
   node: SchemaNode,
   type: Type,
-  { name, structName, types }: Owner,
+  { name, structName, types }: OwningStruct,
 ): FieldSchema {
   const isRequired =
     types.get(name).required?.includes(key) === true && isRequiredEnforced(structName, key);
@@ -111,20 +114,20 @@ function fieldSchema(
     ...valueSchema(node, type, isEnumChecked(structName, key), !isPointerEnum(structName, key)),
     ...(distinct === undefined ? {} : { distinct }),
   };
-  const isSeen =
+  const validatesZeroValue =
     type.map?.isStruct === true && (isRequired || isValidatedWhenMissing(structName, key));
-  const target = isSeen ? refName(node) : undefined;
-  const inside = target === undefined ? [] : requiredPathsOfZero(target, types);
-  const missed = inside.length > 0 ? inside.map((path) => [key, ...path]) : [[key]];
-  const isMissed = need !== undefined || inside.length > 0;
-  return { key, schema, need: need ?? 'value', missed: isMissed ? missed : [] };
+  const target = validatesZeroValue ? refName(node) : undefined;
+  const nestedPaths = target === undefined ? [] : requiredPathsOfZero(target, types);
+  const missed = nestedPaths.length > 0 ? nestedPaths.map((path) => [key, ...path]) : [[key]];
+  const isReportedIfMissing = need !== undefined || nestedPaths.length > 0;
+  return { key, schema, need: need ?? 'value', pathsIfMissing: isReportedIfMissing ? missed : [] };
 }
 
 /**
  * Returns the required paths of a struct's zero value. It ends because no struct requires itself.
  */
 const requiredPathsOfZero = (name: SchemaName, types: TypeRegistry): PropertyPath[] =>
-  types.derived(fieldSchemas, name).flatMap(({ missed }) => missed);
+  types.derived(fieldSchemas, name).flatMap(({ pathsIfMissing }) => pathsIfMissing);
 
 /**
  * Go cannot tell an unset number or bool from zero, so only explicitly marked integers are
@@ -148,10 +151,10 @@ function valueSchema(
 ): JsonSchema {
   const { leaf, map, list } = type;
   if (leaf !== undefined)
-    return { ...choicesOf(node, checksEnum, orEmpty), ...markerConstraints(node) };
+    return { ...enumConstraint(node, checksEnum, orEmpty), ...markerConstraints(node) };
   if (list !== undefined) {
     const { items = {} } = node;
-    const choices = choicesOf(items, checksEnum, false);
+    const choices = enumConstraint(items, checksEnum, false);
     const item = { ...valueSchema(items, list.item, false), ...choices };
     return { items: item, ...markerConstraints(node) };
   }
@@ -168,7 +171,7 @@ export interface Choices {
   readonly orEmpty: boolean;
 }
 
-function choicesOf(node: SchemaNode, checksEnum: boolean, orEmpty: boolean): JsonSchema {
+function enumConstraint(node: SchemaNode, checksEnum: boolean, orEmpty: boolean): JsonSchema {
   const supported = checksEnum
     ? node.enum?.filter((value) => typeof value === 'string')
     : undefined;

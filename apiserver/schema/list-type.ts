@@ -12,15 +12,15 @@ export function compileListType(
   isBuiltIn: boolean,
 ): ListType {
   const { items } = node;
-  const names = keysOf(node);
+  const keyNames = listKeyNames(node);
   const itemNode = items === undefined ? {} : types.resolve(items);
-  const keys = (names ?? []).map((name) => ({
+  const keys = (keyNames ?? []).map((name) => ({
     name,
     default: keyDefault(itemNode, name, isBuiltIn),
   }));
   return {
     item,
-    kind: names === undefined ? 'atomic' : names.length === 0 ? 'set' : 'map',
+    kind: keyNames === undefined ? 'atomic' : keyNames.length === 0 ? 'set' : 'map',
     keys,
     sortedKeys: [...keys].sort((a, b) => compareUtf8(a.name, b.name)),
   };
@@ -42,7 +42,7 @@ function keyDefault(
 /**
  * Returns undefined for an atomic list and [] for a set. Older types only have a patch strategy.
  */
-function keysOf(node: SchemaNode): readonly string[] | undefined {
+function listKeyNames(node: SchemaNode): readonly string[] | undefined {
   switch (node['x-kubernetes-list-type']) {
     case 'atomic':
       return undefined;

@@ -14,7 +14,7 @@ const maxUnknownFields = 100;
 /** Limits the total length, because a path in a custom resource can be as long as the body. */
 const maxReportedLength = 64 * 1024;
 
-const noRepeats: ReadonlySet<string> = new Set();
+const noDuplicates: ReadonlySet<string> = new Set();
 
 export interface PruneOptions {
   /** For built-in types, empty optional collections are dropped and values are canonicalized. */
@@ -51,14 +51,14 @@ class PruneWalk implements Pruned {
   readonly #path: (string | number)[] = [];
   /** Also true within the metadata of a custom resource. */
   #isBuiltIn: boolean;
-  readonly #repeated: ReadonlySet<string>;
+  readonly #duplicateMessages: ReadonlySet<string>;
   readonly #keepsNulls: boolean;
-  #unknown = 0;
+  #unknownFieldCount = 0;
   #reportedLength = 0;
 
-  constructor({ isBuiltIn = false, repeated = noRepeats, keepsNulls = false }: PruneOptions) {
+  constructor({ isBuiltIn = false, repeated = noDuplicates, keepsNulls = false }: PruneOptions) {
     this.#isBuiltIn = isBuiltIn;
-    this.#repeated = repeated;
+    this.#duplicateMessages = repeated;
     this.#keepsNulls = keepsNulls;
   }
 
@@ -66,16 +66,16 @@ class PruneWalk implements Pruned {
   prune(value: Json, { leaf, map, list }: Type): boolean {
     if (leaf !== undefined) return false;
     if (map !== undefined && isJsonObject(value)) {
-      if (!map.isStruct) return this.#values(value, map);
-      this.#fields(value, map);
+      if (!map.isStruct) return this.#pruneMapValues(value, map);
+      this.#pruneFields(value, map);
     } else if (map === undefined && list !== undefined && Array.isArray(value)) {
-      this.#items(value, list.item);
+      this.#pruneItems(value, list.item);
       return value.length === 0;
     } else if (this.#isBuiltIn) this.hasMismatch = true;
     return false;
   }
 
-  #child(value: Json, type: Type, step: string | number): boolean {
+  #pruneChild(value: Json, type: Type, step: string | number): boolean {
     this.#path.push(step);
     const isEmpty = this.prune(value, type);
     this.#path.pop();
@@ -83,46 +83,46 @@ class PruneWalk implements Pruned {
   }
 
   /** Returns the canonical form of a list item or a map value. */
-  #element(value: Json, type: Type, step: string | number): Json {
+  #pruneElement(value: Json, type: Type, step: string | number): Json {
     if (value === null) return this.#isBuiltIn ? zeroOf(type) : null;
-    if (type.leaf !== undefined) return this.#leaf(value, type, type.leaf);
-    this.#child(value, type, step);
+    if (type.leaf !== undefined) return this.#pruneLeaf(value, type, type.leaf);
+    this.#pruneChild(value, type, step);
     return value;
   }
 
-  #leaf(value: Json, type: Type, leaf: LeafKind): Json {
-    if (!this.#isBuiltIn || isPlain(value, leaf)) return value;
-    if (findDecodeError(value, type) === undefined) return canonical(value, leaf);
+  #pruneLeaf(value: Json, type: Type, leaf: LeafKind): Json {
+    if (!this.#isBuiltIn || isKnownCanonical(value, leaf)) return value;
+    if (findDecodeError(value, type) === undefined) return canonicalize(value, leaf);
     this.hasMismatch = true;
     return value;
   }
 
-  #items(list: Json[], type: Type): void {
+  #pruneItems(list: Json[], type: Type): void {
     for (let index = 0; index < list.length; index++) {
       const value = list[index] ?? null;
-      const pruned = this.#element(value, type, index);
+      const pruned = this.#pruneElement(value, type, index);
       if (pruned !== value) list[index] = pruned;
     }
   }
 
   /** Returns true if the map was empty. */
-  #values(map: JsonObject, { others: type, dropsNulls }: MapType): boolean {
+  #pruneMapValues(map: JsonObject, { others: type, dropsNulls }: MapType): boolean {
     let isEmpty = true;
     for (const key in map) {
       isEmpty = false;
       const value = map[key];
       if (type === undefined || value === undefined) continue;
-      if (this.#repeated.size > 0) this.#reportDuplicate(key);
+      if (this.#duplicateMessages.size > 0) this.#reportDuplicate(key);
       if (value === null && dropsNulls === true && !this.#keepsNulls) this.#drop(map, key);
       else {
-        const pruned = this.#element(value, type, key);
+        const pruned = this.#pruneElement(value, type, key);
         if (pruned !== value) map[key] = pruned;
       }
     }
     return isEmpty;
   }
 
-  #fields(object: JsonObject, map: MapType): void {
+  #pruneFields(object: JsonObject, map: MapType): void {
     const { fields } = map;
     const isBuiltIn = this.#isBuiltIn;
     for (const key in object) {
@@ -138,26 +138,26 @@ class PruneWalk implements Pruned {
         if (this.#isNullDropped(key, field, map)) this.#drop(object, key);
       } else if (value !== undefined) {
         if (key === 'metadata' && this.#path.length === 0) this.#isBuiltIn = true;
-        this.#field(object, key, value, field);
+        this.#pruneField(object, key, value, field);
         this.#isBuiltIn = isBuiltIn;
       }
-      if (this.#repeated.size > 0) this.#reportDuplicate(key);
+      if (this.#duplicateMessages.size > 0) this.#reportDuplicate(key);
     }
     // A zero value could replace a mismatched one.
     if (isBuiltIn && !this.hasMismatch) fillStructZeros(object, map);
   }
 
-  #field(object: JsonObject, key: string, value: Json, field: Field): void {
+  #pruneField(object: JsonObject, key: string, value: Json, field: Field): void {
     const { type } = field;
     if (type.leaf === undefined) {
-      const isEmpty = this.#child(value, type, key);
+      const isEmpty = this.#pruneChild(value, type, key);
       if (isEmpty && this.#isBuiltIn && !field.isRequired) Reflect.deleteProperty(object, key);
     } else if (typeof value === 'object' && type.objectsAs && isJsonObject(value)) {
       // Go's nested decoder is not strict, so it drops unknown fields silently.
       const { hasMismatch } = prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
       this.hasMismatch ||= hasMismatch;
     } else {
-      const pruned = this.#leaf(value, type, type.leaf);
+      const pruned = this.#pruneLeaf(value, type, type.leaf);
       const isZero = value === '' || value === 0 || value === false;
       if (isZero && field.omitsZero === true && !this.hasMismatch)
         Reflect.deleteProperty(object, key);
@@ -171,7 +171,8 @@ class PruneWalk implements Pruned {
   }
 
   #reportUnknown(key: string): void {
-    if (this.#unknown++ >= maxUnknownFields || this.#reportedLength > maxReportedLength) return;
+    if (this.#unknownFieldCount++ >= maxUnknownFields || this.#reportedLength > maxReportedLength)
+      return;
     const text = `unknown field ${JSON.stringify(keyPath([...this.#path, key]))}`;
     this.#reportedLength += text.length;
     this.problems.push(text);
@@ -179,7 +180,7 @@ class PruneWalk implements Pruned {
 
   #reportDuplicate(key: string): void {
     const text = duplicateFieldMessage(keyPath([...this.#path, key]));
-    if (this.#repeated.has(text)) this.problems.push(text);
+    if (this.#duplicateMessages.has(text)) this.problems.push(text);
   }
 
   /**
@@ -193,7 +194,7 @@ class PruneWalk implements Pruned {
 }
 
 /** Returns true for most values that are valid and already canonical. */
-function isPlain(value: Json, leaf: LeafKind): boolean {
+function isKnownCanonical(value: Json, leaf: LeafKind): boolean {
   if (typeof value === 'string')
     return leaf === 'string' || (leaf === 'time' && isCanonicalTime(value));
   if (typeof value === 'number')
@@ -202,7 +203,7 @@ function isPlain(value: Json, leaf: LeafKind): boolean {
 }
 
 /** Returns the value as Go would serialize it after decoding. */
-function canonical(value: Json, leaf: LeafKind): Json {
+function canonicalize(value: Json, leaf: LeafKind): Json {
   if (leaf === 'quantity') return canonicalQuantity(trimQuantity(value));
   if (leaf === 'bytes' && Array.isArray(value))
     return Buffer.from(value.map(Number)).toString('base64');

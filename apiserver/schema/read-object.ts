@@ -127,10 +127,10 @@ function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): 
   const expected = apiVersionOf(gvk.group, gvk.version);
   const { apiVersion, kind } = value;
   for (const field of ['apiVersion', 'kind']) {
-    const found = value[field];
-    if (found !== undefined && found !== null && typeof found !== 'string') {
+    const actual = value[field];
+    if (actual !== undefined && actual !== null && typeof actual !== 'string') {
       throw badRequest(
-        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goJsonType(found)} into Go struct field .${field} of type string`,
+        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goJsonType(actual)} into Go struct field .${field} of type string`,
       );
     }
   }
@@ -174,17 +174,18 @@ const isYamlError = (text: string): boolean => text.startsWith('line ');
 /** The errors in `first` are reported before those in `problems`. */
 function reportProblems(
   problems: readonly string[],
-  first: readonly string[],
+  leadingProblems: readonly string[],
   { fieldValidation, gvk, warn }: ReadOptions,
 ): void {
-  if (fieldValidation === 'Ignore' || (problems.length === 0 && first.length === 0)) return;
+  if (fieldValidation === 'Ignore' || (problems.length === 0 && leadingProblems.length === 0))
+    return;
   if (fieldValidation === 'Warn') {
-    for (const problem of [...first, ...problems]) warn(problem);
+    for (const problem of [...leadingProblems, ...problems]) warn(problem);
     return;
   }
-  const details = first.some(isYamlError)
-    ? [`yaml: unmarshal errors:\n  ${first.join('\n  ')}`, ...problems]
-    : [...first, ...problems];
+  const details = leadingProblems.some(isYamlError)
+    ? [`yaml: unmarshal errors:\n  ${leadingProblems.join('\n  ')}`, ...problems]
+    : [...leadingProblems, ...problems];
   throw badRequest(
     `${gvk.kind} in version ${JSON.stringify(gvk.version)} cannot be handled as a ${gvk.kind}: strict decoding error: ${details.join(', ')}`,
   );

@@ -24,6 +24,7 @@ export class TypeRegistry {
   readonly #custom = new Map<SchemaName, SchemaNode>();
   #definitions: Definitions | undefined;
   #byKind: Map<string, SchemaName> | undefined;
+  /** The results of `derived`, by function and then by type. */
   readonly #derived = new Map<unknown, Map<SchemaName, unknown>>();
 
   /**
@@ -85,11 +86,11 @@ export class TypeRegistry {
       this.#derived.set(compute, cache);
     }
     // Safe because this map only holds results of `compute`.
-    const known = cache.get(name) as T | undefined;
-    if (known !== undefined) return known;
-    const fresh = compute(name, this);
-    cache.set(name, fresh);
-    return fresh;
+    const cached = cache.get(name) as T | undefined;
+    if (cached !== undefined) return cached;
+    const computed = compute(name, this);
+    cache.set(name, computed);
+    return computed;
   }
 
   #find(name: SchemaName): SchemaNode | undefined {

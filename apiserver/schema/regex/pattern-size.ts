@@ -13,37 +13,39 @@ const unicodeClassSize = 100;
 const foldedClassSize = 1_000;
 const foldedEscapeSize = 10;
 
-const token =
+const tokenPattern =
   /\\Q(?<literal>[^\\]*(?:\\(?!E)[^\\]*)*)(?:\\E)?|\\(?<escape>[^])|(?<class>\[\^?\]?[^\]\\]*(?:\\[^][^\]\\]*)*\]?)|\{(?<low>\d{1,4})(?<more>,(?<high>\d{0,4}))?\}|(?<group>[()])|[^]/gy;
 
 /** Returns an approximate upper bound. */
 export function patternSize(text: string): number {
   if (text.length > maxCharacters) return text.length;
   const isFolded = /\(\?[a-zA-Z]*i/.test(text);
-  const groups = [0];
-  let last = 0;
+  // The size so far of each open group, outermost first. A repetition multiplies the last item.
+  const groupSizes = [0];
+  let lastItemSize = 0;
   const add = (size: number): void => {
-    groups.push((groups.pop() ?? 0) + size);
-    last = size;
+    groupSizes.push((groupSizes.pop() ?? 0) + size);
+    lastItemSize = size;
   };
-  for (const { 0: whole, groups: found = {} } of text.matchAll(token)) {
-    if (found['low'] !== undefined) {
-      const times = Math.max(Number(found['low']), Number(found['high'] ?? 0), 1);
-      const before = last;
-      add(before * (times - 1));
-      last = before * times;
-    } else if (found['group'] === '(') groups.push(0);
-    else if (found['group'] === ')') add((groups.length > 1 ? (groups.pop() ?? 0) : 0) + 1);
-    else if (found['literal'] !== undefined) add(found['literal'].length);
-    else add(sizeOf(whole, isFolded));
+  for (const { 0: whole, groups: captures = {} } of text.matchAll(tokenPattern)) {
+    if (captures['low'] !== undefined) {
+      const times = Math.max(Number(captures['low']), Number(captures['high'] ?? 0), 1);
+      const repeatedSize = lastItemSize;
+      add(repeatedSize * (times - 1));
+      lastItemSize = repeatedSize * times;
+    } else if (captures['group'] === '(') groupSizes.push(0);
+    else if (captures['group'] === ')')
+      add((groupSizes.length > 1 ? (groupSizes.pop() ?? 0) : 0) + 1);
+    else if (captures['literal'] !== undefined) add(captures['literal'].length);
+    else add(tokenSize(whole, isFolded));
   }
-  return groups.reduce((total, size) => total + size, 0);
+  return groupSizes.reduce((total, size) => total + size, 0);
 }
 
-function sizeOf(part: string, isFolded: boolean): number {
-  const unicode = part.match(/\\[pP]/g)?.length ?? 0;
+function tokenSize(part: string, isFolded: boolean): number {
+  const unicodeClasses = part.match(/\\[pP]/g)?.length ?? 0;
   const isWide = isFolded && part.startsWith('[') && /\\[xPWDS0-7]|\[\^|[^\0-\x7f]/.test(part);
   const isNegated = isFolded && /^\\[WDS]/.test(part);
   const folded = isWide ? foldedClassSize : isNegated ? foldedEscapeSize : 0;
-  return 1 + unicode * unicodeClassSize + folded;
+  return 1 + unicodeClasses * unicodeClassSize + folded;
 }

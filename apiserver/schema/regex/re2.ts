@@ -10,11 +10,11 @@ export class PatternError extends Error {}
 
 /** The work budget that all patterns share in one validation pass, in steps of about 5 ns. */
 export class MatchBudget {
-  left: number;
+  remaining: number;
 
   /** The default lets two patterns scan every character of the largest object. */
   constructor(max = 12_000_000) {
-    this.left = max;
+    this.remaining = max;
   }
 }
 
@@ -35,7 +35,7 @@ interface Automaton {
   readonly numClasses: number;
   readonly stateBudget: number;
   readonly memBudget: number;
-  start(input: { context(at: number): number }, at: number): State | null;
+  start(input: { context(index: number): number }, index: number): State | null;
   /** Returns null if the DFA's cache is full. */
   step(state: State, characterClass: number, rune: number, anchor: number): State | null;
   resetCache(state: State): State | null;
@@ -43,7 +43,7 @@ interface Automaton {
 }
 
 /** The context flags at the start of the input: beginning of line and beginning of text. */
-const beginning = { context: () => 0b101 };
+const startOfText = { context: () => 0b101 };
 const endOfText = -1;
 const maxAutomatonBytes = 1 << 20;
 const bytesPerInstruction = 200;
@@ -55,9 +55,9 @@ const maxMatches = 100_000;
 const maxReads = 500_000;
 
 // Loaded lazily, because most servers never see a pattern. The type is the package's own.
-let loaded: typeof Re2js | undefined;
+let re2js: typeof Re2js | undefined;
 const loadPackage = (): typeof Re2js =>
-  (loaded ??= createRequire(import.meta.url)('re2js') as typeof Re2js);
+  (re2js ??= createRequire(import.meta.url)('re2js') as typeof Re2js);
 
 export class GoPattern {
   readonly #set: Re2js.RE2Set;
@@ -92,21 +92,21 @@ export class GoPattern {
   }
 
   /** Returns whether any substring matches, or undefined if the budget is exhausted. */
-  matches(text: string, steps = new MatchBudget()): boolean | undefined {
-    const automaton = this.#start();
-    let state = automaton.start(beginning, 0);
-    for (let at = 0; at < text.length;) {
-      const rune = text.codePointAt(at) ?? 0;
-      at += rune > 0xffff ? 2 : 1;
+  matches(text: string, budget = new MatchBudget()): boolean | undefined {
+    const automaton = this.#getAutomaton();
+    let state = automaton.start(startOfText, 0);
+    for (let index = 0; index < text.length;) {
+      const rune = text.codePointAt(index) ?? 0;
+      index += rune > 0xffff ? 2 : 1;
       const characterClass = automaton.runeClass(rune);
-      steps.left -= stepsPerCharacter;
+      budget.remaining -= stepsPerCharacter;
       state =
         state?.next?.[characterClass] ??
-        computeTransition(automaton, state, characterClass, rune, steps);
-      if (state === null || steps.left < 0) return undefined;
+        computeTransition(automaton, state, characterClass, rune, budget);
+      if (state === null || budget.remaining < 0) return undefined;
       if (state.isMatch) return true;
     }
-    state = computeTransition(automaton, state, automaton.numClasses, endOfText, steps);
+    state = computeTransition(automaton, state, automaton.numClasses, endOfText, budget);
     return state?.isMatch;
   }
 
@@ -119,20 +119,20 @@ export class GoPattern {
     // Safe because re2js also accepts String objects.
     const input = isShort ? text : (new ReadLimitedString(text, readLimit) as unknown as string);
     const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
-    const found: string[] = [];
+    const matches: string[] = [];
     try {
-      while (found.length < limit && matcher.find()) {
-        if (found.length === maxMatches) return undefined;
-        found.push(matcher.group() ?? '');
+      while (matches.length < limit && matcher.find()) {
+        if (matches.length === maxMatches) return undefined;
+        matches.push(matcher.group() ?? '');
       }
     } catch (error) {
       if (error instanceof ReadLimitError) return undefined;
       throw error;
     }
-    return found;
+    return matches;
   }
 
-  #start(): Automaton {
+  #getAutomaton(): Automaton {
     if (this.#automaton === undefined) {
       this.#set.compile();
       this.#automaton = this.#set.dfa; // Safe because re2js declares the DFA's members as `any`.
@@ -147,15 +147,15 @@ function computeTransition(
   from: State | null,
   characterClass: number,
   rune: number,
-  steps: MatchBudget,
+  budget: MatchBudget,
 ): State | null {
   if (from === null) return null;
   const { UNANCHORED } = loadPackage().RE2Set;
-  steps.left -= stepsPerNfaState * (1 + from.nfaStates.length);
+  budget.remaining -= stepsPerNfaState * (1 + from.nfaStates.length);
   const { memBudget } = automaton;
   const next = automaton.step(from, characterClass, rune, UNANCHORED);
   // A new state has a table of all classes, and a pattern may have thousands.
-  if (next === null || automaton.memBudget !== memBudget) steps.left -= automaton.numClasses;
+  if (next === null || automaton.memBudget !== memBudget) budget.remaining -= automaton.numClasses;
   if (next !== null) return next;
   const restored = automaton.resetCache(from);
   return restored === null ? null : automaton.step(restored, characterClass, rune, UNANCHORED);

@@ -3,15 +3,15 @@
 export class ReadLimitError extends Error {}
 
 export class ReadLimitedString extends String {
-  #left: number;
+  #remainingReads: number;
 
   constructor(text: string, maxReads: number) {
     super(text);
-    this.#left = maxReads;
+    this.#remainingReads = maxReads;
   }
 
-  override charCodeAt(at: number): number {
-    if (--this.#left < 0) throw new ReadLimitError();
-    return super.charCodeAt(at);
+  override charCodeAt(index: number): number {
+    if (--this.#remainingReads < 0) throw new ReadLimitError();
+    return super.charCodeAt(index);
   }
 }

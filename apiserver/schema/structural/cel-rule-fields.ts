@@ -15,8 +15,8 @@ export interface ValidationRule {
 
 export function rulesOf(node: SchemaNode): ValidationRule[] {
   // Safe because the schema was decoded as JSONSchemaProps.
-  const written = (node['x-kubernetes-validations'] ?? []) as readonly Partial<ValidationRule>[];
-  return written.map((rule) => ({
+  const rawRules = (node['x-kubernetes-validations'] ?? []) as readonly Partial<ValidationRule>[];
+  return rawRules.map((rule) => ({
     rule: rule.rule ?? '',
     message: rule.message ?? '',
     messageExpression: rule.messageExpression ?? '',
@@ -27,28 +27,30 @@ export function rulesOf(node: SchemaNode): ValidationRule[] {
 }
 
 type StringField = 'rule' | 'message' | 'messageExpression' | 'fieldPath';
-type Test = (rule: ValidationRule) => boolean;
+type RulePredicate = (rule: ValidationRule) => boolean;
 
-const { missing, wrong, oneOf } = constraintBuilders<ValidationRule>();
+const { requiredIf, invalidIf, oneOf } = constraintBuilders<ValidationRule>();
 const isBlank = (text: string): boolean => text.trim() === '';
-const hasLines = (text: string): boolean => /[\n\r]/.test(text);
+const hasLineBreak = (text: string): boolean => /[\n\r]/.test(text);
 const isBlankThoughSet =
-  (field: StringField): Test =>
+  (field: StringField): RulePredicate =>
   ({ [field]: text }) =>
     text !== '' && isBlank(text);
 
-const blankRuleChecks = [missing('rule', 'rule is not specified', () => true)];
+const blankRuleChecks = [requiredIf('rule', 'rule is not specified', () => true)];
 const messageChecks = [
-  wrong('message', 'must be non-empty if specified', isBlankThoughSet('message')),
-  wrong('message', 'must not contain line breaks', ({ message }) => hasLines(message.trim())),
-  missing(
+  invalidIf('message', 'must be non-empty if specified', isBlankThoughSet('message')),
+  invalidIf('message', 'must not contain line breaks', ({ message }) =>
+    hasLineBreak(message.trim()),
+  ),
+  requiredIf(
     'message',
     'message must be specified if rule contains line breaks',
-    ({ rule, message }) => message === '' && hasLines(rule.trim()),
+    ({ rule, message }) => message === '' && hasLineBreak(rule.trim()),
   ),
 ];
 const commonChecks = [
-  missing(
+  requiredIf(
     'messageExpression',
     'messageExpression must be non-empty if specified',
     isBlankThoughSet('messageExpression'),
@@ -59,15 +61,17 @@ const commonChecks = [
     'FieldValueInvalid',
     'FieldValueRequired',
   ]),
-  wrong('fieldPath', 'must be non-empty if specified', isBlankThoughSet('fieldPath')),
-  wrong('fieldPath', 'must not contain line breaks', ({ fieldPath }) => hasLines(fieldPath)),
+  invalidIf('fieldPath', 'must be non-empty if specified', isBlankThoughSet('fieldPath')),
+  invalidIf('fieldPath', 'must not contain line breaks', ({ fieldPath }) =>
+    hasLineBreak(fieldPath),
+  ),
 ];
 
 /** Yields errors in the rules' fields. Compilation is checked later. */
 export function* celRuleFieldErrors(node: SchemaNode, path: string): Generator<FieldError> {
   for (const [index, rule] of rulesOf(node).entries()) {
-    const at = `${path}.x-kubernetes-validations[${index}]`;
-    yield* checkConstraints(isBlank(rule.rule) ? blankRuleChecks : messageChecks, rule, at);
-    yield* checkConstraints(commonChecks, rule, at);
+    const rulePath = `${path}.x-kubernetes-validations[${index}]`;
+    yield* checkConstraints(isBlank(rule.rule) ? blankRuleChecks : messageChecks, rule, rulePath);
+    yield* checkConstraints(commonChecks, rule, rulePath);
   }
 }

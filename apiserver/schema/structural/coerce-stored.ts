@@ -31,8 +31,8 @@ export function coerceStored(
     }
   }
   for (const { resource } of embeddedResources(object, types.get(schema))) {
-    const inner = resource['metadata'];
-    if (isJsonObject(inner)) isChanged = dropMalformed(inner) || isChanged;
+    const embeddedMetadata = resource['metadata'];
+    if (isJsonObject(embeddedMetadata)) isChanged = dropMalformed(embeddedMetadata) || isChanged;
   }
   isChanged = prune(object, type).hasDropped || isChanged;
   return fillDefaults(object, type, sharing).isChanged || isChanged;
@@ -43,10 +43,11 @@ function dropMalformed(metadata: JsonObject): boolean {
   if (findDecodeError(metadata, objectMeta()) === undefined) return false;
   for (const key of Object.keys(metadata)) {
     const value = metadata[key];
-    if (value !== undefined && !fits(key, value)) Reflect.deleteProperty(metadata, key);
+    if (value !== undefined && !isValidMetadataField(key, value))
+      Reflect.deleteProperty(metadata, key);
   }
   return true;
 }
 
-const fits = (key: string, value: Json): boolean =>
+const isValidMetadataField = (key: string, value: Json): boolean =>
   findDecodeError(Object.fromEntries([[key, value]]), objectMeta()) === undefined;

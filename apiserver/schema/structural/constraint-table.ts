@@ -11,7 +11,7 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
 /** Returns undefined if the node is valid. */
 export type Constraint<Node = SchemaNode> = (node: Node, path: string) => FieldError | undefined;
-type CreateError = (field: string, why: string, value: Json) => FieldError;
+type CreateError = (field: string, detail: string, value: Json) => FieldError;
 
 /** Returns the constraint builders for a node type. */
 export function constraintBuilders<Node extends object>() {
@@ -19,13 +19,13 @@ export function constraintBuilders<Node extends object>() {
   const valueOf = (node: Node, name: FieldName): Json => node[name] ?? null;
   const builder =
     (createError: CreateError) =>
-    (name: FieldName, why: string, isBroken: (node: Node) => boolean): Constraint<Node> =>
+    (name: FieldName, detail: string, isViolated: (node: Node) => boolean): Constraint<Node> =>
     (node, path) =>
-      isBroken(node) ? createError(`${path}.${name}`, why, valueOf(node, name)) : undefined;
+      isViolated(node) ? createError(`${path}.${name}`, detail, valueOf(node, name)) : undefined;
   return {
-    missing: builder((field, why) => required(field, why)),
-    barred: builder((field, why) => forbiddenField(field, why)),
-    wrong: builder((field, why, value) => invalid(field, value, why)),
+    requiredIf: builder((field, detail) => required(field, detail)),
+    forbiddenIf: builder((field, detail) => forbiddenField(field, detail)),
+    invalidIf: builder((field, detail, value) => invalid(field, value, detail)),
     /** If the field is set, it must be one of `values`. */
     oneOf:
       (name: FieldName, values: readonly string[]): Constraint<Node> =>
@@ -38,12 +38,12 @@ export function constraintBuilders<Node extends object>() {
 }
 
 export function* checkConstraints<Node>(
-  rules: readonly Constraint<Node>[],
+  constraints: readonly Constraint<Node>[],
   node: Node,
   path: string,
 ): Generator<FieldError> {
-  for (const rule of rules) {
-    const error = rule(node, path);
+  for (const constraint of constraints) {
+    const error = constraint(node, path);
     if (error !== undefined) yield error;
   }
 }

@@ -4,9 +4,9 @@ import { isKeywordSet } from './schema-path.js';
 import { constraintBuilders, type Constraint } from './constraint-table.js';
 
 export type KeywordConstraints = ReadonlyMap<string, readonly Constraint[]>;
-type Test = (node: SchemaNode) => boolean;
+type NodePredicate = (node: SchemaNode) => boolean;
 
-const { missing, barred, wrong, oneOf } = constraintBuilders<SchemaNode>();
+const { requiredIf, forbiddenIf, invalidIf, oneOf } = constraintBuilders<SchemaNode>();
 const toConstraintMap = (
   table: Readonly<Record<string, readonly Constraint[]>>,
 ): KeywordConstraints => new Map(Object.entries(table));
@@ -14,37 +14,41 @@ const toConstraintMap = (
 const typeOf = ({ type }: SchemaNode): string => type ?? '';
 
 const requiresType = (type: string, keyword: string): Constraint[] => {
-  const why = `must be ${type} if ${keyword} is specified`;
+  const detail = `must be ${type} if ${keyword} is specified`;
   return [
-    missing('type', why, (node) => typeOf(node) === ''),
-    wrong('type', why, (node) => typeOf(node) !== '' && typeOf(node) !== type),
+    requiredIf('type', detail, (node) => typeOf(node) === ''),
+    invalidIf('type', detail, (node) => typeOf(node) !== '' && typeOf(node) !== type),
   ];
 };
 
-const never = (keyword: string): Constraint =>
-  barred(keyword, `${keyword} is not supported`, () => true);
-const onlyEmpty = (keyword: string): Constraint =>
-  barred(keyword, `${keyword} is not supported`, (node) => !isEmpty(node[keyword]));
+const unsupportedKeyword = (keyword: string): Constraint =>
+  forbiddenIf(keyword, `${keyword} is not supported`, () => true);
+const unsupportedUnlessEmpty = (keyword: string): Constraint =>
+  forbiddenIf(keyword, `${keyword} is not supported`, (node) => !isEmpty(node[keyword]));
 const isEmpty = (value: unknown): boolean =>
   !isKeywordSet(value) || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
-const keepsUnknown = 'x-kubernetes-preserve-unknown-fields';
+const preserveUnknownFields = 'x-kubernetes-preserve-unknown-fields';
 
 /** Unsupported JSON Schema keywords. Other checks cannot process a schema that uses them. */
 export const unsupportedKeywordConstraints = toConstraintMap({
-  additionalItems: [never('additionalItems')],
-  dependencies: [never('dependencies')],
-  $ref: [never('$ref')],
-  id: [onlyEmpty('id')],
-  patternProperties: [onlyEmpty('patternProperties')],
-  definitions: [onlyEmpty('definitions')],
+  additionalItems: [unsupportedKeyword('additionalItems')],
+  dependencies: [unsupportedKeyword('dependencies')],
+  $ref: [unsupportedKeyword('$ref')],
+  id: [unsupportedUnlessEmpty('id')],
+  patternProperties: [unsupportedUnlessEmpty('patternProperties')],
+  definitions: [unsupportedUnlessEmpty('definitions')],
   items: [
-    barred('items', 'items must be a schema object and not an array', ({ items }) =>
+    forbiddenIf('items', 'items must be a schema object and not an array', ({ items }) =>
       Array.isArray(items),
     ),
   ],
-  [keepsUnknown]: [
-    wrong(keepsUnknown, 'must be true or undefined', (node) => node[keepsUnknown] === false),
+  [preserveUnknownFields]: [
+    invalidIf(
+      preserveUnknownFields,
+      'must be true or undefined',
+      (node) => node[preserveUnknownFields] === false,
+    ),
   ],
 });
 
@@ -53,29 +57,29 @@ const mapType = 'x-kubernetes-map-type';
 const listKeys = 'x-kubernetes-list-map-keys';
 
 const types = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
-const isType = oneOf('type', types);
-const onlyOfMaps = `must be map if ${listKeys} is non-empty`;
-const hasKeys: Test = (node) => (node[listKeys] ?? []).length > 0;
-const isMap: Test = (node) => node[listType] === 'map';
+const typeConstraint = oneOf('type', types);
+const mustBeMapMessage = `must be map if ${listKeys} is non-empty`;
+const hasKeys: NodePredicate = (node) => (node[listKeys] ?? []).length > 0;
+const isMap: NodePredicate = (node) => node[listType] === 'map';
 
 export const keywordConstraints = toConstraintMap({
   type: [
-    (node, path) => (typeOf(node) === '' ? undefined : isType(node, path)),
-    barred(
+    (node, path) => (typeOf(node) === '' ? undefined : typeConstraint(node, path)),
+    forbiddenIf(
       'type',
       'type cannot be set to null, use nullable as an alternative',
       (node) => typeOf(node) === 'null',
     ),
   ],
   uniqueItems: [
-    barred(
+    forbiddenIf(
       'uniqueItems',
       'uniqueItems cannot be set to true since the runtime complexity becomes quadratic',
       (node) => node['uniqueItems'] === true,
     ),
   ],
   additionalProperties: [
-    barred(
+    forbiddenIf(
       'additionalProperties',
       'additionalProperties and properties are mutual exclusive',
       ({ additionalProperties, properties }) =>
@@ -86,22 +90,22 @@ export const keywordConstraints = toConstraintMap({
   [listType]: [
     ...requiresType('array', listType),
     oneOf(listType, ['atomic', 'set', 'map']),
-    missing(
+    requiredIf(
       listKeys,
       'must not be empty if x-kubernetes-list-type is map',
       (node) => isMap(node) && !hasKeys(node),
     ),
-    missing(
+    requiredIf(
       'items',
       'must have a schema if x-kubernetes-list-type is map',
       (node) => isMap(node) && node.items === undefined,
     ),
   ],
   [listKeys]: [
-    missing(listType, onlyOfMaps, (node) => hasKeys(node) && node[listType] === undefined),
-    wrong(
+    requiredIf(listType, mustBeMapMessage, (node) => hasKeys(node) && node[listType] === undefined),
+    invalidIf(
       listType,
-      onlyOfMaps,
+      mustBeMapMessage,
       (node) => hasKeys(node) && node[listType] !== undefined && !isMap(node),
     ),
   ],

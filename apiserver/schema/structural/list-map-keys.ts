@@ -14,10 +14,10 @@ export function itemsByKeys(
   if (node['x-kubernetes-list-type'] !== 'map' || keys === undefined) return undefined;
   const identity = (item: Json): string | undefined =>
     isJsonObject(item) ? stringifyJson(keys.map((key) => item[key] ?? null)) : undefined;
-  let known: Map<string | undefined, Json> | undefined;
+  let oldByIdentity: Map<string | undefined, Json> | undefined;
   return (item) => {
-    known ??= new Map(old.map((each) => [identity(each), each]));
-    return known.get(identity(item));
+    oldByIdentity ??= new Map(old.map((oldItem) => [identity(oldItem), oldItem]));
+    return oldByIdentity.get(identity(item));
   };
 }
 
@@ -25,13 +25,13 @@ export function itemsByKeys(
 export function isUnchanged(value: Json, old: Json, node: SchemaNode): boolean {
   if (Array.isArray(value) && Array.isArray(old)) {
     const { items } = node;
-    const find = itemsByKeys(old, node);
-    if (find === undefined || items === undefined) return equalJson(value, old);
+    const findOldItem = itemsByKeys(old, node);
+    if (findOldItem === undefined || items === undefined) return equalJson(value, old);
     return (
       value.length === old.length &&
       value.every((item) => {
-        const before = find(item);
-        return before !== undefined && isUnchanged(item, before, items);
+        const previous = findOldItem(item);
+        return previous !== undefined && isUnchanged(item, previous, items);
       })
     );
   }
@@ -41,10 +41,12 @@ export function isUnchanged(value: Json, old: Json, node: SchemaNode): boolean {
   return (
     keys.length === Object.keys(old).length &&
     keys.every((key) => {
-      const [now, before] = [value[key], Object.hasOwn(old, key) ? old[key] : undefined];
-      if (now === undefined || before === undefined) return now === before;
+      const [current, previous] = [value[key], Object.hasOwn(old, key) ? old[key] : undefined];
+      if (current === undefined || previous === undefined) return current === previous;
       const child = Object.hasOwn(properties, key) ? properties[key] : additionalProperties;
-      return typeof child === 'object' ? isUnchanged(now, before, child) : equalJson(now, before);
+      return typeof child === 'object'
+        ? isUnchanged(current, previous, child)
+        : equalJson(current, previous);
     })
   );
 }

@@ -4,28 +4,28 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { propertyPath } from './schema-path.js';
 import { checkConstraints, constraintBuilders, type Constraint } from './constraint-table.js';
 
-const { missing, barred, wrong } = constraintBuilders<SchemaNode>();
+const { requiredIf, forbiddenIf, invalidIf } = constraintBuilders<SchemaNode>();
 const listType = 'x-kubernetes-list-type';
 const listKeys = 'x-kubernetes-list-map-keys';
 
-const partOfSet = 'must be atomic as item of a list with x-kubernetes-list-type=set';
+const mustBeAtomicMessage = 'must be atomic as item of a list with x-kubernetes-list-type=set';
 
 const isNullable = (node: SchemaNode): boolean => node['nullable'] === true;
 const notNullable = (type: 'set' | 'map'): Constraint =>
-  barred('nullable', `cannot be nullable when x-kubernetes-list-type is ${type}`, isNullable);
+  forbiddenIf('nullable', `cannot be nullable when x-kubernetes-list-type is ${type}`, isNullable);
 
 const setItemChecks: readonly Constraint[] = [notNullable('set')];
 const arraySetItemChecks: readonly Constraint[] = [
   ...setItemChecks,
-  wrong(
+  invalidIf(
     listType,
-    partOfSet,
+    mustBeAtomicMessage,
     (node) => node.type === 'array' && (node[listType] ?? 'atomic') !== 'atomic',
   ),
   // kube-apiserver quotes the list type here, not the map type.
   (node, path) =>
     node.type === 'object' && node['x-kubernetes-map-type'] !== 'atomic'
-      ? invalid(`${path}.x-kubernetes-map-type`, node[listType], partOfSet)
+      ? invalid(`${path}.x-kubernetes-map-type`, node[listType], mustBeAtomicMessage)
       : undefined,
 ];
 
@@ -45,11 +45,11 @@ const keysOf = (list: SchemaNode): readonly string[] => list[listKeys] ?? [];
 
 /** Constraints on a map list whose items are objects. */
 const mapListChecks: readonly Constraint[] = [
-  wrong(listKeys, 'entries must all be names of item properties', (list) => {
+  invalidIf(listKeys, 'entries must all be names of item properties', (list) => {
     const properties = list.items?.properties ?? {};
     return keysOf(list).some((key) => !Object.hasOwn(properties, key));
   }),
-  wrong(
+  invalidIf(
     listKeys,
     'must not contain duplicate entries',
     (list) => new Set(keysOf(list)).size < keysOf(list).length,
@@ -66,7 +66,7 @@ const keyChecks: readonly Constraint[] = [
           `must be a scalar type if parent array's x-kubernetes-list-type is map`,
         )
       : undefined,
-  barred(
+  forbiddenIf(
     'nullable',
     'this property is in x-kubernetes-list-map-keys, so it cannot be nullable',
     isNullable,
@@ -74,7 +74,7 @@ const keyChecks: readonly Constraint[] = [
 ];
 const optionalKeyChecks: readonly Constraint[] = [
   ...keyChecks,
-  missing(
+  requiredIf(
     'default',
     'this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property',
     (node) => (node.default ?? null) === null,
@@ -100,7 +100,7 @@ export function* listItemErrors(list: SchemaNode, path: string): Generator<Field
       ? items.properties?.[key]
       : undefined;
     if (property === undefined) continue;
-    const rules = required.has(key) ? keyChecks : optionalKeyChecks;
-    yield* checkConstraints(rules, property, propertyPath(itemPath, key));
+    const constraints = required.has(key) ? keyChecks : optionalKeyChecks;
+    yield* checkConstraints(constraints, property, propertyPath(itemPath, key));
   }
 }

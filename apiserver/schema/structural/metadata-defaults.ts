@@ -18,12 +18,12 @@ export function prunedDefault(value: Json, node: SchemaNode): Json {
 export function prunedMetadata(node: SchemaNode): SchemaNode {
   const value = cloneJson((node.default ?? null) as Json); // Safe because a schema is JSON.
   prune(value, objectMeta());
-  const known = Object.entries(node.properties ?? {}).filter(([key]) =>
+  const knownProperties = Object.entries(node.properties ?? {}).filter(([key]) =>
     objectMeta().map?.fields.has(key),
   );
   return {
     ...node,
     ...(value === null ? {} : { default: value }),
-    ...(node.properties === undefined ? {} : { properties: Object.fromEntries(known) }),
+    ...(node.properties === undefined ? {} : { properties: Object.fromEntries(knownProperties) }),
   };
 }

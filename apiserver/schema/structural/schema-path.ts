@@ -47,9 +47,9 @@ export function* walkSchema(schema: SchemaNode, path: string): Generator<SchemaL
 function pushChildren(location: SchemaLocation, locations: SchemaLocation[]): void {
   const { node, path } = location;
   const isBranch = location.role === 'branch';
-  const add = (inner: SchemaNode, innerPath: string, role: 'member' | 'item'): void => {
-    const here = isBranch ? 'branch' : role;
-    locations.push({ node: inner, path: innerPath, role: here, allowsIntOrString: !isBranch });
+  const add = (child: SchemaNode, childPath: string, role: 'member' | 'item'): void => {
+    const childRole = isBranch ? 'branch' : role;
+    locations.push({ node: child, path: childPath, role: childRole, allowsIntOrString: !isBranch });
   };
   const { additionalProperties, items, properties } = node;
   if (properties !== undefined)
@@ -58,11 +58,11 @@ function pushChildren(location: SchemaLocation, locations: SchemaLocation[]): vo
   if (items !== undefined) add(items, `${path}.items`, 'item');
   if (typeof additionalProperties === 'object' && !isBranch)
     add(additionalProperties, `${path}.additionalProperties`, 'member');
-  const first = isBranch ? undefined : branchesOf(node, 'allOf')[0];
+  const firstAllOf = isBranch ? undefined : branchesOf(node, 'allOf')[0];
   const effective =
     location.allowsIntOrString && isIntOrStringAnyOf(node) ? { ...node, anyOf: undefined } : node;
   for (const branch of branchesAt({ node: effective, path }))
-    locations.push({ ...branch, role: 'branch', allowsIntOrString: branch.node === first });
+    locations.push({ ...branch, role: 'branch', allowsIntOrString: branch.node === firstAllOf });
 }
 
 /**
@@ -70,10 +70,10 @@ function pushChildren(location: SchemaLocation, locations: SchemaLocation[]): vo
  */
 function isIntOrStringAnyOf(node: SchemaNode): boolean {
   const types = branchesOf(node, 'anyOf');
-  return types.length === 2 && isOnly('integer', types[0]) && isOnly('string', types[1]);
+  return types.length === 2 && hasOnlyType('integer', types[0]) && hasOnlyType('string', types[1]);
 }
 
-const isOnly = (type: string, node: SchemaNode = {}): boolean =>
+const hasOnlyType = (type: string, node: SchemaNode = {}): boolean =>
   node.type === type && keywordsOf(node).length === 1;
 
 /** Keywords that are only documentation. */

@@ -5,22 +5,24 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { isKeywordSet, keywordsOf, propertyPath, type SchemaLocation } from './schema-path.js';
 import { constraintBuilders, type Constraint } from './constraint-table.js';
 
-type Test = (node: SchemaNode) => boolean;
+type NodePredicate = (node: SchemaNode) => boolean;
 
-const { missing, barred, wrong } = constraintBuilders<SchemaNode>();
+const { requiredIf, forbiddenIf, invalidIf } = constraintBuilders<SchemaNode>();
 
-const isUntyped: Test = ({ type }) => (type ?? '') === '';
-const isIntOrString: Test = (node) => node['x-kubernetes-int-or-string'] === true;
-const keepsUnknown: Test = (node) => node['x-kubernetes-preserve-unknown-fields'] === true;
-const embeds: Test = (node) => node['x-kubernetes-embedded-resource'] === true;
-const hasProperties: Test = ({ properties = {} }) => Object.keys(properties).length > 0;
-const isOpen: Test = ({ additionalProperties }) => additionalProperties !== undefined;
+const isUntyped: NodePredicate = ({ type }) => (type ?? '') === '';
+const isIntOrString: NodePredicate = (node) => node['x-kubernetes-int-or-string'] === true;
+const keepsUnknown: NodePredicate = (node) => node['x-kubernetes-preserve-unknown-fields'] === true;
+const isEmbeddedResource: NodePredicate = (node) => node['x-kubernetes-embedded-resource'] === true;
+const hasProperties: NodePredicate = ({ properties = {} }) => Object.keys(properties).length > 0;
+const hasAdditionalProperties: NodePredicate = ({ additionalProperties }) =>
+  additionalProperties !== undefined;
 
-const untyped = (where: string): Constraint =>
-  missing(
+const typeRequired = (where: string): Constraint =>
+  requiredIf(
     'type',
     `must not be empty ${where}`,
-    (node) => isUntyped(node) && !isIntOrString(node) && !keepsUnknown(node) && !embeds(node),
+    (node) =>
+      isUntyped(node) && !isIntOrString(node) && !keepsUnknown(node) && !isEmbeddedResource(node),
   );
 
 const propertyHasType =
@@ -39,31 +41,31 @@ const resourceChecks = [
 ];
 
 const objectIfEmbedded = 'must be object if x-kubernetes-embedded-resource is true';
-const oneOrOther = 'must be false if x-kubernetes-int-or-string is true';
+const falseIfIntOrString = 'must be false if x-kubernetes-int-or-string is true';
 
 const commonChecks: readonly Constraint[] = [
-  missing('items', 'must be specified', ({ type, items }) => type === 'array' && !items),
-  wrong(
+  requiredIf('items', 'must be specified', ({ type, items }) => type === 'array' && !items),
+  invalidIf(
     'x-kubernetes-preserve-unknown-fields',
-    oneOrOther,
+    falseIfIntOrString,
     (node) => isIntOrString(node) && keepsUnknown(node),
   ),
-  wrong(
+  invalidIf(
     'x-kubernetes-embedded-resource',
-    oneOrOther,
-    (node) => isIntOrString(node) && embeds(node),
+    falseIfIntOrString,
+    (node) => isIntOrString(node) && isEmbeddedResource(node),
   ),
 ];
 
 const embeddedChecks: readonly Constraint[] = [
-  missing('type', objectIfEmbedded, isUntyped),
-  wrong('type', objectIfEmbedded, (node) => !isUntyped(node) && node.type !== 'object'),
-  barred(
+  requiredIf('type', objectIfEmbedded, isUntyped),
+  invalidIf('type', objectIfEmbedded, (node) => !isUntyped(node) && node.type !== 'object'),
+  forbiddenIf(
     'additionalProperties',
     'must not be used if x-kubernetes-embedded-resource is set',
-    isOpen,
+    hasAdditionalProperties,
   ),
-  missing(
+  requiredIf(
     'properties',
     'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields',
     (node) => !hasProperties(node) && !keepsUnknown(node),
@@ -72,72 +74,82 @@ const embeddedChecks: readonly Constraint[] = [
 ];
 
 /** A schema may only constrain name and generateName in the root's metadata. */
-const isMoreThanName: Test = ({ properties = {} }) => {
+const constrainsOtherMetadata: NodePredicate = ({ properties = {} }) => {
   const { metadata } = properties;
   if (metadata === undefined) return false;
   return (
-    isOpen(metadata) ||
+    hasAdditionalProperties(metadata) ||
     keywordsOf(metadata).some((keyword) => !['type', 'default', 'properties'].includes(keyword)) ||
     Object.keys(metadata.properties ?? {}).some((name) => !['name', 'generateName'].includes(name))
   );
 };
 
 const rootChecks: readonly Constraint[] = [
-  untyped('at the root'),
-  wrong('type', 'must be object at the root', (node) => !isUntyped(node) && node.type !== 'object'),
-  barred('additionalProperties', 'must not be used at the root', isOpen),
-  barred(
+  typeRequired('at the root'),
+  invalidIf(
+    'type',
+    'must be object at the root',
+    (node) => !isUntyped(node) && node.type !== 'object',
+  ),
+  forbiddenIf('additionalProperties', 'must not be used at the root', hasAdditionalProperties),
+  forbiddenIf(
     'properties[metadata]',
     'must not specify anything other than name and generateName, but metadata is implicitly specified',
-    isMoreThanName,
+    constrainsOtherMetadata,
   ),
   ...resourceChecks,
 ];
 
 const isNonNull = (value: unknown): boolean => value !== undefined && value !== null;
 
-const absent = (
-  how: 'empty' | 'undefined' | 'false',
+const forbidKeywords = (
+  requirement: 'empty' | 'undefined' | 'false',
   keywords: readonly string[],
   isSet = isKeywordSet,
 ): Constraint[] =>
   keywords.map((keyword) =>
-    barred(keyword, `must be ${how} to be structural`, (node) => isSet(node[keyword])),
+    forbiddenIf(keyword, `must be ${requirement} to be structural`, (node) => isSet(node[keyword])),
   );
 
 const branchChecks: readonly Constraint[] = [
-  ...absent('empty', [
+  ...forbidKeywords('empty', [
     'type',
     'title',
     'description',
     'x-kubernetes-list-map-keys',
     'x-kubernetes-validations',
   ]),
-  ...absent('undefined', ['additionalProperties']),
-  ...absent('undefined', ['default', 'x-kubernetes-list-type', 'x-kubernetes-map-type'], isNonNull),
-  ...absent('false', [
+  ...forbidKeywords('undefined', ['additionalProperties']),
+  ...forbidKeywords(
+    'undefined',
+    ['default', 'x-kubernetes-list-type', 'x-kubernetes-map-type'],
+    isNonNull,
+  ),
+  ...forbidKeywords('false', [
     'nullable',
     'x-kubernetes-preserve-unknown-fields',
     'x-kubernetes-embedded-resource',
     'x-kubernetes-int-or-string',
   ]),
-  barred('properties[metadata]', 'must not be specified in a nested context', ({ properties }) =>
-    Object.hasOwn(properties ?? {}, 'metadata'),
+  forbiddenIf(
+    'properties[metadata]',
+    'must not be specified in a nested context',
+    ({ properties }) => Object.hasOwn(properties ?? {}, 'metadata'),
   ),
 ];
 
-const plain = {
+const checksByRole = {
   root: [...commonChecks, ...rootChecks],
-  item: [...commonChecks, untyped('for specified array items')],
-  member: [...commonChecks, untyped('for specified object fields')],
+  item: [...commonChecks, typeRequired('for specified array items')],
+  member: [...commonChecks, typeRequired('for specified object fields')],
   branch: branchChecks,
 };
-const embedding = {
-  root: [...plain.root, ...embeddedChecks],
-  item: [...plain.item, ...embeddedChecks],
-  member: [...plain.member, ...embeddedChecks],
+const embeddedChecksByRole = {
+  root: [...checksByRole.root, ...embeddedChecks],
+  item: [...checksByRole.item, ...embeddedChecks],
+  member: [...checksByRole.member, ...embeddedChecks],
   branch: branchChecks,
 };
 
 export const rulesFor = ({ node, role }: SchemaLocation): readonly Constraint[] =>
-  (embeds(node) ? embedding : plain)[role];
+  (isEmbeddedResource(node) ? embeddedChecksByRole : checksByRole)[role];

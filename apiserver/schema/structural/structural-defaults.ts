@@ -20,54 +20,59 @@ import { validateEmbeddedResource, embeddedResources } from './validate-custom-r
  * structural.
  */
 export function defaultErrors(schema: SchemaNode, path: string): FieldError[] {
-  const found: Found = { errors: [], steps: new MatchBudget() };
+  const state: ValidationState = { errors: [], budget: new MatchBudget() };
   const node = { ...schema, 'x-kubernetes-embedded-resource': true };
-  visit({ node, path, within: undefined }, found);
-  return found.errors;
+  visit({ node, path, metadataPath: undefined }, state);
+  return state.errors;
 }
 
-interface Found {
+interface ValidationState {
   readonly errors: FieldError[];
   /** All defaults share the budget of one object. */
-  readonly steps: MatchBudget;
+  readonly budget: MatchBudget;
 }
 
-const isOver = ({ errors, steps }: Found): boolean =>
-  errors.length > maxFieldErrors || steps.left < 0;
+const shouldStop = ({ errors, budget }: ValidationState): boolean =>
+  errors.length > maxFieldErrors || budget.remaining < 0;
 
 interface Location extends LocatedNode {
   /** The path from the enclosing resource, if this node is in its apiVersion, kind or metadata. */
-  readonly within: readonly Step[] | undefined;
+  readonly metadataPath: readonly Step[] | undefined;
 }
 
 /** A field name, or undefined for a list item. */
 type Step = string | undefined;
 
 const resourceFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
-const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
+const isEmbeddedResource = (node: SchemaNode): boolean =>
+  node['x-kubernetes-embedded-resource'] === true;
 
-function visit(location: Location, found: Found): void {
-  if (isOver(found)) return;
-  const { node, path, within } = location;
+function visit(location: Location, state: ValidationState): void {
+  if (shouldStop(state)) return;
+  const { node, path, metadataPath } = location;
   const value = (node.default ?? null) as Json; // Safe because a schema is JSON.
-  if (value !== null) checkDefault(value, location, found);
+  if (value !== null) checkDefault(value, location, state);
   const { items, properties = {} } = node;
   for (const [name, property] of Object.entries(properties)) {
-    const start = embeds(node) && resourceFields.has(name) ? [] : undefined;
-    const prefix = within ?? start;
+    const start = isEmbeddedResource(node) && resourceFields.has(name) ? [] : undefined;
+    const prefix = metadataPath ?? start;
     visit(
       {
         node: property,
         path: propertyPath(path, name),
-        within: prefix && appendStep(prefix, name),
+        metadataPath: prefix && appendStep(prefix, name),
       },
-      found,
+      state,
     );
   }
   if (items !== undefined)
     visit(
-      { node: items, path: `${path}.items`, within: within && appendStep(within, undefined) },
-      found,
+      {
+        node: items,
+        path: `${path}.items`,
+        metadataPath: metadataPath && appendStep(metadataPath, undefined),
+      },
+      state,
     );
 }
 
@@ -76,27 +81,34 @@ const maxMetadataDepth = 6;
 const appendStep = (prefix: readonly Step[], step: Step): readonly Step[] =>
   prefix.length > maxMetadataDepth ? prefix : [...prefix, step];
 
-function checkDefault(written: Json, { node, path, within }: Location, found: Found): void {
-  const { errors, steps } = found;
+function checkDefault(
+  rawDefault: Json,
+  { node, path, metadataPath }: Location,
+  state: ValidationState,
+): void {
+  const { errors, budget } = state;
   const field = `${path}.default`;
-  const value = sortKeys(written);
-  if (within !== undefined) {
-    const problems = metadataProblems(value, within);
+  const value = sortKeys(rawDefault);
+  if (metadataPath !== undefined) {
+    const problems = metadataProblems(value, metadataPath);
     if (problems.length > 0) {
-      const why = `must result in valid metadata: ${formatFieldErrors(problems)}`;
-      errors.push(invalid(field, value, why));
+      const detail = `must result in valid metadata: ${formatFieldErrors(problems)}`;
+      errors.push(invalid(field, value, detail));
       return;
     }
-  } else if (hasUnknown(value, node))
+  } else if (hasUnknownFields(value, node))
     errors.push(invalid(field, value, 'must not have unknown fields'));
-  const count = errors.length;
-  for (const { resource, path: at } of embeddedResources(value, node)) {
-    if (isOver(found)) return;
-    const location = at === '' || at.startsWith('[') ? field + at : `${field}.${at}`;
+  const errorsBefore = errors.length;
+  for (const { resource, path: resourcePath } of embeddedResources(value, node)) {
+    if (shouldStop(state)) return;
+    const location =
+      resourcePath === '' || resourcePath.startsWith('[')
+        ? field + resourcePath
+        : `${field}.${resourcePath}`;
     for (const error of validateEmbeddedResource(resource, location)) errors.push(error);
   }
-  if (errors.length > count) return;
-  for (const error of checkValue(value, node, '', undefined, steps))
+  if (errors.length > errorsBefore) return;
+  for (const error of checkValue(value, node, '', undefined, budget))
     errors.push({ ...error, field: fieldOf(field, error) });
 }
 
@@ -115,21 +127,21 @@ function metadataProblems(value: Json, within: readonly Step[]): FieldError[] {
     (inner, step) => (step === undefined ? [inner] : { [step]: inner }),
     value,
   );
-  const named = { apiVersion: 'v1', kind: 'Any' };
-  return isJsonObject(resource) ? validateEmbeddedResource({ ...named, ...resource }, '') : [];
+  const typeMeta = { apiVersion: 'v1', kind: 'Any' };
+  return isJsonObject(resource) ? validateEmbeddedResource({ ...typeMeta, ...resource }, '') : [];
 }
 
 /** Returns whether pruning would remove anything. */
-function hasUnknown(value: Json, node: SchemaNode = {}): boolean {
+function hasUnknownFields(value: Json, node: SchemaNode = {}): boolean {
   const keepsUnknown = node['x-kubernetes-preserve-unknown-fields'] === true;
   if (Array.isArray(value))
-    return !keepsUnknown && value.some((item) => hasUnknown(item, node.items));
+    return !keepsUnknown && value.some((item) => hasUnknownFields(item, node.items));
   if (!isJsonObject(value)) return false;
   const { additionalProperties, properties = {} } = node;
   return Object.entries(value).some(([name, property = null]) => {
-    if (embeds(node) && resourceFields.has(name)) return false;
+    if (isEmbeddedResource(node) && resourceFields.has(name)) return false;
     const child = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
-    if (typeof child === 'object') return hasUnknown(property, child);
-    return child === true ? hasUnknown(property) : !keepsUnknown;
+    if (typeof child === 'object') return hasUnknownFields(property, child);
+    return child === true ? hasUnknownFields(property) : !keepsUnknown;
   });
 }

@@ -16,8 +16,8 @@ import { celRuleFieldErrors } from './cel-rule-fields.js';
 /** Returns sorted errors, stopping once there are more than a response can list. */
 export function keywordErrors(schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  for (const part of walkNodes(schema, path))
-    for (const error of nodeErrors(part)) {
+  for (const visited of walkNodes(schema, path))
+    for (const error of nodeErrors(visited)) {
       errors.push(error);
       if (errors.length > maxFieldErrors) return sorted(errors);
     }
@@ -36,7 +36,7 @@ const allConstraints: KeywordConstraints = new Map([
   ...keywordConstraints,
 ]);
 
-function* nodeErrors({ node, path, metaChecks }: Part): Generator<FieldError> {
+function* nodeErrors({ node, path, metaChecks }: VisitedNode): Generator<FieldError> {
   yield* checkKeywords(node, path, allConstraints);
   if (node['x-kubernetes-list-type'] !== undefined) yield* listItemErrors(node, path);
   if (node['x-kubernetes-validations'] !== undefined) yield* celRuleFieldErrors(node, path);
@@ -49,63 +49,72 @@ function* checkKeywords(
   constraints: KeywordConstraints,
 ): Generator<FieldError> {
   for (const keyword of Object.keys(node)) {
-    const rules = constraints.get(keyword);
-    if (rules !== undefined && (node[keyword] ?? null) !== null)
-      yield* checkConstraints(rules, node, path);
+    const applicable = constraints.get(keyword);
+    if (applicable !== undefined && (node[keyword] ?? null) !== null)
+      yield* checkConstraints(applicable, node, path);
   }
 }
 
-interface Part extends LocatedNode {
+interface VisitedNode extends LocatedNode {
   /** The constraints inside a resource's metadata, kind and apiVersion. Undefined elsewhere. */
   readonly metaChecks: readonly Constraint[] | undefined;
 }
 
-const { barred } = constraintBuilders<SchemaNode>();
-const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
+const { forbiddenIf } = constraintBuilders<SchemaNode>();
+const isEmbeddedResource = (node: SchemaNode): boolean =>
+  node['x-kubernetes-embedded-resource'] === true;
 
-const noResource = barred(
+const noEmbeddedResource = forbiddenIf(
   'x-kubernetes-embedded-resource',
   'must not be used inside of resource meta',
-  embeds,
+  isEmbeddedResource,
 );
 const noDefault = (where: string): Constraint =>
-  barred('default', `must not be set ${where}`, (node) => (node.default ?? null) !== null);
+  forbiddenIf('default', `must not be set ${where}`, (node) => (node.default ?? null) !== null);
 
 /** Constraints by resource field: metadata, kind or apiVersion. */
 type MetaChecks = ReadonlyMap<string, readonly Constraint[]>;
 const createMetaChecks = (rulesFor: (field: string) => readonly Constraint[]): MetaChecks =>
   new Map(['metadata', 'kind', 'apiVersion'].map((field) => [field, rulesFor(field)]));
 
-const embeddedMetaChecks = createMetaChecks(() => [noResource]);
+const embeddedMetaChecks = createMetaChecks(() => [noEmbeddedResource]);
 const rootMetaChecks = createMetaChecks((field) => [
-  noResource,
+  noEmbeddedResource,
   noDefault(`in top-level ${field}`),
 ]);
 const mapValueChecks = [
-  noResource,
+  noEmbeddedResource,
   noDefault('inside additionalProperties applying to object metadata'),
 ];
 
 /** Yields each node once, in no order, including additionalProperties in branches. */
-function* walkNodes(schema: SchemaNode, path: string): Generator<Part> {
-  const pending: Part[] = [{ node: schema, path, metaChecks: undefined }];
-  for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
-    yield part;
-    const resourceChecks = embeds(part.node) ? embeddedMetaChecks : undefined;
-    pushChildren(part, part.node === schema ? rootMetaChecks : resourceChecks, pending);
+function* walkNodes(schema: SchemaNode, path: string): Generator<VisitedNode> {
+  const pending: VisitedNode[] = [{ node: schema, path, metaChecks: undefined }];
+  for (let visited = pending.pop(); visited !== undefined; visited = pending.pop()) {
+    yield visited;
+    const resourceChecks = isEmbeddedResource(visited.node) ? embeddedMetaChecks : undefined;
+    pushChildren(visited, visited.node === schema ? rootMetaChecks : resourceChecks, pending);
   }
 }
 
-function pushChildren(part: Part, checksByField: MetaChecks | undefined, parts: Part[]): void {
-  const { node, path, metaChecks } = part;
+function pushChildren(
+  visited: VisitedNode,
+  checksByField: MetaChecks | undefined,
+  pending: VisitedNode[],
+): void {
+  const { node, path, metaChecks } = visited;
   const { additionalProperties, items, properties = {} } = node;
-  const add = (inner: SchemaNode, innerPath: string, innerChecks: Part['metaChecks']): void => {
-    parts.push({ node: inner, path: innerPath, metaChecks: innerChecks });
+  const add = (
+    child: SchemaNode,
+    childPath: string,
+    childChecks: VisitedNode['metaChecks'],
+  ): void => {
+    pending.push({ node: child, path: childPath, metaChecks: childChecks });
   };
   for (const name of Object.keys(properties))
     add(properties[name] ?? {}, propertyPath(path, name), metaChecks ?? checksByField?.get(name));
   if (items !== undefined && !Array.isArray(items)) add(items, `${path}.items`, metaChecks);
   if (typeof additionalProperties === 'object')
     add(additionalProperties, `${path}.additionalProperties`, metaChecks && mapValueChecks);
-  for (const branch of branchesAt(part)) add(branch.node, branch.path, metaChecks);
+  for (const branch of branchesAt(visited)) add(branch.node, branch.path, metaChecks);
 }

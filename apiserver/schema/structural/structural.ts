@@ -40,20 +40,21 @@ function* findErrors(
   schema: SchemaNode,
   path: string,
 ): Generator<FieldError | 'too many patterns'> {
-  const patterns = new Patterns();
+  const patterns = new PatternChecker();
   for (const location of walkSchema(schema, path)) {
-    const { node, path: at } = location;
-    for (const rule of rulesFor(location)) {
-      const error = rule(node, at);
+    const { node, path: nodePath } = location;
+    for (const constraint of rulesFor(location)) {
+      const error = constraint(node, nodePath);
       if (error !== undefined) yield error;
     }
     const { pattern } = node;
     if (typeof pattern !== 'string' || pattern === '') continue;
-    const problem = patterns.problem(pattern);
+    const problem = patterns.check(pattern);
     if (patterns.size > maxTotalPatternSize) yield 'too many patterns';
-    if (problem !== undefined) yield invalid(`${at}.pattern`, pattern, problem);
+    if (problem !== undefined) yield invalid(`${nodePath}.pattern`, pattern, problem);
   }
-  for (const branch of branchesAt({ node: schema, path })) yield* undeclared(branch, schema, path);
+  for (const branch of branchesAt({ node: schema, path }))
+    yield* undeclaredFieldErrors(branch, schema, path);
 }
 
 /** The total size of a schema's patterns, which compiles in about 100 ms. */
@@ -61,11 +62,11 @@ const maxTotalPatternSize = 50_000;
 const perPatternOverhead = 2;
 
 /** Checks each distinct pattern of a schema once, and tracks their total size. */
-class Patterns {
+class PatternChecker {
   size = 0;
   readonly #problems = new Map<string, string | undefined>();
 
-  problem(text: string): string | undefined {
+  check(text: string): string | undefined {
     if (this.#problems.has(text)) return this.#problems.get(text);
     this.size += patternSize(text) + perPatternOverhead;
     const problem = this.size > maxTotalPatternSize ? undefined : patternError(text);
@@ -85,7 +86,7 @@ function patternError(text: string): string | undefined {
 }
 
 /** Reports fields that a root branch mentions but that are not declared outside it. */
-function* undeclared(
+function* undeclaredFieldErrors(
   branch: LocatedNode,
   outer: SchemaNode | undefined,
   outerPath: string,
@@ -97,16 +98,16 @@ function* undeclared(
   const { items, properties = {} } = branch.node;
   const { properties: declared = {} } = outer;
   for (const [name, node] of Object.entries(properties))
-    yield* undeclared(
+    yield* undeclaredFieldErrors(
       { node, path: propertyPath(branch.path, name) },
       Object.hasOwn(declared, name) ? declared[name] : undefined,
       propertyPath(outerPath, name),
     );
   if (items !== undefined)
-    yield* undeclared(
+    yield* undeclaredFieldErrors(
       { node: items, path: `${branch.path}.items` },
       outer.items,
       `${outerPath}.items`,
     );
-  for (const inner of branchesAt(branch)) yield* undeclared(inner, outer, outerPath);
+  for (const inner of branchesAt(branch)) yield* undeclaredFieldErrors(inner, outer, outerPath);
 }

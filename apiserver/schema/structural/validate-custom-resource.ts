@@ -30,12 +30,15 @@ export function validateCustomResource(
   old?: Json,
 ): FieldError[] {
   const errors = checkValue(value, schema, path, old);
-  const repeated = duplicateErrors(value, schema, path);
+  const duplicates = duplicateErrors(value, schema, path);
   // Ratcheting: if the old object already had duplicates, they do not block the update.
-  if (repeated.length > 0 && (old === undefined || duplicateErrors(old, schema, path).length === 0))
-    errors.push(...repeated);
-  visitEmbedded(value, schema, path, (inner, _node, at) => {
-    if (isJsonObject(inner)) errors.push(...validateEmbeddedResource(inner, at));
+  if (
+    duplicates.length > 0 &&
+    (old === undefined || duplicateErrors(old, schema, path).length === 0)
+  )
+    errors.push(...duplicates);
+  visitEmbedded(value, schema, path, (nested, _node, nestedPath) => {
+    if (isJsonObject(nested)) errors.push(...validateEmbeddedResource(nested, nestedPath));
     return errors.length < maxFieldErrors;
   });
   return errors;
@@ -55,8 +58,8 @@ type Traversal = (value: Json, node: SchemaNode, path: string, visitor: Visitor)
 function createTraversal(matches: (node: SchemaNode) => boolean): Traversal {
   const cache = new WeakMap<SchemaNode, boolean>();
   const hasMatch = (node: SchemaNode): boolean => {
-    const known = cache.get(node);
-    if (known !== undefined) return known;
+    const cached = cache.get(node);
+    if (cached !== undefined) return cached;
     const { additionalProperties, items, properties = {} } = node;
     const found =
       matches(node) ||
@@ -94,8 +97,9 @@ const visitDistinctLists = createTraversal(
 
 function duplicateErrors(value: Json, schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  visitDistinctLists(value, schema, path, (inner, node, at) => {
-    if (Array.isArray(inner) && inner.length > 1) repeatedItems(inner, node, at, errors);
+  visitDistinctLists(value, schema, path, (nested, node, nestedPath) => {
+    if (Array.isArray(nested) && nested.length > 1)
+      reportDuplicateItems(nested, node, nestedPath, errors);
     return errors.length < maxFieldErrors;
   });
   return errors;
@@ -104,7 +108,7 @@ function duplicateErrors(value: Json, schema: SchemaNode, path: string): FieldEr
 /**
  * Reports duplicates in set and map lists. As in upstream, only the second occurrence is reported.
  */
-function repeatedItems(
+function reportDuplicateItems(
   list: readonly Json[],
   node: SchemaNode,
   path: string,
@@ -112,7 +116,7 @@ function repeatedItems(
 ): void {
   const type = node['x-kubernetes-list-type'];
   const keys = new Set(node['x-kubernetes-list-map-keys']);
-  const compared = (item: Json): Json =>
+  const comparedPart = (item: Json): Json =>
     type === 'map' && isJsonObject(item) ? pick(item, keys) : item;
   const [onlyKey] = type === 'map' && keys.size === 1 ? keys : [];
   /**
@@ -122,12 +126,12 @@ function repeatedItems(
   for (const [index, item] of list.entries()) {
     const name = onlyKey !== undefined && isJsonObject(item) ? item[onlyKey] : undefined;
     // A fast path for string keys. No other identity starts with an apostrophe.
-    const identity = typeof name === 'string' ? `'${name}` : identityOf(compared(item));
+    const identity = typeof name === 'string' ? `'${name}` : identityOf(comparedPart(item));
     const isReported = reported.get(identity);
     if (isReported === undefined) reported.set(identity, false);
     if (isReported !== false) continue;
     reported.set(identity, true);
-    if (errors.push(duplicate(`${path}[${index}]`, compared(item))) >= maxFieldErrors) return;
+    if (errors.push(duplicate(`${path}[${index}]`, comparedPart(item))) >= maxFieldErrors) return;
   }
 }
 
@@ -135,8 +139,8 @@ function repeatedItems(
 function pick(object: JsonObject, keys: ReadonlySet<string>): JsonObject {
   const picked: JsonObject = {};
   const present = Object.keys(object);
-  const named = present.length < keys.size ? present.filter((key) => keys.has(key)) : keys;
-  for (const key of named)
+  const candidateKeys = present.length < keys.size ? present.filter((key) => keys.has(key)) : keys;
+  for (const key of candidateKeys)
     if (Object.hasOwn(object, key) && object[key] !== undefined) setKey(picked, key, object[key]);
   return picked;
 }
@@ -186,8 +190,8 @@ export function validateEmbeddedResource(resource: JsonObject, path: string): Fi
   if (typeof kind === 'string' && kind !== '') {
     const problems = validateDns1035Label(kind.toLowerCase());
     if (problems.length > 0) {
-      const what = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
-      errors.push(invalid(join(path, 'kind'), kind, what));
+      const detail = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
+      errors.push(invalid(join(path, 'kind'), kind, detail));
     }
   }
   if (isJsonObject(metadata)) errors.push(...metadataErrors(metadata, join(path, 'metadata')));
@@ -204,8 +208,8 @@ function metadataErrors(metadata: JsonObject, field: string): FieldError[] {
   const isNamed = typeof name === 'string' && name !== '';
   // An embedded resource needs no name, so use a placeholder.
   // Safe because the metadata passed the decode check.
-  const named = { ...metadata, name: isNamed ? name : 'fakename' } as ObjectMeta;
-  return validateObjectMeta(named, {
+  const withName = { ...metadata, name: isNamed ? name : 'fakename' } as ObjectMeta;
+  return validateObjectMeta(withName, {
     namespaced: typeof namespace === 'string' && namespace !== '',
     nameKind: 'path-segment',
     field,

@@ -11,23 +11,23 @@ import type { MatchBudget } from '../../regex/re2.js';
 /** One validation pass. Each junctor branch collects its own errors, and all share the budget. */
 export interface Walk {
   readonly errors: FieldError[];
-  readonly steps: MatchBudget;
+  readonly budget: MatchBudget;
   /**
    * In a branch, every visit is charged to the budget, because a value is revisited once per
    * branch.
    */
   readonly isBranch: boolean;
   /** The number of checks run, which identifies the branch that the value matches most closely. */
-  checks: number;
+  checkCount: number;
   /** The number of values found changed. Their ancestors are then known to be changed too. */
-  changed: number;
+  changedCount: number;
   /** Validates a nested value, or the same value against another schema. */
   readonly check: (value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json) => void;
 }
 
 /** Returns true once the error limit is reached or the budget is exhausted. */
-export const isOver = ({ errors, steps }: Walk): boolean =>
-  errors.length >= maxFieldErrors || steps.left < 0;
+export const isOver = ({ errors, budget }: Walk): boolean =>
+  errors.length >= maxFieldErrors || budget.remaining < 0;
 
 /**
  * The cost of a value, of a field lookup, and of one in a large object, which has poor locality.
@@ -41,21 +41,22 @@ const stepsPerCharacter = 3;
  * Formats other than `byte` cost extra per character, except for short strings such as addresses.
  */
 const stepsPerFormatCharacter = 60;
-const shortText = 64;
+const maxShortTextLength = 64;
 
-export function chargeValue({ isBranch, steps }: Walk): void {
-  if (isBranch) steps.left -= stepsPerValue;
+export function chargeValue({ isBranch, budget }: Walk): void {
+  if (isBranch) budget.remaining -= stepsPerValue;
 }
 
-export function chargeString({ isBranch, steps }: Walk, length: number, format = 'byte'): void {
+export function chargeString({ isBranch, budget }: Walk, length: number, format = 'byte'): void {
   if (!isBranch) return;
-  steps.left -= length * stepsPerCharacter;
-  if (format !== 'byte' && length > shortText) steps.left -= length * stepsPerFormatCharacter;
+  budget.remaining -= length * stepsPerCharacter;
+  if (format !== 'byte' && length > maxShortTextLength)
+    budget.remaining -= length * stepsPerFormatCharacter;
 }
 
-export function chargeFields({ isBranch, steps }: Walk, count: number): void {
+export function chargeFields({ isBranch, budget }: Walk, count: number): void {
   if (isBranch)
-    steps.left -= count * (count < largeMapSize ? stepsPerField : stepsPerLargeMapField);
+    budget.remaining -= count * (count < largeMapSize ? stepsPerField : stepsPerLargeMapField);
 }
 
 export const typeInvalid = (path: string, value: Json, detail: string): FieldError => ({

@@ -14,30 +14,33 @@ export interface EnumValues {
   readonly shown: string;
 }
 
-const known = new WeakMap<readonly unknown[], EnumValues>();
+const enumCache = new WeakMap<readonly unknown[], EnumValues>();
 
 /** Returns undefined if the node has no enum. */
 export function enumOf(node: SchemaNode): EnumValues | undefined {
   const allowed = node.enum as readonly Json[] | undefined; // Safe because a schema is JSON.
   if (allowed === undefined || allowed.length === 0) return undefined;
-  const values = known.get(allowed) ?? readEnum(allowed);
-  known.set(allowed, values);
+  const values = enumCache.get(allowed) ?? readEnum(allowed);
+  enumCache.set(allowed, values);
   return values;
 }
 
 function readEnum(allowed: readonly Json[]): EnumValues {
   const strings = new Set(allowed.filter((value) => typeof value === 'string'));
-  const others = new Set(
+  const nonStrings = new Set(
     allowed.filter((value) => typeof value !== 'string').map((value) => identityOf(value)),
   );
-  const longest = [...others].reduce((most, { length }) => Math.max(most, length), 0);
+  const longest = [...nonStrings].reduce((most, { length }) => Math.max(most, length), 0);
   return {
     has: (value) =>
       typeof value === 'string'
         ? strings.has(value)
-        : remainingLength(value, longest) >= 0 && others.has(identityOf(value)),
+        : remainingLength(value, longest) >= 0 && nonStrings.has(identityOf(value)),
+    // The text is built on first use and then replaces the getter.
     get shown() {
-      const shown = allowed.map((one) => (typeof one === 'string' ? one : formatBadValue(one)));
+      const shown = allowed.map((value) =>
+        typeof value === 'string' ? value : formatBadValue(value),
+      );
       Object.defineProperty(this, 'shown', { value: formatSupportedValues(shown) });
       return this.shown;
     },
@@ -51,16 +54,16 @@ function readEnum(allowed: readonly Json[]): EnumValues {
 function remainingLength(value: Json | undefined, characters: number): number {
   if (value === undefined) return characters;
   if (typeof value === 'string') return characters - value.length;
-  let left = characters - 1;
+  let remaining = characters - 1;
   if (Array.isArray(value))
     for (const item of value) {
-      if (left < 0) break;
-      left = remainingLength(item, left);
+      if (remaining < 0) break;
+      remaining = remainingLength(item, remaining);
     }
   else if (isJsonObject(value))
     for (const key of Object.keys(value)) {
-      if (left < 0) break;
-      left = remainingLength(value[key], left - key.length);
+      if (remaining < 0) break;
+      remaining = remainingLength(value[key], remaining - key.length);
     }
-  return left;
+  return remaining;
 }

@@ -1,5 +1,5 @@
-// String formats that custom resources' schemas may ask for; a format that is not here is not checked, as upstream.
-// Source of the list: kube-openapi's strfmt and apiextensions' supported formats.
+// Checks for the string formats that a CRD schema may use, as listed by kube-openapi's strfmt and
+// apiextensions. As in kube-apiserver, other formats are not checked.
 import { parseCidr, parseIp } from '../../../apimachinery/ip.js';
 import {
   validateDns1123Label,
@@ -10,13 +10,13 @@ import { isRequestUri } from '../../../apimachinery/go-url.js';
 
 type Check = (text: string) => boolean;
 
-const shape =
+const matching =
   (pattern: RegExp): Check =>
   (text) =>
     pattern.test(text);
 
 const uuid = (version: string, variant = '[0-9a-f]'): Check =>
-  shape(
+  matching(
     new RegExp(
       `^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?${variant}[0-9a-f]{3}-?[0-9a-f]{12}$`,
       'i',
@@ -70,10 +70,10 @@ const hostname: Check = (text) =>
 /** Go's durations and those with words: `3h2m`, `5 days`. */
 const unit =
   '(?:ns|us|µs|μs|ms|s|m|h|d|w|nanos?|micros?|millis?|sec(?:ond)?s?|min(?:ute)?s?|hours?|hrs?|days?|weeks?|wks?)';
-const duration = shape(new RegExp(`^(?:0|[+-]?(?:\\d+(?:\\.\\d*)?\\s*${unit}\\s*)+)$`));
+const duration = matching(new RegExp(`^(?:0|[+-]?(?:\\d+(?:\\.\\d*)?\\s*${unit}\\s*)+)$`));
 
 const formats: Readonly<Record<string, Check>> = {
-  bsonobjectid: shape(/^[0-9a-f]{24}$/i),
+  bsonobjectid: matching(/^[0-9a-f]{24}$/i),
   byte: (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text),
   cidr: (text) => parseCidr(text) !== undefined,
   creditcard: creditCard,
@@ -81,8 +81,8 @@ const formats: Readonly<Record<string, Check>> = {
   'date-time': isRfc3339,
   datetime: isRfc3339,
   duration,
-  email: shape(/^[^\s@<>()[\],;:"]+@[^\s@<>()[\],;:"]+$/),
-  hexcolor: shape(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
+  email: matching(/^[^\s@<>()[\],;:"]+@[^\s@<>()[\],;:"]+$/),
+  hexcolor: matching(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
   hostname,
   ipv4: (text) => parseIp(text)?.family === 4,
   ipv6: (text) => parseIp(text)?.family === 6,
@@ -91,12 +91,14 @@ const formats: Readonly<Record<string, Check>> = {
   isbn13,
   'k8s-long-name': (text) => validateDns1123Subdomain(text).length === 0,
   'k8s-short-name': (text) => validateDns1123Label(text).length === 0,
-  mac: shape(/^([0-9a-f]{2}([:-])[0-9a-f]{2}(\2[0-9a-f]{2}){4}|[0-9a-f]{4}(\.[0-9a-f]{4}){2})$/i),
+  mac: matching(
+    /^([0-9a-f]{2}([:-])[0-9a-f]{2}(\2[0-9a-f]{2}){4}|[0-9a-f]{4}(\.[0-9a-f]{4}){2})$/i,
+  ),
   password: () => true,
-  rgbcolor: shape(
+  rgbcolor: matching(
     /^rgb\(\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*,\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*,\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*\)$/,
   ),
-  ssn: shape(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
+  ssn: matching(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
   uri: isRequestUri,
   uuid: uuid('[0-9a-f]'),
   uuid3: uuid('3'),
@@ -104,6 +106,6 @@ const formats: Readonly<Record<string, Check>> = {
   uuid5: uuid('5', '[89ab]'),
 };
 
-/** Undefined: not a format that is checked. */
+/** Returns the check for a format, or undefined if the format is not checked. */
 export const formatCheck = (name: string): Check | undefined =>
   Object.hasOwn(formats, name) ? formats[name] : undefined;

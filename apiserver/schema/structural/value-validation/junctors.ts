@@ -10,10 +10,17 @@ import { pathlessError, isOver, type Walk } from './context.js';
 const stepsPerBranch = 60;
 const stepsPerError = 150;
 
-function walkBranch(value: Json, node: SchemaNode, path: string, { steps, check }: Walk): Walk {
-  const branch: Walk = { errors: [], steps, isBranch: true, checks: 0, changed: 0, check };
+function walkBranch(value: Json, node: SchemaNode, path: string, { budget, check }: Walk): Walk {
+  const branch: Walk = {
+    errors: [],
+    budget,
+    isBranch: true,
+    checkCount: 0,
+    changedCount: 0,
+    check,
+  };
   check(value, node, path, branch);
-  steps.left -= stepsPerBranch + stepsPerError * branch.errors.length;
+  budget.remaining -= stepsPerBranch + stepsPerError * branch.errors.length;
   return branch;
 }
 
@@ -39,24 +46,24 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
   }
   if (oneOf !== undefined && oneOf.length > 0) {
     const { valid, best } = tryBranches(value, oneOf, path, walk);
-    const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
+    const summary = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
     if (valid !== 1) {
-      const why = `must validate one and only one schema (oneOf). ${found}`;
-      errors.push(pathlessError(`${quote(path)} ${why}`), ...(valid === 0 ? best : []));
+      const detail = `must validate one and only one schema (oneOf). ${summary}`;
+      errors.push(pathlessError(`${quote(path)} ${detail}`), ...(valid === 0 ? best : []));
     }
   }
   if (allOf !== undefined && allOf.length > 0) {
-    let failed = 0;
+    let failedCount = 0;
     for (const branch of allOf) {
       if (isOver(walk)) return;
-      const found = walkBranch(value, branch, path, walk);
-      if (found.errors.length > 0) failed += 1;
-      errors.push(...found.errors);
-      walk.checks += found.checks;
+      const result = walkBranch(value, branch, path, walk);
+      if (result.errors.length > 0) failedCount += 1;
+      errors.push(...result.errors);
+      walk.checkCount += result.checkCount;
     }
-    const none = failed === allOf.length ? '. None validated' : '';
-    if (failed > 0)
-      errors.push(pathlessError(`${quote(path)} must validate all the schemas (allOf)${none}`));
+    const suffix = failedCount === allOf.length ? '. None validated' : '';
+    if (failedCount > 0)
+      errors.push(pathlessError(`${quote(path)} must validate all the schemas (allOf)${suffix}`));
   }
   if (not !== undefined && walkBranch(value, not, path, walk).errors.length === 0)
     errors.push(pathlessError(`${quote(path)} must not validate the schema (not)`));
@@ -68,18 +75,20 @@ function tryBranches(
   nodes: readonly SchemaNode[],
   path: string,
   walk: Walk,
-  enough = Infinity,
+  maxMatches = Infinity,
 ): { valid: number; best: readonly FieldError[] } {
   let valid = 0;
   let best: Walk | undefined;
   for (const node of nodes) {
-    if (isOver(walk) || valid >= enough) break;
+    if (isOver(walk) || valid >= maxMatches) break;
     const branch = walkBranch(value, node, path, walk);
     const isValid = branch.errors.length === 0;
     if (isValid) valid += 1;
-    const isBetter = best === undefined || (isValid ? valid === 1 : branch.checks > best.checks);
+    // The best branch is the first valid one or, until there is one, the one that ran most checks.
+    const isBetter =
+      best === undefined || (isValid ? valid === 1 : branch.checkCount > best.checkCount);
     if (isBetter && (isValid || valid === 0)) best = branch;
   }
-  walk.checks += valid > 1 ? 0 : (best?.checks ?? 0);
+  walk.checkCount += valid > 1 ? 0 : (best?.checkCount ?? 0);
   return { valid, best: best?.errors ?? [] };
 }

@@ -29,15 +29,19 @@ function stringError(
   value: string,
   node: SchemaNode,
   path: string,
-  { steps }: Walk,
+  { budget }: Walk,
 ): FieldError | undefined {
   const { maxLength, minLength, pattern } = node;
-  if (typeof maxLength === 'number' && value.length > maxLength && runes(value) > maxLength)
+  if (typeof maxLength === 'number' && value.length > maxLength && countRunes(value) > maxLength)
     return tooLong(path === '' ? '<nil>' : path, maxLength);
-  if (typeof minLength === 'number' && value.length < 2 * minLength && runes(value) < minLength)
+  if (
+    typeof minLength === 'number' &&
+    value.length < 2 * minLength &&
+    countRunes(value) < minLength
+  )
     return invalidValue(path, value, `${path} in body should be at least ${minLength} chars long`);
   if (typeof pattern !== 'string' || pattern === '') return undefined;
-  const expected = mismatch(value, pattern, steps);
+  const expected = describeMismatch(value, pattern, budget);
   return expected === undefined
     ? undefined
     : invalidValue(path, value, `${path} in body should match '${expected}'`);
@@ -46,18 +50,19 @@ function stringError(
 /**
  * Returns the pattern if it does not match. CRDs from older builds may have patterns Go rejects.
  */
-function mismatch(value: string, pattern: string, steps: MatchBudget): string | undefined {
+function describeMismatch(value: string, pattern: string, budget: MatchBudget): string | undefined {
   try {
-    return goPattern(pattern).matches(value, steps) === false ? pattern : undefined;
+    return goPattern(pattern).matches(value, budget) === false ? pattern : undefined;
   } catch (error) {
     if (!(error instanceof PatternError)) throw error;
     return `${pattern}, but pattern is invalid: ${error.message}`;
   }
 }
 
-function runes(text: string): number {
+function countRunes(text: string): number {
   let count = text.length;
-  for (let at = 0; at < text.length; at++) if ((text.codePointAt(at) ?? 0) > 0xffff) count -= 1;
+  for (let index = 0; index < text.length; index++)
+    if ((text.codePointAt(index) ?? 0) > 0xffff) count -= 1;
   return count;
 }
 
@@ -68,31 +73,31 @@ export function checkNumber(
   { errors }: Walk,
 ): void {
   const { maximum, minimum, multipleOf, type, format } = node;
-  const report = (what: string): void => {
-    errors.push(invalidValue(path, value, `${path} in body ${what}`));
+  const report = (detail: string): void => {
+    errors.push(invalidValue(path, value, `${path} in body ${detail}`));
   };
-  if (type === 'integer' && format === 'int32' && fits(value, 64) && !fits(value, 32))
+  if (type === 'integer' && format === 'int32' && fitsInBits(value, 64) && !fitsInBits(value, 32))
     errors.push(
       pathlessError(`Checked value must be of type integer with format int32 in ${path}`),
     );
   if (isNumber(multipleOf) && !isMultiple(value, multipleOf))
     report(`should be a multiple of ${multipleOf}`);
   if (isNumber(maximum)) {
-    const isStrict = node['exclusiveMaximum'] === true;
-    if (isStrict ? value >= maximum : value > maximum)
-      report(`should be less than ${isStrict ? '' : 'or equal to '}${maximum}`);
+    const isExclusive = node['exclusiveMaximum'] === true;
+    if (isExclusive ? value >= maximum : value > maximum)
+      report(`should be less than ${isExclusive ? '' : 'or equal to '}${maximum}`);
   }
   if (isNumber(minimum)) {
-    const isStrict = node['exclusiveMinimum'] === true;
-    if (isStrict ? value <= minimum : value < minimum)
-      report(`should be greater than ${isStrict ? '' : 'or equal to '}${minimum}`);
+    const isExclusive = node['exclusiveMinimum'] === true;
+    if (isExclusive ? value <= minimum : value < minimum)
+      report(`should be greater than ${isExclusive ? '' : 'or equal to '}${minimum}`);
   }
 }
 
 const isNumber = (value: unknown): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-const fits = (value: number | bigint, bits: number): boolean =>
+const fitsInBits = (value: number | bigint, bits: number): boolean =>
   value >= -(2 ** (bits - 1)) && value < 2 ** (bits - 1);
 
 function isMultiple(value: number | bigint, factor: number | bigint): boolean {

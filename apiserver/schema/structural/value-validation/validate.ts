@@ -31,39 +31,41 @@ import { uniformNode } from '../uniform-node.js';
 /**
  * Validates the value at `path`, which is '' for a whole object. Stops soon after maxFieldErrors
  * errors or when the budget is exhausted. Values that are unchanged from `old` are ratcheted. Pass
- * `steps` to share one budget between several values.
+ * `budget` to share one budget between several values.
  */
 export function checkValue(
   value: Json,
   node: SchemaNode,
   path = '',
   old?: Json,
-  steps = new MatchBudget(),
+  budget = new MatchBudget(),
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const walk: Walk = { errors, steps, isBranch: false, checks: 0, changed: 0, check };
+  const walk: Walk = { errors, budget, isBranch: false, checkCount: 0, changedCount: 0, check };
   check(value, node, path, walk, old);
-  if (steps.left < 0) errors.push(pathlessError(outOfSteps));
+  if (budget.remaining < 0) errors.push(pathlessError(outOfBudgetMessage));
   return errors;
 }
 
 /** Upstream's message, although upstream only has a budget for CEL rules. */
-const outOfSteps =
+const outOfBudgetMessage =
   'validation failed due to running out of cost budget, no further validation rules will be run';
 
 function check(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json): void {
   if (isOver(walk) || (old !== undefined && equalJson(value, old))) return;
-  const { errors, changed } = walk;
-  const before = errors.length;
+  const { errors, changedCount } = walk;
+  const errorsBefore = errors.length;
   checkChanged(value, uniformNode(node), path, walk, old);
-  if (old === undefined || errors.length === before || walk.changed > changed) return;
-  if (isUnchanged(value, old, node)) errors.length = before;
-  else walk.changed++;
+  // Ratcheting drops the new errors if the value differs only in the order of map lists.
+  if (old === undefined || errors.length === errorsBefore || walk.changedCount > changedCount)
+    return;
+  if (isUnchanged(value, old, node)) errors.length = errorsBefore;
+  else walk.changedCount++;
 }
 
 function checkChanged(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json): void {
   chargeValue(walk);
-  walk.checks += countChecks(value, node);
+  walk.checkCount += countChecks(value, node);
   checkType(value, node, path, walk);
   if (value === null) return;
   checkJunctors(value, node, path, walk);
@@ -87,11 +89,11 @@ function countChecks(value: Json, { type, format }: SchemaNode): number {
 function checkType(value: Json, node: SchemaNode, path: string, { errors }: Walk): void {
   const expected = node['x-kubernetes-int-or-string'] === true ? intOrString : node.type;
   if (expected === undefined || (value === null && node['nullable'] === true)) return;
-  const found = jsonType(value);
-  if (found === expected || (found === 'integer' && expected === 'number')) return;
-  if (expected === intOrString && (found === 'integer' || found === 'string')) return;
+  const actual = jsonType(value);
+  if (actual === expected || (actual === 'integer' && expected === 'number')) return;
+  if (expected === intOrString && (actual === 'integer' || actual === 'string')) return;
   errors.push(
-    typeInvalid(path, found, `${path} in body must be of type ${expected}: ${quote(found)}`),
+    typeInvalid(path, actual, `${path} in body must be of type ${expected}: ${quote(actual)}`),
   );
 }
 
@@ -101,13 +103,13 @@ function jsonType(value: Json): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'number')
-    return Number.isInteger(value) && fits(value) ? 'integer' : 'number';
-  if (typeof value === 'bigint') return fits(value) ? 'integer' : 'number';
+    return Number.isInteger(value) && fitsInInt64(value) ? 'integer' : 'number';
+  if (typeof value === 'bigint') return fitsInInt64(value) ? 'integer' : 'number';
   return typeof value;
 }
 
 /** Go reads an integer of more than 64 bits as a float. */
-const fits = (value: number | bigint): boolean => value >= -(2 ** 63) && value < 2 ** 63;
+const fitsInInt64 = (value: number | bigint): boolean => value >= -(2 ** 63) && value < 2 ** 63;
 
 function checkItems(
   list: readonly Json[],
@@ -118,11 +120,11 @@ function checkItems(
 ): void {
   const { errors } = walk;
   const { items, minItems, maxItems } = node;
-  const before = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
+  const findOldItem = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
   if (items !== undefined)
     for (const [index, item] of list.entries()) {
       if (isOver(walk)) return;
-      check(item, items, `${path}[${index}]`, walk, before?.(item));
+      check(item, items, `${path}[${index}]`, walk, findOldItem?.(item));
     }
   if (typeof minItems === 'number' && list.length < minItems)
     errors.push(
@@ -143,13 +145,13 @@ function checkProperties(
   old: Json | undefined,
 ): void {
   const { errors } = walk;
-  const before = isJsonObject(old) ? old : undefined;
+  const oldObject = isJsonObject(old) ? old : undefined;
   const { additionalProperties, minProperties, maxProperties, properties } = node;
   const keys = Object.keys(object);
   chargeFields(walk, keys.length);
   if (typeof minProperties === 'number' && keys.length < minProperties) {
-    const what = `should have at least ${minProperties} properties`;
-    errors.push(invalidValue(path, keys.length, `${path} in body ${what}`));
+    const detail = `should have at least ${minProperties} properties`;
+    errors.push(invalidValue(path, keys.length, `${path} in body ${detail}`));
     return;
   }
   if (typeof maxProperties === 'number' && keys.length > maxProperties) {
@@ -162,9 +164,9 @@ function checkProperties(
     const declared = properties && ownValue(properties, key);
     const child = declared ?? additionalProperties;
     if (value === undefined || typeof child !== 'object') continue;
-    const isRatcheted = before !== undefined && !(path === '' && typeMetaFields.has(key));
-    const name = declared ? join(path, key) : `${path}.${key}`;
-    check(value, child, name, walk, isRatcheted ? ownValue(before, key) : undefined);
+    const isRatcheted = oldObject !== undefined && !(path === '' && typeMetaFields.has(key));
+    const childPath = declared ? join(path, key) : `${path}.${key}`;
+    check(value, child, childPath, walk, isRatcheted ? ownValue(oldObject, key) : undefined);
   }
   for (const key of node.required ?? [])
     if (!Object.hasOwn(object, key) && errors.push(required(join(path, key))) >= maxFieldErrors)

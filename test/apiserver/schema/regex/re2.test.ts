@@ -80,9 +80,9 @@ describe("Go's regular expressions", () => {
 describe('a hostile pattern', () => {
   it('takes steps linear, not exponential, in the input length', () => {
     const steps = new MatchBudget();
-    const before = steps.left;
+    const before = steps.remaining;
     expect(goPattern('^(([a-z0-9]+)-?)+$').matches(`${'a'.repeat(10_000)}!`, steps)).toBe(false);
-    expect(before - steps.left).toBeLessThan(50_000);
+    expect(before - steps.remaining).toBeLessThan(50_000);
   });
 
   it('with 1,000 active states per character stops when its step budget is exhausted', () => {
