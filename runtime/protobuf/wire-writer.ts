@@ -136,13 +136,15 @@ export class BackwardsWriter {
   /** Returns false, without writing, if the string is not ASCII. */
   #ascii(value: string): boolean {
     this.#reserve(value.length);
+    const to = this.#bytes;
+    const at = this.#at;
     for (let i = 0; i < value.length; i++) {
       const code = value.charCodeAt(i);
       if (code >= 0x80) {
         this.#at += value.length;
         return false;
       }
-      this.#bytes[this.#at + i] = code;
+      to[at + i] = code;
     }
     return true;
   }

@@ -3,6 +3,7 @@
 // capacity.
 import assert from 'node:assert/strict';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
+import type { Status } from '../../apimachinery/api-error.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/metadata-offsets.js';
@@ -152,5 +153,9 @@ export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
   }),
 });
 
-/** Encodes an object that is not a stored entry, such as a Status or a discovery document. */
+/** Encodes an object that is not a stored entry, such as a discovery document. */
 export const encodeJson = (json: Uint8Array): Encoded => writeObject(parse(decodeUtf8(json)));
+
+export const encodeStatus = (status: Status): Encoded =>
+  // Safe because a Status is plain JSON with readonly fields.
+  writeObject(status as unknown as JsonObject);

@@ -1,39 +1,28 @@
 // Renders responses as application/vnd.kubernetes.protobuf, as render.ts does for JSON. Each server
 // has one instance, which caches the encoded objects.
+import type { Status } from '../../apimachinery/api-error.js';
 import type { Resource } from '../../kinds/resource.js';
 import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
-import { bodyOf as protobufBodyOf, type Encoded } from '../../schema/protobuf/encode.js';
+import {
+  bodyOf as protobufBodyOf,
+  protobufWatchFrame,
+  type Encoded,
+} from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import type { WatchFrameEvent, WatchEventType } from '../../storage/cache/watch-cache-types.js';
+import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 import type { RestReply } from '../../rest/rest-request.js';
 import type { RequestContext, Reply } from '../request-context.js';
-import { encodeJsonBody } from './json-body.js';
 import { getListLayout } from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
-import { ProtobufCache, encodeJson, metadataEncoder, fullObjectEncoder } from './protobuf-cache.js';
+import {
+  ProtobufCache,
+  encodeJson,
+  encodeStatus,
+  metadataEncoder,
+  fullObjectEncoder,
+} from './protobuf-cache.js';
 import { protobufListReply } from './protobuf-list.js';
 import type { WatchEncoder } from './watch-frames.js';
-import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
-
-/** Space for the length prefix, the event type and the field tags. */
-const maxHeaderBytes = 64;
-
-/**
- * Frames one protobuf watch event: a four-byte length, then a meta.v1.WatchEvent. The event has no
- * envelope, but it embeds the object with the object's own envelope.
- */
-export function protobufFrame(type: WatchEventType, body: Uint8Array): Uint8Array {
-  const writer = new BackwardsWriter(body.length + maxHeaderBytes);
-  writer.nested(2, () => {
-    writer.raw(body);
-    writer.opening(1, body.length);
-  });
-  writer.string(1, type);
-  const length = Buffer.allocUnsafe(4);
-  length.writeUInt32BE(writer.length);
-  writer.raw(length);
-  return writer.bytes();
-}
 
 /** The resource being returned and the negotiated media type. */
 interface RenderTarget {
@@ -79,7 +68,7 @@ export class ProtobufRenderer {
     const entries = this.#cacheFor(media);
     const cacheKey = media.as === undefined ? 'protobuf' : `protobuf/metadata/${media.version}`;
     const buildFrame = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
-      const frame = protobufFrame(event.type, protobufBodyOf(object));
+      const frame = protobufWatchFrame(event.type, object);
       event.frames.set(cacheKey, frame);
       return frame;
     };
@@ -109,9 +98,8 @@ export class ProtobufRenderer {
 /** Encodes a Status response, for success or failure. */
 export const protobufStatusReply = (
   code: number,
-  status: object,
-): Extract<Reply, { type: 'bytes' }> =>
-  bytesReply(code, protobufBodyOf(encodeJson(encodeJsonBody(status))));
+  status: Status,
+): Extract<Reply, { type: 'bytes' }> => bytesReply(code, protobufBodyOf(encodeStatus(status)));
 
 const bytesReply = (code: number, body: Uint8Array): Extract<Reply, { type: 'bytes' }> => ({
   type: 'bytes',

@@ -31,9 +31,34 @@ export function encodeObject(object: JsonObject): Encoded | undefined {
 }
 
 /** Wraps an encoded object in its envelope. */
-export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {
-  const { head, tail } = envelopeOf(apiVersion, kind, message.length);
-  return Buffer.concat([head, message, tail]);
+export const bodyOf = (object: Encoded): Uint8Array => writeBody(object).bytes();
+
+/**
+ * Frames one watch event: a four-byte length, then a meta.v1.WatchEvent. The event has no envelope,
+ * but it embeds the object with the object's own envelope.
+ */
+export function protobufWatchFrame(type: string, object: Encoded): Uint8Array {
+  const frame = writeBody(object);
+  frame.opening(1, frame.length); // RawExtension.raw
+  frame.opening(2, frame.length); // WatchEvent.object
+  frame.string(1, type);
+  const length = Buffer.allocUnsafe(4);
+  length.writeUInt32BE(frame.length);
+  frame.raw(length);
+  return frame.bytes();
+}
+
+/** Space for the fixed parts of an envelope and a watch frame. */
+const maxFramingBytes = 64;
+
+function writeBody({ apiVersion, kind, message }: Encoded): BackwardsWriter {
+  const body = new BackwardsWriter(
+    message.length + apiVersion.length + kind.length + maxFramingBytes,
+  );
+  body.raw(envelopeTail);
+  body.raw(message);
+  writeEnvelopeHead(body, apiVersion, kind, message.length);
+  return body;
 }
 
 /** `name` is a descriptor name, such as `meta.v1.ListMeta`. */
@@ -51,13 +76,22 @@ export interface Envelope {
 /** Returns the runtime.Unknown bytes that precede and follow a message of `length` bytes. */
 export function envelopeOf(apiVersion: string, kind: string, length: number): Envelope {
   writer.clear();
-  writer.opening(2, length);
-  writer.nested(1, () => {
-    writer.string(2, kind);
-    writer.string(1, apiVersion);
-  });
-  writer.raw(protobufMagic);
+  writeEnvelopeHead(writer, apiVersion, kind, length);
   return { head: writer.take(), tail: envelopeTail };
+}
+
+function writeEnvelopeHead(
+  to: BackwardsWriter,
+  apiVersion: string,
+  kind: string,
+  length: number,
+): void {
+  to.opening(2, length);
+  to.nested(1, () => {
+    to.string(2, kind);
+    to.string(1, apiVersion);
+  });
+  to.raw(protobufMagic);
 }
 
 /** The empty contentEncoding and contentType. */

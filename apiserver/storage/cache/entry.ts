@@ -24,6 +24,9 @@ export interface EntryReader {
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
 }
 
+/** With at most this many labels, thousands of selectors can run in one event-loop iteration. */
+const fewLabels = 32;
+
 export class StoredEntry implements CacheEntry {
   readonly key: string;
   readonly revision: number;
@@ -38,6 +41,7 @@ export class StoredEntry implements CacheEntry {
   /** The served bytes if they are much larger than the stored bytes, which are then retained. */
   #grown: CachedBytes | undefined;
   #cachedLabels: Readonly<Record<string, string>> | undefined;
+  #hasManyLabels: boolean | undefined;
   #shared: WeakRef<KubeObject> | undefined;
   #cachedFields: Readonly<Record<string, string>> | undefined;
 
@@ -101,6 +105,13 @@ export class StoredEntry implements CacheEntry {
       this.parse().metadata.labels ??
       {};
     return this.#cachedLabels;
+  }
+
+  /** It uses `decoded`, so that a watcher with only a field selector causes no label scan. */
+  get hasManyLabels(): boolean {
+    this.#hasManyLabels ??=
+      Object.keys(this.decoded?.metadata.labels ?? this.labels).length > fewLabels;
+    return this.#hasManyLabels;
   }
 
   get fields(): Readonly<Record<string, string>> {

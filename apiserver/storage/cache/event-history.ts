@@ -6,8 +6,6 @@ import type { StoredEntry } from './entry.js';
 import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
 
 const overheadBytes = 300;
-/** With at most this many labels, thousands of selectors can run in one event-loop iteration. */
-const fewLabels = 32;
 
 /** One change to one object. At least one of `before` and `after` is set. */
 export class Change {
@@ -22,7 +20,6 @@ export class Change {
   #added: WatchFrameEvent | undefined;
   #modified: WatchFrameEvent | undefined;
   #deleted: WatchFrameEvent | undefined;
-  #cachedHasManyLabels: boolean | undefined;
 
   constructor(
     codec: Codec,
@@ -46,10 +43,7 @@ export class Change {
 
   /** True if evaluating a selector against this change may be slow. */
   get hasManyLabels(): boolean {
-    this.#cachedHasManyLabels ??= [this.before, this.after].some(
-      (entry) => entry !== undefined && Object.keys(entry.labels).length > fewLabels,
-    );
-    return this.#cachedHasManyLabels;
+    return this.after?.hasManyLabels === true || this.before?.hasManyLabels === true;
   }
 
   /**
