@@ -26,8 +26,8 @@ export class StreamOutput implements Output {
   /** Data that is queued until the client has read the previous pieces. */
   #queue: Uint8Array[] = [];
   /**
-   * Consecutive small writes, which are sent as one chunk or HTTP/2 frame at the end of the task. A
-   * later task would be too late: see "Events before the response" in docs/architecture.md.
+   * Consecutive small writes, which a microtask sends as one chunk or HTTP/2 frame. A later
+   * task would be too late: see "Events before the response" in docs/architecture.md.
    */
   #batch: Uint8Array[] = [];
   #batchBytes = 0;
@@ -44,7 +44,7 @@ export class StreamOutput implements Output {
     if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
     if (bytes.length > pieceBytes) this.#send(bytes);
     else {
-      if (this.#batch.push(bytes) === 1) process.nextTick(this.#flushBatch);
+      if (this.#batch.push(bytes) === 1) void Promise.resolve().then(this.#flushBatch);
       this.#batchBytes += bytes.length;
     }
     return (
