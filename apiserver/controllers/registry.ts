@@ -1,5 +1,5 @@
-// The registry of all controllers. To add one, add an entry here. Controllers run only on the
-// elected leader, and restart from scratch in each leadership term.
+// The controllers that run by default, and the function that starts them. README.md describes how
+// to add one.
 import { setMaxListeners } from 'node:events';
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { asSeedTemplate } from '../bootstrap/seed.js';
@@ -44,8 +44,8 @@ import {
 } from './storage-version-migration/storage-migration.js';
 import type { ControllerApi } from './framework/controller-api.js';
 
-const inSystemNamespaces = (make: (namespace: string) => KubeObject): KubeObject[] =>
-  systemNamespaces.map(({ metadata }) => make(metadata.name ?? ''));
+const inSystemNamespaces = (build: (namespace: string) => KubeObject): KubeObject[] =>
+  systemNamespaces.map(({ metadata }) => build(metadata.name ?? ''));
 
 const systemServiceAccounts = inSystemNamespaces(defaultServiceAccount).map(asSeedTemplate);
 
@@ -111,7 +111,7 @@ export interface ControllersOptions extends ControllerSettings {
   /**
    * Called when a controller fails to start, which is retried, or when its work fails repeatedly.
    */
-  readonly onError?: (controller: string, error: unknown, about?: string) => void;
+  readonly report?: (controller: string, error: unknown, about?: string) => void;
 }
 
 /**
@@ -121,14 +121,14 @@ export async function startControllers(
   options: ControllersOptions,
   selected: readonly Controller[] = optionalControllers,
 ): Promise<void> {
-  const { api, signal, leadership = alwaysLeading, onError } = options;
+  const { api, signal, leadership = alwaysLeading } = options;
   const { clock } = api;
   // Each controller adds a listener.
   setMaxListeners(0, signal);
   const starting = selected.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
       // Errors caused by shutdown are not reported.
-      if (!signal.aborted) onError?.(name, error, about);
+      if (!signal.aborted) options.report?.(name, error, about);
     };
     const begin = async (term: AbortSignal): Promise<void> =>
       start({

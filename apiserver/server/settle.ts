@@ -8,6 +8,8 @@ import type { Simulation } from '../simulated-nodes/simulation.js';
 import { WaitTimeoutError } from './cluster-error.js';
 import { keepProcessAlive } from './keep-process-alive.js';
 
+export type SettleDeps = Pick<RestDeps, 'caches' | 'layout' | 'writeObservers'>;
+
 export interface WaitOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
@@ -36,7 +38,7 @@ const sampleMs = 250;
 
 /** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
 export async function settle(
-  deps: ApiDeps,
+  deps: SettleDeps,
   simulation: Simulation | undefined,
   { quietMs, timeoutMs, signal, clients }: SettleOptions,
 ): Promise<void> {
@@ -68,7 +70,7 @@ export async function settle(
  * @throws ClusterError on timeout, as when two controllers keep undoing each other's writes.
  */
 export async function waitUntilIdle(
-  deps: ApiDeps,
+  deps: SettleDeps,
   simulation: Simulation,
   { timeoutMs, signal }: WaitOptions,
 ): Promise<void> {
@@ -125,13 +127,13 @@ class Activity {
   changeCount = 0;
   readonly inFlight = new Set<RestRequest>();
   readonly stop: () => void;
-  readonly #deps: ApiDeps;
+  readonly #deps: SettleDeps;
   /** The changed objects under each storage path. */
   readonly #changed = new Map<string, Set<string>>();
   /** Keyed by the result of `describeWrite`. */
   readonly #requests = new Map<string, Requests>();
 
-  constructor(deps: ApiDeps) {
+  constructor(deps: SettleDeps) {
     this.#deps = deps;
     const stopObserving = deps.caches.observe((storagePath, path) => {
       if (storagePath === 'leases' || storagePath === 'masterleases') return;

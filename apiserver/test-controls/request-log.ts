@@ -33,10 +33,12 @@ export interface LoggedRequest {
   readonly run: (request: RestRequest) => Promise<RestReply>;
 }
 
+type RequestLogDeps = Pick<RestDeps, 'store' | 'caches' | 'clock' | 'resources'>;
+
 export class RequestLog {
   /** Serves requests in place of `run`, to inject faults. */
   interceptor: ((request: LoggedRequest) => Promise<RestReply>) | undefined;
-  readonly #deps: ApiDeps;
+  readonly #deps: RequestLogDeps;
   readonly #open = new Map<MutableRecord, RequestContext>();
   /** A ring buffer whose oldest entry is at `#next`. */
   #finished: RequestRecord[] = [];
@@ -44,7 +46,7 @@ export class RequestLog {
   #lastId = 0;
   readonly #listeners = new Set<(record: RequestRecord) => void>();
 
-  constructor(deps: ApiDeps) {
+  constructor(deps: RequestLogDeps) {
     this.#deps = deps;
   }
 

@@ -8,8 +8,6 @@ import { ApiError } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
-import { localClient } from '../rest/local-client.js';
-import type { ApiDeps } from '../api-deps.js';
 import { ClusterError, WaitTimeoutError } from '../server/cluster-error.js';
 import type { ResetPoint } from '../server/initial-objects/reset.js';
 import { settle, waitUntilIdle } from '../server/settle.js';
@@ -40,9 +38,13 @@ import type {
   RequestRecord,
   UnmatchedRule,
 } from './types.js';
+import type { SettleDeps } from '../server/settle.js';
+import type { ClientOptions } from '../rest/local-client.js';
+import type { Clock } from '../../runtime/clock.js';
 
 export interface TestControlsDeps {
-  readonly deps: ApiDeps;
+  readonly api: SettleDeps & { readonly clock: Clock };
+  readonly createClient: (user: UserInfo, options: ClientOptions) => LocalClient;
   readonly requestLog: RequestLog;
   /** The administrator's client. */
   readonly client: LocalClient;
@@ -96,8 +98,8 @@ export class TestControls {
 
   /** Returns an in-process client whose rejected writes are logged, so that reports show them. */
   client(user: UserInfo): LocalClient {
-    const { deps, requestLog, onWarning: onAnyWarning } = this.#deps;
-    return localClient(deps, user, { onAnyWarning, onRejectedWrite: requestLog.addRejection });
+    const { createClient, requestLog, onWarning: onAnyWarning } = this.#deps;
+    return createClient(user, { onAnyWarning, onRejectedWrite: requestLog.addRejection });
   }
 
   requests(query: unknown = {}): RequestRecord[] {
@@ -183,7 +185,7 @@ export class TestControls {
   }
 
   #recentRequests(): RequestRecord[] {
-    const since = new Date(this.#deps.deps.clock.now() - recentMs).toISOString();
+    const since = new Date(this.#deps.api.clock.now() - recentMs).toISOString();
     return this.#deps.requestLog.find().filter(({ time, open }) => open || time >= since);
   }
 
@@ -217,7 +219,7 @@ export class TestControls {
 
   async settled(options: unknown = {}): Promise<void> {
     this.checkRunning();
-    const { deps, simulation, requestLog } = this.#deps;
+    const { api, simulation, requestLog } = this.#deps;
     const defaults = { quietMs: 200, timeoutMs: defaultTimeoutMs };
     const durations = readDurations('settled', options, defaults);
     const rejected = new Set(this.#recentRequests().filter(isRejectedWrite).map(attemptOf));
@@ -227,7 +229,7 @@ export class TestControls {
       if (rejected.has(attemptOf(record))) retryCount += 1;
       rejected.add(attemptOf(record));
     });
-    await settle(deps, simulation, {
+    await settle(api, simulation, {
       ...durations,
       signal: this.#stopped.signal,
       clients: {
@@ -300,7 +302,7 @@ export class TestControls {
   }
 
   #idle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
-    return waitUntilIdle(this.#deps.deps, simulation, { timeoutMs, signal: this.#stopped.signal });
+    return waitUntilIdle(this.#deps.api, simulation, { timeoutMs, signal: this.#stopped.signal });
   }
 
   #controls(method: string): Controls {

@@ -27,7 +27,7 @@ export interface SpanExport {
 }
 
 interface SpanExportDeps {
-  readonly recorded: RecorderSource;
+  readonly recorderSource: RecorderSource;
   readonly config: TracingConfig;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
@@ -37,7 +37,7 @@ interface SpanExportDeps {
 
 /** Starts recording requests and exporting their spans. */
 export function exportSpans({
-  recorded,
+  recorderSource,
   config,
   random,
   onExportError,
@@ -51,7 +51,7 @@ export function exportSpans({
     resource: detectResources({ detectors: [envDetector] }).merge(
       resourceFromAttributes({
         'service.name': 'apiserver',
-        'service.instance.id': recorded.name,
+        'service.instance.id': recorderSource.name,
       }),
     ),
     spanProcessors: [
@@ -68,7 +68,7 @@ export function exportSpans({
       toSpans(tracer, requestTrace);
   });
   const recorder = new Recorder(
-    recorded,
+    recorderSource,
     (events) => {
       for (const event of events) collector.handleEvent(event);
     },

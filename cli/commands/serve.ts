@@ -95,14 +95,14 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
 }
 
 async function startSpanExport(
-  { recorded }: RunningServer,
+  { recorderSource }: RunningServer,
   config: TracingConfig,
 ): Promise<SpanExport> {
   const { exportSpans } = await import('../../apiserver/tracing/exporter.js');
   const onFailure = (error: unknown): void => {
     logLine('failed to export trace spans', { endpoint: config.endpoint }, error);
   };
-  return exportSpans({ recorded, config, random: Math.random, onExportError: onFailure });
+  return exportSpans({ recorderSource, config, random: Math.random, onExportError: onFailure });
 }
 
 /** Exits without cleanup, because further I/O after a failed write could do more damage. */

@@ -20,92 +20,98 @@ interface QueueContext extends Pick<ControllerContext, 'signal' | 'report'> {
 }
 
 export class WorkQueue<T> {
-  private readonly work: (item: T) => Promise<void>;
-  private readonly context: QueueContext;
-  private readonly maxConcurrency: number;
-  private readonly waiting = new Map<string, T>();
+  readonly #work: (item: T) => Promise<void>;
+  readonly #context: QueueContext;
+  readonly #maxConcurrency: number;
+  readonly #waiting = new Map<string, T>();
   /** The waiting keys by priority, each set in order of arrival. No set is empty. */
-  private readonly levels = new Map<number, Set<string>>();
-  private readonly processing = new Map<string, T | undefined>();
-  private readonly failures = new Map<string, number>();
-  private readonly timers = new Map<string, () => void>();
-  private isStopped = false;
+  readonly #keysByPriority = new Map<number, Set<string>>();
+  /** The keys in progress. A key's value is set if it was added again in the meantime. */
+  readonly #processing = new Map<string, T | undefined>();
+  /** The number of consecutive failures of each key. */
+  readonly #failures = new Map<string, number>();
+  readonly #retryTimers = new Map<string, () => void>();
+  #isStopped = false;
 
   constructor(
     work: (item: T) => Promise<void>,
     context: QueueContext,
     maxConcurrency: number = defaultConcurrency,
   ) {
-    this.work = work;
-    this.context = context;
-    this.maxConcurrency = maxConcurrency;
+    this.#work = work;
+    this.#context = context;
+    this.#maxConcurrency = maxConcurrency;
     const stop = (): void => {
-      this.isStopped = true;
-      this.waiting.clear();
-      this.levels.clear();
-      for (const cancel of this.timers.values()) cancel();
+      this.#isStopped = true;
+      this.#waiting.clear();
+      this.#keysByPriority.clear();
+      for (const cancel of this.#retryTimers.values()) cancel();
     };
     stopOnAbort(context.signal, stop);
   }
 
   get isIdle(): boolean {
-    return this.waiting.size === 0 && this.processing.size === 0;
+    return this.#waiting.size === 0 && this.#processing.size === 0;
   }
 
   add(key: string, item: T): void {
-    if (this.isStopped) return;
-    if (this.processing.has(key)) {
-      this.processing.set(key, item);
+    if (this.#isStopped) return;
+    if (this.#processing.has(key)) {
+      this.#processing.set(key, item);
       return;
     }
-    const isWaiting = this.waiting.has(key);
-    this.waiting.set(key, item);
+    const isWaiting = this.#waiting.has(key);
+    this.#waiting.set(key, item);
     if (isWaiting) return;
-    const priority = this.context.priority?.(key) ?? 0;
-    this.levels.set(priority, (this.levels.get(priority) ?? new Set<string>()).add(key));
-    if (this.processing.size < this.maxConcurrency) void Promise.resolve().then(() => this.next());
+    const priority = this.#context.priority?.(key) ?? 0;
+    this.#keysByPriority.set(
+      priority,
+      (this.#keysByPriority.get(priority) ?? new Set<string>()).add(key),
+    );
+    if (this.#processing.size < this.#maxConcurrency)
+      void Promise.resolve().then(() => this.#processNext());
   }
 
-  private async next(): Promise<void> {
-    if (this.processing.size >= this.maxConcurrency) return;
-    const priority = Math.max(...this.levels.keys());
-    const level = this.levels.get(priority);
-    if (level === undefined) return;
-    const [key = ''] = level;
-    // Safe because every key in `levels` is also in `waiting`.
-    const item = this.waiting.get(key) as T;
-    level.delete(key);
-    if (level.size === 0) this.levels.delete(priority);
-    this.waiting.delete(key);
-    this.processing.set(key, undefined);
+  async #processNext(): Promise<void> {
+    if (this.#processing.size >= this.#maxConcurrency) return;
+    const priority = Math.max(...this.#keysByPriority.keys());
+    const keys = this.#keysByPriority.get(priority);
+    if (keys === undefined) return;
+    const [key = ''] = keys;
+    // Safe because every key in `#keysByPriority` is also in `#waiting`.
+    const item = this.#waiting.get(key) as T;
+    keys.delete(key);
+    if (keys.size === 0) this.#keysByPriority.delete(priority);
+    this.#waiting.delete(key);
+    this.#processing.set(key, undefined);
     try {
-      await this.work(item);
-      this.failures.delete(key);
-      this.timers.get(key)?.();
-      this.timers.delete(key);
+      await this.#work(item);
+      this.#failures.delete(key);
+      this.#retryTimers.get(key)?.();
+      this.#retryTimers.delete(key);
     } catch (error) {
-      this.retryLater(key, item, error);
+      this.#retryLater(key, item, error);
     }
-    const requeued = this.processing.get(key);
-    this.processing.delete(key);
+    const requeued = this.#processing.get(key);
+    this.#processing.delete(key);
     if (requeued !== undefined) this.add(key, requeued);
-    if (this.isIdle) this.context.onIdle?.();
-    void this.next();
+    if (this.isIdle) this.#context.onIdle?.();
+    void this.#processNext();
   }
 
-  private retryLater(key: string, item: T, error: unknown): void {
-    if (this.isStopped) return;
-    const failures = (this.failures.get(key) ?? 0) + 1;
-    this.failures.set(key, failures);
-    if (failures === failuresBeforeReport) this.context.report(error, key);
+  #retryLater(key: string, item: T, error: unknown): void {
+    if (this.#isStopped) return;
+    const failures = (this.#failures.get(key) ?? 0) + 1;
+    this.#failures.set(key, failures);
+    if (failures === failuresBeforeReport) this.#context.report(error, key);
     const delayMs = Math.min(baseDelayMs * 2 ** failures, maxDelayMs);
     // Keeps one retry timer per key. A failing key that is added again runs at once, and would
     // otherwise gain another timer each time.
-    this.timers.get(key)?.();
-    const cancel = this.context.clock.after(delayMs, () => {
-      this.timers.delete(key);
+    this.#retryTimers.get(key)?.();
+    const cancel = this.#context.clock.after(delayMs, () => {
+      this.#retryTimers.delete(key);
       this.add(key, item);
     });
-    this.timers.set(key, cancel);
+    this.#retryTimers.set(key, cancel);
   }
 }

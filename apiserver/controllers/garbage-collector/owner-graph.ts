@@ -9,38 +9,38 @@ export type Dependent = (ObjectRef | AggregatedRef) & {
 };
 
 export class OwnerGraph {
-  private readonly dependents = new Map<string, Map<string, Dependent>>();
-  private readonly owners = new Map<string, readonly string[]>();
+  readonly #dependents = new Map<string, Map<string, Dependent>>();
+  readonly #owners = new Map<string, readonly string[]>();
 
   /** Replaces an object's owners. An empty list removes it from the graph. */
   set(dependent: Dependent, ownerUids: readonly string[]): void {
-    for (const uid of this.owners.get(dependent.id) ?? []) {
-      const siblings = this.dependents.get(uid);
+    for (const uid of this.#owners.get(dependent.id) ?? []) {
+      const siblings = this.#dependents.get(uid);
       siblings?.delete(dependent.id);
-      if (siblings?.size === 0) this.dependents.delete(uid);
+      if (siblings?.size === 0) this.#dependents.delete(uid);
     }
     if (ownerUids.length === 0) {
-      this.owners.delete(dependent.id);
+      this.#owners.delete(dependent.id);
       return;
     }
-    this.owners.set(dependent.id, ownerUids);
+    this.#owners.set(dependent.id, ownerUids);
     for (const uid of ownerUids) {
-      const siblings = this.dependents.get(uid);
-      if (siblings === undefined) this.dependents.set(uid, new Map([[dependent.id, dependent]]));
+      const siblings = this.#dependents.get(uid);
+      if (siblings === undefined) this.#dependents.set(uid, new Map([[dependent.id, dependent]]));
       else siblings.set(dependent.id, dependent);
     }
   }
 
   has({ id }: Dependent): boolean {
-    return this.owners.has(id);
+    return this.#owners.has(id);
   }
 
   /** True if no object has an owner. */
   get isEmpty(): boolean {
-    return this.owners.size === 0;
+    return this.#owners.size === 0;
   }
 
   dependentsOf(ownerUid: string): readonly Dependent[] {
-    return [...(this.dependents.get(ownerUid)?.values() ?? [])];
+    return [...(this.#dependents.get(ownerUid)?.values() ?? [])];
   }
 }

@@ -40,68 +40,68 @@ export const startNamespaceDeletion = (context: ControllerContext): Promise<void
   new NamespaceDeletionController(context).start();
 
 class NamespaceDeletionController {
-  private readonly context: ControllerContext;
-  private readonly api: ControllerApi;
-  private readonly queue: WorkQueue<string>;
-  private readonly terminating = new Set<string>();
+  readonly #context: ControllerContext;
+  readonly #api: ControllerApi;
+  readonly #queue: WorkQueue<string>;
+  readonly #terminating = new Set<string>();
   /** The namespaces for which another pass is scheduled. */
-  private readonly polled = new Set<string>();
-  private readonly client: LocalClient;
-  private readonly namespaces: Resource;
+  readonly #polled = new Set<string>();
+  readonly #client: LocalClient;
+  readonly #namespaces: Resource;
 
   constructor(context: ControllerContext) {
     const { api } = context;
-    this.context = context;
-    this.api = api;
-    this.client = controllerClient(api, user);
-    this.queue = new WorkQueue((name) => this.reconcile(name), context);
-    this.namespaces = resourceFor(api, 'Namespace');
+    this.#context = context;
+    this.#api = api;
+    this.#client = controllerClient(api, user);
+    this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
+    this.#namespaces = resourceFor(api, 'Namespace');
   }
 
   async start(): Promise<void> {
-    const unobserve = this.api.observeKeys((_kind, path) => {
-      if (this.terminating.size === 0) return;
+    const unobserve = this.#api.observeKeys((_kind, path) => {
+      if (this.#terminating.size === 0) return;
       const slash = path.indexOf('/');
       const namespace = path.slice(0, slash);
-      if (slash > 0 && this.terminating.has(namespace)) this.queue.add(namespace, namespace);
+      if (slash > 0 && this.#terminating.has(namespace)) this.#queue.add(namespace, namespace);
     });
-    stopOnAbort(this.context.signal, unobserve);
-    const unsubscribe = this.context.aggregatedApis?.onChange(() => {
-      for (const name of this.terminating) this.queue.add(name, name);
+    stopOnAbort(this.#context.signal, unobserve);
+    const unsubscribe = this.#context.aggregatedApis?.onChange(() => {
+      for (const name of this.#terminating) this.#queue.add(name, name);
     });
-    if (unsubscribe) stopOnAbort(this.context.signal, unsubscribe);
-    await this.api.lister(this.namespaces).watch({
-      signal: this.context.signal,
+    if (unsubscribe) stopOnAbort(this.#context.signal, unsubscribe);
+    await this.#api.lister(this.#namespaces).watch({
+      signal: this.#context.signal,
       onChange: ({ path, after }) => {
-        if (after === undefined) this.terminating.delete(path);
-        else this.onNamespaceChange(after);
+        if (after === undefined) this.#terminating.delete(path);
+        else this.#onNamespaceChange(after);
       },
     }).synced;
   }
 
-  private onNamespaceChange(entry: StoredEntry): void {
+  #onNamespaceChange(entry: StoredEntry): void {
     if (entry.metadata.deletionTimestamp === undefined) {
       // A cluster reset can restore a namespace that was terminating.
-      this.terminating.delete(entry.name);
+      this.#terminating.delete(entry.name);
       return;
     }
-    this.terminating.add(entry.name);
-    this.queue.add(entry.name, entry.name);
+    this.#terminating.add(entry.name);
+    this.#queue.add(entry.name, entry.name);
   }
 
-  private async reconcile(name: string): Promise<void> {
-    const { api } = this;
-    const entry = await api.lister(this.namespaces).get(name);
+  async #reconcile(name: string): Promise<void> {
+    const api = this.#api;
+    const entry = await api.lister(this.#namespaces).get(name);
     if (entry === undefined || !needsFinalizing(entry.parse())) return;
     // A backend that does not answer may still hold objects of this namespace.
-    const unavailable = this.context.aggregatedApis?.unavailable() ?? [];
-    const remaining = await this.deleteContent(entry, unavailable);
-    const reportedVersion = await this.updateConditions(entry, remaining, unavailable);
+    const unavailable = this.#context.aggregatedApis?.unavailable() ?? [];
+    const remaining = await this.#deleteContent(entry, unavailable);
+    const reportedVersion = await this.#updateConditions(entry, remaining, unavailable);
     if (remaining.length === 0 && unavailable.length === 0) {
-      if (reportedVersion !== undefined) await this.removeFinalizer(name, reportedVersion);
+      if (reportedVersion !== undefined) await this.#removeFinalizer(name, reportedVersion);
       return;
     }
-    await delayNextPass(remaining, this.context);
+    await delayNextPass(remaining, this.#context);
     throwFirstDeletionError(remaining);
   }
 
@@ -109,13 +109,13 @@ class NamespaceDeletionController {
    * Deletes all content and returns what remains. Other resources are not deleted while Pods are
    * still terminating. Pods whose deletion was rejected are not waited for.
    */
-  private async deleteContent(
+  async #deleteContent(
     entry: StoredEntry,
     unavailable: readonly string[],
   ): Promise<RemainingObject[]> {
-    const { api } = this;
+    const api = this.#api;
     const { name: namespace } = entry;
-    const precondition = whileUnchanged(this.namespaces, namespace, entry);
+    const precondition = whileUnchanged(this.#namespaces, namespace, entry);
     const client = controllerClient(api, user, () => [precondition]);
     const resources = await listNamespacedResources(api);
     const isPods = (resource: Resource): boolean =>
@@ -124,23 +124,23 @@ class NamespaceDeletionController {
     if (pods.some(({ deletionError }) => deletionError === undefined)) return pods;
     const others = resources.filter((resource) => !isPods(resource));
     const local = await bulkDelete(api, client, others, namespace);
-    return [...pods, ...local, ...(await this.deleteAggregated(namespace, unavailable))];
+    return [...pods, ...local, ...(await this.#deleteAggregated(namespace, unavailable))];
   }
 
-  private async deleteAggregated(
+  async #deleteAggregated(
     namespace: string,
     unavailable: readonly string[],
   ): Promise<RemainingObject[]> {
-    const { aggregatedApis: apis, signal, clock } = this.context;
+    const { aggregatedApis: apis, signal, clock } = this.#context;
     if (apis === undefined) return [];
     const client = apis.client(controllerUser(user), signal);
     const remaining = await deleteAggregatedContent(apis, client, namespace, unavailable);
     // No local event reports that these objects are gone.
-    if (remaining.length > 0 && !this.polled.has(namespace)) {
-      this.polled.add(namespace);
+    if (remaining.length > 0 && !this.#polled.has(namespace)) {
+      this.#polled.add(namespace);
       void sleep(clock, pollIntervalMs, signal).then(() => {
-        this.polled.delete(namespace);
-        this.queue.add(namespace, namespace);
+        this.#polled.delete(namespace);
+        this.#queue.add(namespace, namespace);
       });
     }
     return remaining;
@@ -150,7 +150,7 @@ class NamespaceDeletionController {
    * Updates the namespace's deletion conditions. Returns its resulting resourceVersion, or
    * undefined if it was changed concurrently.
    */
-  private async updateConditions(
+  async #updateConditions(
     { name, revision }: StoredEntry,
     remaining: readonly RemainingObject[],
     unavailable: readonly string[],
@@ -165,17 +165,17 @@ class NamespaceDeletionController {
       const conditions = deletionConditions(
         remaining,
         unavailable,
-        formatTime(this.api.clock.now()),
+        formatTime(this.#api.clock.now()),
       );
       const merged = mergeConditions(old, conditions);
       if (merged === undefined) return false;
       object['status'] = { ...status, conditions: merged };
       return true;
     };
-    return this.change(name, String(revision), updateConditions, 'status');
+    return this.#change(name, String(revision), updateConditions, 'status');
   }
 
-  private async removeFinalizer(name: string, resourceVersion: string): Promise<void> {
+  async #removeFinalizer(name: string, resourceVersion: string): Promise<void> {
     const removeFinalizer = (object: KubeObject): boolean => {
       const spec = isJsonObject(object['spec']) ? object['spec'] : {};
       const otherFinalizers = namespaceFinalizers(object).filter((other) => other !== finalizer);
@@ -183,17 +183,17 @@ class NamespaceDeletionController {
       object['spec'] = { ...spec, finalizers: otherFinalizers };
       return true;
     };
-    await this.change(name, resourceVersion, removeFinalizer, 'finalize');
+    await this.#change(name, resourceVersion, removeFinalizer, 'finalize');
   }
 
-  private change(
+  #change(
     name: string,
     resourceVersion: string,
     change: (object: KubeObject) => boolean,
     subresource: string,
   ): Promise<string | undefined> {
-    const ref = objectRef(this.namespaces, undefined, name);
-    return updateIfUnchanged(this.client, ref, resourceVersion, change, { subresource });
+    const ref = objectRef(this.#namespaces, undefined, name);
+    return updateIfUnchanged(this.#client, ref, resourceVersion, change, { subresource });
   }
 }
 

@@ -35,109 +35,109 @@ const recountDelayFactor = 50;
 const maxAttempts = 5;
 
 class QuotaController {
-  private readonly context: ControllerContext;
-  private readonly api: ControllerApi;
-  private readonly quotas: Resource;
-  private readonly client: LocalClient;
-  private readonly queue: WorkQueue<string>;
+  readonly #context: ControllerContext;
+  readonly #api: ControllerApi;
+  readonly #quotas: Resource;
+  readonly #client: LocalClient;
+  readonly #queue: WorkQueue<string>;
   /** The paths of the quotas in each namespace. */
-  private readonly paths = new Map<string, Set<string>>();
-  private readonly scheduledRecounts = new Map<
+  readonly #paths = new Map<string, Set<string>>();
+  readonly #scheduledRecounts = new Map<
     string,
     { readonly atMs: number; readonly cancel: () => void }
   >();
-  private lastCountDurationMs = 0;
+  #lastCountDurationMs = 0;
 
   constructor(context: ControllerContext) {
-    this.context = context;
-    this.api = context.api;
-    this.quotas = resourceFor(context.api, 'ResourceQuota');
-    this.client = controllerClient(context.api, quotaControllerName);
-    this.queue = new WorkQueue((path) => this.reconcile(path), context, 1);
+    this.#context = context;
+    this.#api = context.api;
+    this.#quotas = resourceFor(context.api, 'ResourceQuota');
+    this.#client = controllerClient(context.api, quotaControllerName);
+    this.#queue = new WorkQueue((path) => this.#reconcile(path), context, 1);
   }
 
   async start(): Promise<void> {
-    const { signal } = this.context;
-    const unobserve = this.api.observeKeys((_kind, path) => {
-      if (this.paths.size === 0) return;
+    const { signal } = this.#context;
+    const unobserve = this.#api.observeKeys((_kind, path) => {
+      if (this.#paths.size === 0) return;
       const namespace = namespaceOf(path);
-      if (this.paths.has(namespace)) this.scheduleRecount(namespace, this.recountDelayMs);
+      if (this.#paths.has(namespace)) this.#scheduleRecount(namespace, this.#recountDelayMs);
     });
     stopOnAbort(signal, () => {
       unobserve();
-      for (const { cancel } of this.scheduledRecounts.values()) cancel();
+      for (const { cancel } of this.#scheduledRecounts.values()) cancel();
     });
-    await this.api.lister(this.quotas).watch({
-      signal: this.context.signal,
+    await this.#api.lister(this.#quotas).watch({
+      signal: this.#context.signal,
       onChange: ({ path, before, after }) => {
-        this.trackQuota(path, after);
+        this.#trackQuota(path, after);
         if (after !== undefined && (before === undefined || !getQuota(after).isCounted))
-          this.queue.add(path, path);
+          this.#queue.add(path, path);
       },
     }).synced;
   }
 
-  private get recountDelayMs(): number {
-    return Math.max(minRecountDelayMs, this.lastCountDurationMs * recountDelayFactor);
+  get #recountDelayMs(): number {
+    return Math.max(minRecountDelayMs, this.#lastCountDurationMs * recountDelayFactor);
   }
 
-  private trackQuota(path: string, entry: StoredEntry | undefined): void {
+  #trackQuota(path: string, entry: StoredEntry | undefined): void {
     const namespace = namespaceOf(path);
-    const paths = this.paths.get(namespace) ?? new Set();
+    const paths = this.#paths.get(namespace) ?? new Set();
     if (entry === undefined) paths.delete(path);
     else paths.add(path);
-    if (paths.size === 0) this.paths.delete(namespace);
-    else this.paths.set(namespace, paths);
+    if (paths.size === 0) this.#paths.delete(namespace);
+    else this.#paths.set(namespace, paths);
   }
 
-  private scheduleRecount(namespace: string, delayMs: number): void {
-    const { clock, signal } = this.context;
+  #scheduleRecount(namespace: string, delayMs: number): void {
+    const { clock, signal } = this.#context;
     const atMs = clock.now() + delayMs;
-    const planned = this.scheduledRecounts.get(namespace);
+    const planned = this.#scheduledRecounts.get(namespace);
     if (signal.aborted || (planned !== undefined && planned.atMs <= atMs)) return;
     planned?.cancel();
     const cancel = clock.after(delayMs, () => {
-      this.scheduledRecounts.delete(namespace);
-      for (const path of this.paths.get(namespace) ?? []) this.queue.add(path, path);
+      this.#scheduledRecounts.delete(namespace);
+      for (const path of this.#paths.get(namespace) ?? []) this.#queue.add(path, path);
     });
-    this.scheduledRecounts.set(namespace, { atMs, cancel });
+    this.#scheduledRecounts.set(namespace, { atMs, cancel });
   }
 
   /**
    * Counts a quota's usage. A write that changes the usage during the count also changes the quota,
    * which causes a conflict and a recount.
    */
-  private async reconcile(path: string): Promise<void> {
-    if (await this.count(path)) return;
+  async #reconcile(path: string): Promise<void> {
+    if (await this.#count(path)) return;
     // The lock blocks writers on this server, but not those on other servers.
-    const isCounted = await this.api.storage.withQuotaLock(
-      this.quotas,
+    const isCounted = await this.#api.storage.withQuotaLock(
+      this.#quotas,
       namespaceOf(path),
       async () => {
-        for (let tries = 0; tries < maxAttempts; tries++) if (await this.count(path)) return true;
+        for (let tries = 0; tries < maxAttempts; tries++) if (await this.#count(path)) return true;
         return false;
       },
     );
-    if (!isCounted) await this.enforce(path);
+    if (!isCounted) await this.#enforce(path);
   }
 
   /**
    * Counts once. Returns false if it lost to a concurrent write and the limits are not yet in
    * force.
    */
-  private async count(path: string): Promise<boolean> {
-    const { clock } = this.context;
+  async #count(path: string): Promise<boolean> {
+    const { clock } = this.#context;
     const namespace = namespaceOf(path);
-    const entry = await this.api.lister(this.quotas).get(path);
+    const entry = await this.#api.lister(this.#quotas).get(path);
     if (entry === undefined) return true;
     const quota = getQuota(entry);
     const fromMs = clock.now();
-    const { used, untilMs } = await computeNamespaceUsage(this.api, namespace, quota);
-    this.lastCountDurationMs = clock.now() - fromMs;
-    if (untilMs < Infinity) this.scheduleRecount(namespace, untilMs - fromMs + 1);
+    const { used, untilMs } = await computeNamespaceUsage(this.#api, namespace, quota);
+    this.#lastCountDurationMs = clock.now() - fromMs;
+    if (untilMs < Infinity) this.#scheduleRecount(namespace, untilMs - fromMs + 1);
     if (quota.isCounted && isUsageUnchanged(quota, used)) return true;
     // For a quota that was counted before, the conflicting write schedules the next recount.
-    return (await this.write(entry, used)) || quota.isCounted;
+    return (await this.#write(entry, used)) || quota.isCounted;
   }
 
   /**
@@ -146,15 +146,15 @@ class QuotaController {
    * change triggers another count. Uses the loopback client, because the controller's role cannot
    * patch.
    */
-  private async enforce(path: string): Promise<void> {
-    const ref = objectRef(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
-    const status = loopbackClient(this.api, quotaControllerName).subresource(ref, 'status');
+  async #enforce(path: string): Promise<void> {
+    const ref = objectRef(this.#quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
+    const status = loopbackClient(this.#api, quotaControllerName).subresource(ref, 'status');
     const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
     await ignoreNotFoundOrConflict(status.patch(limits, { type: 'json' }));
   }
 
   /** Writes the status. Returns false if the quota has changed since it was read. */
-  private async write(entry: StoredEntry, used: UsageList): Promise<boolean> {
+  async #write(entry: StoredEntry, used: UsageList): Promise<boolean> {
     const quota = entry.parse();
     const quantities = [...used].map(
       ([name, quantity]) => [name, formatQuantity(quantity)] as const,
@@ -163,7 +163,7 @@ class QuotaController {
       hard: getObject(quota, 'spec', 'hard') ?? {},
       used: Object.fromEntries(quantities),
     };
-    const written = this.client.subresource(quota, 'status').update(quota);
+    const written = this.#client.subresource(quota, 'status').update(quota);
     return (await ignoreNotFoundOrConflict(written)) !== undefined;
   }
 }

@@ -65,7 +65,7 @@ export function createAdmission(
   >,
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
-  const { log, trace, admissionSetup: choice, clock, random } = context;
+  const { log, trace, admissionSetup: setup, clock, random } = context;
   const { resources, caches, webhookClients } = deps;
   const authorizer = withImpersonatorCheck(deps.authorizer);
   const look = createEntryGetter(resources, caches);
@@ -80,7 +80,7 @@ export function createAdmission(
     mutating: registered('mutatingwebhookconfigurations', readWebhooks),
     validating: registered('validatingwebhookconfigurations', readWebhooks),
     client: webhookClients.client,
-    services: { ...webhookClients.services, credentialsFor: choice.webhookConfig.credentialsFor },
+    services: { ...webhookClients.services, credentialsFor: setup.webhookConfig.credentialsFor },
     namespaceLabels: async (name) => (await look(namespaces, name))?.labels,
     pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
@@ -103,13 +103,13 @@ export function createAdmission(
   const accounts = { clock, random, hasAccountController: hasServiceAccountController(config) };
   const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
   const { plugins, missing } = selectPlugins(
-    defaultPlugins(lookups, pluginDeps, readPluginSettings(config, choice)),
+    defaultPlugins(lookups, pluginDeps, readPluginSettings(config, setup)),
     {
       ...{ ...lookups, resources, clock, client: deps.client },
-      ...{ webhooks: webhookClients.client, imagePolicy: choice.webhookConfig.imagePolicy },
+      ...{ webhooks: webhookClients.client, imagePolicy: setup.webhookConfig.imagePolicy },
     },
     config,
-    choice,
+    setup,
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
   const mandatory = mandatoryPlugins({ ...deps, authorizer }, look);

@@ -39,18 +39,19 @@ async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Au
   const { anonymous } = config;
   const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
   if (file === undefined && oidc === undefined) return withoutFile;
-  const { watchAuthenticationConfig: followFile, createOidcAuthenticator: issuersOfOptions } =
+  const { watchAuthenticationConfig, createOidcAuthenticator } =
     await import('./authentication-config-reloader.js');
   if (file === undefined)
     return {
       ...withoutFile,
-      tokenAuthenticators: oidc === undefined ? [] : [await issuersOfOptions(config, oidc, deps)],
+      tokenAuthenticators:
+        oidc === undefined ? [] : [await createOidcAuthenticator(config, oidc, deps)],
     };
-  const followed = await followFile(config, file, deps);
+  const reloading = await watchAuthenticationConfig(config, file, deps);
   return {
-    tokenAuthenticators: [followed],
-    anonymous: modeOf(followed.anonymous) ?? anonymous,
-    metrics: () => followed.reloads.families(),
+    tokenAuthenticators: [reloading],
+    anonymous: modeOf(reloading.anonymous) ?? anonymous,
+    metrics: () => reloading.reloads.families(),
   };
 }
 
@@ -59,24 +60,21 @@ async function openWebhook(
   { file, version, cacheTtlMs }: TokenWebhookConfig,
   { clock, lifetime: { signal } }: AuthenticatorsDeps,
 ): Promise<AudienceAwareAuthenticator> {
-  const [
-    { WebhookTokenAuthenticator: TokenWebhook },
-    { WebhookClient },
-    { endpointFromKubeconfig: placeInKubeconfig },
-  ] = await Promise.all([
-    import('../../auth/authentication/token-webhook.js'),
-    import('../../webhook-client/webhook-client.js'),
-    import('../../webhook-client/kubeconfig-endpoint.js'),
-  ]);
+  const [{ WebhookTokenAuthenticator }, { WebhookClient }, { endpointFromKubeconfig }] =
+    await Promise.all([
+      import('../../auth/authentication/token-webhook.js'),
+      import('../../webhook-client/webhook-client.js'),
+      import('../../webhook-client/kubeconfig-endpoint.js'),
+    ]);
   const client = new WebhookClient(yieldToEventLoop);
   signal.addEventListener('abort', () => {
     client.close();
   });
-  const place = await placeInKubeconfig(file).catch((error: unknown) => {
+  const place = await endpointFromKubeconfig(file).catch((error: unknown) => {
     throw flagFileError('authentication-token-webhook-config-file', file, error);
   });
   const headers = { 'User-Agent': 'kube-apiserver', ...place.headers };
-  return new TokenWebhook({
+  return new WebhookTokenAuthenticator({
     place: { ...place, headers },
     client,
     version,

@@ -40,33 +40,32 @@ export async function openAuthorizers(
   config: AuthorizationConfig,
   deps: AuthorizersDeps,
 ): Promise<OpenedAuthorizers> {
-  const all = new AuthorizerFactory(config, deps);
+  const factory = new AuthorizerFactory(config, deps);
   const { modes, configFile } = config;
   const authorizer = new UnionAuthorizer([]);
   const families: (() => readonly MetricSource[])[] = [() => authorizer.families()];
   if (configFile === undefined) {
-    const chosen = modes.map((type) => ({
+    const specs = modes.map((type) => ({
       type,
       name: type === 'Webhook' ? 'default' : type.toLowerCase(),
     }));
-    authorizer.replace(await withUsageError(modes.join(), () => all.named(chosen)));
+    authorizer.replace(await withUsageError(modes.join(), () => factory.named(specs)));
   } else {
-    const { watchAuthorizationConfig: followAuthorizers } =
-      await import('./authorization-config-reloader.js');
-    const open = (choices: readonly AuthorizerSpec[]) => all.named(choices);
+    const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
+    const open = (specs: readonly AuthorizerSpec[]) => factory.named(specs);
     families.push(
       await withUsageError(`--authorization-config ${configFile}`, () =>
-        followAuthorizers(configFile, open, authorizer, deps),
+        watchAuthorizationConfig(configFile, open, authorizer, deps),
       ),
     );
   }
   return {
     authorizer,
-    rbac: all.rbac,
+    rbac: factory.rbac,
     follow: (followed) => {
-      all.follow(followed);
+      factory.follow(followed);
     },
-    metrics: () => [...families.flatMap((each) => each()), ...all.metrics()],
+    metrics: () => [...families.flatMap((each) => each()), ...factory.metrics()],
   };
 }
 
@@ -104,14 +103,12 @@ class AuthorizerFactory {
     return this.#webhooks?.metrics() ?? [];
   }
 
-  async named(choices: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
+  async named(specs: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
     const named: NamedAuthorizer[] = [];
-    for (const choice of choices) {
+    for (const spec of specs) {
       const mode =
-        choice.type === 'Webhook'
-          ? await this.#webhook(choice)
-          : await this.#getOrCreate(choice.type);
-      named.push({ type: choice.type, name: choice.name, mode });
+        spec.type === 'Webhook' ? await this.#webhook(spec) : await this.#getOrCreate(spec.type);
+      named.push({ type: spec.type, name: spec.name, mode });
     }
     return named;
   }
@@ -147,9 +144,9 @@ class AuthorizerFactory {
     }
   }
 
-  async #webhook(choice: AuthorizerSpec): Promise<Mode> {
+  async #webhook(spec: AuthorizerSpec): Promise<Mode> {
     const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
     this.#webhooks ??= new WebhookAuthorizers(this.#deps);
-    return this.#webhooks.open(choice, this.#config.webhook);
+    return this.#webhooks.open(spec, this.#config.webhook);
   }
 }

@@ -54,9 +54,12 @@ export async function openServiceAccountTokens(
 }
 
 /** Returns a lookup of current core/v1 objects in the watch caches. */
-export function createObjectFinder({ resources, caches }: ApiDeps): FindObject {
-  const look = createEntryGetter(resources, caches);
-  return (plural, path) => look({ group: '', version: 'v1', plural }, path);
+export function createObjectFinder({
+  resources,
+  caches,
+}: Pick<RestDeps, 'resources' | 'caches'>): FindObject {
+  const getEntry = createEntryGetter(resources, caches);
+  return (plural, path) => getEntry({ group: '', version: 'v1', plural }, path);
 }
 
 async function openKeys(

@@ -22,7 +22,7 @@ interface OpenConsoleOptions {
 type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 
 /** Returns the server state that the console and /debug/trace observe. */
-export const recordedOf = (
+export const createRecorderSource = (
   { store }: Config,
   {
     clock,
@@ -41,13 +41,13 @@ export const recordedOf = (
 
 /** Returns the console's connection to this server. */
 export function createMemberLink(
-  recorded: RecorderSource,
+  recorderSource: RecorderSource,
   { simulation }: ServerContext,
-  { caches }: ApiDeps,
+  { caches }: Pick<RestDeps, 'caches'>,
   { testControls }: TestSupport,
 ): MemberLink {
   let lag: FaultHandle | undefined;
-  return new LocalMemberLink(recorded, {
+  return new LocalMemberLink(recorderSource, {
     setControllersEnabled: (isEnabled) => simulation?.setEnabled(isEnabled),
     dropWatchHistory: (revision) => {
       caches.dropHistory(revision);
@@ -114,11 +114,11 @@ export async function openConsole({
   access,
   deps,
   alwaysRecord = false,
-  ...choice
+  ...options
 }: OpenConsoleDeps): Promise<OpenedConsole> {
   const { ConsoleServer } = await import('../../../console/console-server.js');
   const opened = await ConsoleServer.listen({
-    ...choice,
+    ...options,
     ...context,
     store: deps.store,
     users: {

@@ -8,7 +8,12 @@ import type { ApiDeps } from '../../api-deps.js';
 
 export function createFlowControl(
   { inFlight, isApfEnabled }: Config,
-  { resources, caches, admission, clock }: ApiDeps,
+  {
+    resources,
+    caches,
+    admission,
+    clock,
+  }: Pick<RestDeps, 'resources' | 'caches' | 'admission' | 'clock'>,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {

@@ -26,7 +26,7 @@ import { ResourceRoutes } from '../../http/endpoints/resource-routes.js';
 import type { ApiDeps } from '../../api-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import type { Rest } from '../../rest/rest-request.js';
-import { recordedOf } from './console.js';
+import { createRecorderSource } from './console.js';
 import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import type { Authenticators } from '../auth/authenticators.js';
 import type { MetricSource } from '../../../runtime/prometheus.js';
@@ -170,7 +170,10 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       },
       debugTrace: async (context) => {
         const { debugTrace } = await loadDebugTrace();
-        return debugTrace(context, recordedOf(config, { ...handlerDeps, clock: deps.clock }));
+        return debugTrace(
+          context,
+          createRecorderSource(config, { ...handlerDeps, clock: deps.clock }),
+        );
       },
       consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
       changes: handlerDeps,
@@ -203,7 +206,11 @@ function prettyPrintIfRequested(
 }
 
 /** Counts the stored objects of each resource, for /metrics. */
-async function countObjects({ resources, layout, store }: ApiDeps): Promise<Map<string, number>> {
+async function countObjects({
+  resources,
+  layout,
+  store,
+}: Pick<RestDeps, 'resources' | 'layout' | 'store'>): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   for (const resource of resources.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;

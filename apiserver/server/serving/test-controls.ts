@@ -96,7 +96,8 @@ async function startTestControls(
   const requestLog = await startRequestLog();
   const { TestControls } = await import('../../test-controls/test-controls.js');
   const controls = new TestControls({
-    deps,
+    api: deps,
+    createClient: (user, options) => localClient(deps, user, options),
     requestLog,
     client,
     simulation,
