@@ -1,5 +1,6 @@
-// Explains once why a workload stays pending in a cluster without simulated nodes.
-import type { ApiDeps } from '../api-deps.js';
+// Explains once why a workload stays pending in a cluster without simulated nodes. It logs nothing
+// after a real kubelet, scheduler or controller manager has been seen.
+import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
 import type { Log } from './logger.js';
 
 const workloads = [
@@ -13,14 +14,36 @@ const workloads = [
   ['batch', 'jobs'],
 ] as const;
 
-/** Observes only keys, so that it loads no watch cache. */
-export function hintAtSimulation({ resources: registry, layout, caches }: ApiDeps, log: Log): void {
-  const resources = workloads.flatMap(
-    ([group, plural]) => registry.find(group, 'v1', plural) ?? [],
+const componentUserAgents = new Set(['kubelet', 'kube-scheduler', 'kube-controller-manager']);
+/** The Leases reveal the components that are connected to another member of the cluster. */
+const componentLease = /^(?:kube-node-lease\/|kube-system\/kube-(?:scheduler|controller-manager)$)/;
+
+/** Observes only keys and requests, so that it loads no watch cache. */
+export function hintAtSimulation(
+  {
+    resources,
+    layout,
+    caches,
+    readObservers,
+  }: Pick<RestDeps, 'resources' | 'layout' | 'caches' | 'readObservers'>,
+  log: Log,
+): void {
+  const kindsByStoragePath = new Map(
+    workloads
+      .flatMap(([group, plural]) => resources.find(group, 'v1', plural) ?? [])
+      .map((resource) => [layout.path(resource), resource.kind]),
   );
-  const kinds = new Map(resources.map((resource) => [layout.path(resource), resource.kind]));
-  const stop = caches.observe((storagePath, path) => {
-    const kind = kinds.get(storagePath);
+  const stop = (): void => {
+    stopObservingKeys();
+    readObservers?.delete(onRead);
+  };
+  const onRead: WriteObserver = ({ userAgent }) => {
+    if (componentUserAgents.has(userAgent)) stop();
+  };
+  readObservers?.add(onRead);
+  const stopObservingKeys = caches.observe((storagePath, path) => {
+    if (storagePath === 'leases' && componentLease.test(path)) stop();
+    const kind = kindsByStoragePath.get(storagePath);
     if (kind === undefined) return;
     stop();
     log('workloads do not run without --simulated-nodes', { workload: `${kind} ${path}` });

@@ -5,6 +5,7 @@ import { podBehaviorAdmission } from '../../../apiserver/simulated-nodes/behavio
 import { credentialsOf, start } from '../../support/cluster-in-process.js';
 import { eventsOf, pod, simulatedCluster } from '../../support/reconcile.js';
 import { systemClock } from '../../../runtime/clock.js';
+import { ApiClient } from '../../support/api-client.js';
 
 const nodes = { apiVersion: 'v1', kind: 'Node' };
 const isReady = ({ status }) =>
@@ -238,6 +239,12 @@ describe('the PodBehavior admission plugin', () => {
 });
 
 describe('the switch', () => {
+  async function listPodsAs({ url, kubeconfig }, userAgent) {
+    const api = new ApiClient(url, kubeconfig);
+    await api.get('/api/v1/pods', { headers: { 'User-Agent': userAgent } });
+    await api.close();
+  }
+
   it('leaves the cluster without Nodes by default, and logs one hint', async () => {
     const lines = [];
     const cluster = await start({
@@ -250,6 +257,33 @@ describe('the switch', () => {
       { message: 'workloads do not run without --simulated-nodes', workload: 'Pod default/a' },
     ]);
     await expect(cluster.advanceTime(1)).rejects.toThrow('requires the option simulatedNodes');
+  });
+
+  it.each([
+    [
+      'a kubelet has listed Pods',
+      (cluster) => listPodsAs(cluster, 'kubelet/v1.34.3 (linux/amd64)'),
+    ],
+    [
+      'a controller manager has listed Pods',
+      (cluster) => listPodsAs(cluster, 'kube-controller-manager/v1.34.3'),
+    ],
+    [
+      'a Node has a Lease',
+      (cluster) =>
+        cluster.client().create({
+          apiVersion: 'coordination.k8s.io/v1',
+          kind: 'Lease',
+          metadata: { namespace: 'kube-node-lease', name: 'real' },
+        }),
+    ],
+  ])('logs no hint after %s', async (_, connect) => {
+    const lines = [];
+    const cluster = await start({ log: (line) => lines.push(line) });
+    await connect(cluster);
+    await cluster.client().create(pod('a'));
+    expect((await cluster.client().list({ apiVersion: 'v1', kind: 'Pod' })).items).toHaveLength(1);
+    expect(lines).toEqual([]);
   });
 
   it('names an invalid rule', async () => {
