@@ -7,7 +7,7 @@ import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Config } from '../flags/config.js';
 import type { Resource } from '../kinds/resource.js';
 import { localClient } from '../rest/local-client.js';
-import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
+import type { WriteObserver } from '../rest/rest-deps.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import type { Kubeconfigs } from './certs/kubeconfigs.js';
 import type { AccessControl } from './create-api.js';
@@ -21,6 +21,7 @@ import {
 import type { ServedApi } from './serving/serve-api.js';
 import type { TestSupport } from './serving/test-controls.js';
 import { settle, waitUntilIdle, type SettleOptions, type WaitOptions } from './settle.js';
+import type { ApiDeps } from '../api-deps.js';
 
 export interface RunningServer extends TestSupport, ConsoleHost {
   readonly url: string;
@@ -65,7 +66,7 @@ export interface RunningServer extends TestSupport, ConsoleHost {
 
 /** What the steps of startup have built. */
 interface ServerParts extends Pick<RunningServer, 'kubeconfigPath' | 'kubeconfigs'> {
-  readonly deps: RestDeps;
+  readonly deps: ApiDeps;
   readonly access: AccessControl;
   readonly served: ServedApi;
   readonly testSupport: TestSupport;

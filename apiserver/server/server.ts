@@ -13,7 +13,6 @@ import { serveCrds } from '../crd/crd-serving.js';
 import type { Config } from '../flags/config.js';
 import { createCsrSigner, type Pki } from '../pki/pki.js';
 import { firstAddress, servingSans } from '../pki/serving-sans.js';
-import type { RestDeps } from '../rest/rest-deps.js';
 import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/revision-timeline.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
@@ -43,6 +42,7 @@ import {
   retryUntilStoreAvailable,
 } from './storage-backend/read-retry-store.js';
 import { MemberRemovedError } from './storage-backend/types.js';
+import type { ApiDeps } from '../api-deps.js';
 
 export type { RunningServer };
 
@@ -213,7 +213,7 @@ async function prepareCluster(
 async function openAggregation(
   config: Config,
   context: ServerContext,
-  deps: RestDeps,
+  deps: ApiDeps,
   caBundle: CaBundle,
 ): Promise<Aggregation | undefined> {
   if (config.aggregation === undefined) return undefined;

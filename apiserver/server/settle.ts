@@ -8,7 +8,7 @@ import type { Simulation } from '../simulated-nodes/simulation.js';
 import { WaitTimeoutError } from './cluster-error.js';
 import { keepProcessAlive } from './keep-process-alive.js';
 
-export type SettleDeps = Pick<RestDeps, 'caches' | 'layout' | 'writeObservers'>;
+export type SettleDeps = Pick<ApiDeps, 'caches' | 'layout' | 'writeObservers'>;
 
 export interface WaitOptions {
   readonly timeoutMs: number;

@@ -1,7 +1,8 @@
 // Explains once why a workload stays pending in a cluster without simulated nodes. It logs nothing
 // after a real kubelet, scheduler or controller manager has been seen.
-import type { RestDeps, WriteObserver } from '../rest/rest-deps.js';
+import type { WriteObserver } from '../rest/rest-deps.js';
 import type { Log } from './logger.js';
+import type { ApiDeps } from '../api-deps.js';
 
 const workloads = [
   ['', 'pods'],
@@ -25,7 +26,7 @@ export function hintAtSimulation(
     layout,
     caches,
     readObservers,
-  }: Pick<RestDeps, 'resources' | 'layout' | 'caches' | 'readObservers'>,
+  }: Pick<ApiDeps, 'resources' | 'layout' | 'caches' | 'readObservers'>,
   log: Log,
 ): void {
   const kindsByStoragePath = new Map(

@@ -33,7 +33,7 @@ export interface LoggedRequest {
   readonly run: (request: RestRequest) => Promise<RestReply>;
 }
 
-type RequestLogDeps = Pick<RestDeps, 'store' | 'caches' | 'clock' | 'resources'>;
+type RequestLogDeps = Pick<ApiDeps, 'store' | 'caches' | 'clock' | 'resources'>;
 
 export class RequestLog {
   /** Serves requests in place of `run`, to inject faults. */

@@ -66,7 +66,8 @@ export function createAdmission(
   deps: AdmissionSetupDeps,
 ): AdmissionChain {
   const { log, trace, admissionSetup: setup, clock, random } = context;
-  const { resources, caches, webhookClients } = deps;
+  const { resources, caches, client, webhookClients } = deps;
+  const { credentialsFor, imagePolicy } = setup.webhookConfig;
   const authorizer = withImpersonatorCheck(deps.authorizer);
   const look = createEntryGetter(resources, caches);
   const registered = <T>(
@@ -80,7 +81,7 @@ export function createAdmission(
     mutating: registered('mutatingwebhookconfigurations', readWebhooks),
     validating: registered('validatingwebhookconfigurations', readWebhooks),
     client: webhookClients.client,
-    services: { ...webhookClients.services, credentialsFor: setup.webhookConfig.credentialsFor },
+    services: { ...webhookClients.services, credentialsFor },
     namespaceLabels: async (name) => (await look(namespaces, name))?.labels,
     pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
@@ -102,12 +103,10 @@ export function createAdmission(
   const lookups = { getEntry: look, ...lookupsOf(deps), authorizer };
   const accounts = { clock, random, hasAccountController: hasServiceAccountController(config) };
   const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
+
   const { plugins, missing } = selectPlugins(
     defaultPlugins(lookups, pluginDeps, readPluginSettings(config, setup)),
-    {
-      ...{ ...lookups, resources, clock, client: deps.client },
-      ...{ webhooks: webhookClients.client, imagePolicy: setup.webhookConfig.imagePolicy },
-    },
+    { ...lookups, resources, clock, imagePolicy, client, webhooks: webhookClients.client },
     config,
     setup,
   );

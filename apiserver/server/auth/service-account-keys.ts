@@ -57,7 +57,7 @@ export async function openServiceAccountTokens(
 export function createObjectFinder({
   resources,
   caches,
-}: Pick<RestDeps, 'resources' | 'caches'>): FindObject {
+}: Pick<ApiDeps, 'resources' | 'caches'>): FindObject {
   const getEntry = createEntryGetter(resources, caches);
   return (plural, path) => getEntry({ group: '', version: 'v1', plural }, path);
 }

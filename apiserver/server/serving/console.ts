@@ -43,7 +43,7 @@ export const createRecorderSource = (
 export function createMemberLink(
   recorderSource: RecorderSource,
   { simulation }: ServerContext,
-  { caches }: Pick<RestDeps, 'caches'>,
+  { caches }: Pick<ApiDeps, 'caches'>,
   { testControls }: TestSupport,
 ): MemberLink {
   let lag: FaultHandle | undefined;

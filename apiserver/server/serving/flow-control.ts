@@ -13,7 +13,7 @@ export function createFlowControl(
     caches,
     admission,
     clock,
-  }: Pick<RestDeps, 'resources' | 'caches' | 'admission' | 'clock'>,
+  }: Pick<ApiDeps, 'resources' | 'caches' | 'admission' | 'clock'>,
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {

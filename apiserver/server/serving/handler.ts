@@ -210,7 +210,7 @@ async function countObjects({
   resources,
   layout,
   store,
-}: Pick<RestDeps, 'resources' | 'layout' | 'store'>): Promise<Map<string, number>> {
+}: Pick<ApiDeps, 'resources' | 'layout' | 'store'>): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   for (const resource of resources.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
