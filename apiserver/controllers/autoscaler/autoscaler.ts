@@ -55,7 +55,7 @@ interface Plan {
   readonly conditions: readonly Condition[];
   readonly currentMetrics?: Autoscaler['status']['currentMetrics'];
   readonly warnings?: readonly Event[];
-  readonly reviewAtMs?: number;
+  readonly requeueAtMs?: number;
   /** If true, the status keeps its earlier `desiredReplicas`. */
   readonly hasFailed?: boolean;
 }
@@ -71,10 +71,10 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
     conditions: [['ScalingActive', false, reason, message]],
     warnings: [...warnings, warningEvent(hpa, 'FailedComputeMetricsReplicas', summary)],
   });
-  const rivals = autoscalersOfPods(pods, cluster);
-  if (rivals.length > 1) {
+  const competing = autoscalersOfPods(pods, cluster);
+  if (competing.length > 1) {
     const selector = compileSelector(selectorOf(target)).text;
-    const message = `pods by selector ${selector} are controlled by multiple HPAs: [${rivals.join(' ')}]`;
+    const message = `pods by selector ${selector} are controlled by multiple HPAs: [${competing.join(' ')}]`;
     const warning = warningEvent(hpa, 'AmbiguousSelector', message);
     return fail(warning.reason, message, message, [warning]);
   }
@@ -146,7 +146,7 @@ function planScale(hpa: Autoscaler, target: Scalable, context: AutoscalerContext
   return planFromMetrics(hpa, target, context);
 }
 
-function report(
+function writeStatus(
   hpa: Autoscaler,
   fields: Partial<Autoscaler['status']>,
   updates: readonly Condition[],
@@ -170,7 +170,7 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
       ? `the simulated autoscaler scales only ${scalableKinds.join(', ')}`
       : `${kind.toLowerCase()}s${kind === 'ReplicationController' ? '' : '.apps'} "${name}" not found`;
     const message = `the HPA controller was unable to get the target's current scale: ${detail}`;
-    const write = report(hpa, {}, [['AbleToScale', false, 'FailedGetScale', message]], now);
+    const write = writeStatus(hpa, {}, [['AbleToScale', false, 'FailedGetScale', message]], now);
     return { writes: [write], events: write && [warningEvent(hpa, 'FailedGetScale', detail)] };
   }
   const { replicas: currentReplicas = 1 } = target.spec;
@@ -187,12 +187,12 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
     ...plan.conditions,
   ];
   if (replicas === currentReplicas) {
-    const writes = [report(hpa, fields, conditions, now)];
+    const writes = [writeStatus(hpa, fields, conditions, now)];
     const andThen: Result['andThen'] = (error) => {
       if (error === undefined) state.warnings = warnings;
       return {};
     };
-    return { writes, events, andThen, requeueAtMs: plan.reviewAtMs };
+    return { writes, events, andThen, requeueAtMs: plan.requeueAtMs };
   }
   const summary = `New size: ${replicas}; reason: ${cause}`;
   const write = scale(target, replicas, {
@@ -204,14 +204,14 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
     if (error !== undefined) {
       const message = `the HPA controller was unable to update the target scale: ${error.message}`;
       const failed: Condition = ['AbleToScale', false, 'FailedUpdateScale', message];
-      return { writes: [report(hpa, fields, [...conditions, failed], now)] };
+      return { writes: [writeStatus(hpa, fields, [...conditions, failed], now)] };
     }
     const history = state.history ?? newHistory(replicas);
     state.history = withChange(history, replicas - currentReplicas, nowMs);
     const message = `the HPA controller was able to update the target scale to ${replicas}`;
     const scaled: Condition = ['AbleToScale', true, 'SucceededRescale', message];
     return {
-      writes: [report(hpa, { ...fields, lastScaleTime: now }, [...conditions, scaled], now)],
+      writes: [writeStatus(hpa, { ...fields, lastScaleTime: now }, [...conditions, scaled], now)],
     };
   };
   return { writes: [write], andThen };

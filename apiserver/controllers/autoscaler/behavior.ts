@@ -45,7 +45,7 @@ export interface Decision {
   readonly replicas: number;
   readonly limit: keyof typeof limitMessages;
   /** When a window or a period that holds the autoscaler back ends, or Infinity. */
-  readonly reviewAtMs: number;
+  readonly requeueAtMs: number;
 }
 
 export const limitMessages = {
@@ -104,6 +104,6 @@ export function decide(spec: Spec, current: number, history: History, nowMs: num
     ...history.changes.flatMap(({ atMs }) => periodsMs.map((periodMs) => atMs + periodMs)),
   ];
   const isHeldBack = replicas !== history.recommendations.at(-1)?.replicas;
-  const reviewAtMs = isHeldBack ? Math.min(...ends.filter((atMs) => atMs > nowMs)) : Infinity;
-  return { stabilized, replicas, limit, reviewAtMs };
+  const requeueAtMs = isHeldBack ? Math.min(...ends.filter((atMs) => atMs > nowMs)) : Infinity;
+  return { stabilized, replicas, limit, requeueAtMs };
 }

@@ -44,17 +44,17 @@ export function toMillis(value: Json | undefined): number | undefined {
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 /** Returns a message if one of the containers has no request. */
-function requestOf(pod: Pod, resource: string, only: string | undefined): number | string {
+function requestOf(pod: Pod, resource: string, containerName: string | undefined): number | string {
   const { containers, initContainers = [] } = pod.spec;
   const podLevel =
-    only === undefined
+    containerName === undefined
       ? toMillis(getObject(pod.spec, 'resources', 'requests')?.[resource])
       : undefined;
   if (podLevel !== undefined) return podLevel;
   const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
   let total = 0;
   for (const { name, resources } of [...containers, ...sidecars]) {
-    if (name !== (only ?? name)) continue;
+    if (name !== (containerName ?? name)) continue;
     const request = toMillis(resources?.requests?.[resource]);
     if (request === undefined)
       return `missing request for ${resource} in container ${name} of Pod ${pod.metadata.name}`;
@@ -94,8 +94,8 @@ export function evaluateMetric(metric: Metric, context: MetricContext): Proposal
   for (const { request } of samples) if (typeof request === 'string') return fail(request);
   if (isUtilization && measured.every(({ request }) => request === 0))
     return fail(`the request for ${name} is zero`);
-  const goal = target.averageUtilization ?? toMillis(target.averageValue) ?? 1;
-  const scale = { goal, isUtilization };
+  const targetValue = target.averageUtilization ?? toMillis(target.averageValue) ?? 1;
+  const scale = { targetValue, isUtilization };
   const averageMillis = valueOf(measured, { isUtilization: false });
   const current = {
     averageValue: formatQuantity({
@@ -126,20 +126,20 @@ interface Sample {
 }
 
 interface Target {
-  readonly goal: number;
+  readonly targetValue: number;
   readonly isUtilization: boolean;
 }
 
 function measure(
   pod: Pod,
   resource: string,
-  only: string | undefined,
+  containerName: string | undefined,
   podUsage: PodUsage,
 ): Omit<Sample, 'request'> {
   if (isTerminating(pod) || pod.status.phase === 'Failed') return { state: 'ignored', usage: 0 };
   if (pod.status.phase === 'Pending') return { state: 'unready', usage: 0 };
   const values = (['cpu', 'memory'].includes(resource) ? podUsage(pod) : [])
-    .filter(({ name }) => name === (only ?? name))
+    .filter(({ name }) => name === (containerName ?? name))
     .map(({ cpuMillis, memoryBytes }) => (resource === 'cpu' ? cpuMillis : memoryBytes * 1000));
   if (values.length === 0) return { state: 'missing', usage: 0 };
   // The CPU use of a Pod that is still starting says nothing about the load.
@@ -147,7 +147,10 @@ function measure(
   return { state: 'measured', usage: sum(values) };
 }
 
-function valueOf(samples: readonly Sample[], { isUtilization }: Omit<Target, 'goal'>): number {
+function valueOf(
+  samples: readonly Sample[],
+  { isUtilization }: Omit<Target, 'targetValue'>,
+): number {
   const usage = sum(samples.map((sample) => sample.usage));
   const requests = sum(samples.map(({ request }) => Number(request)));
   return Math.floor(isUtilization ? (100 * usage) / requests : usage / samples.length);
@@ -158,19 +161,21 @@ function replicasFor(
   target: Target,
   { replicas, tolerance }: MetricContext,
 ): number {
-  const { goal, isUtilization } = target;
+  const { targetValue, isUtilization } = target;
   const inState = (wanted: Sample['state']) => samples.filter(({ state }) => state === wanted);
   const measured = inState('measured');
-  const isHigh = valueOf(measured, target) > goal;
+  const isHigh = valueOf(measured, target) > targetValue;
   // Pods without a usable metric dampen the change: they count as idle before scaling up, and as
   // fully used before scaling down.
   const assumed = isHigh
     ? [...inState('missing'), ...inState('unready')]
     : inState('missing').map((sample) => ({
         ...sample,
-        usage: isUtilization ? (Number(sample.request) * Math.max(100, goal)) / 100 : goal,
+        usage: isUtilization
+          ? (Number(sample.request) * Math.max(100, targetValue)) / 100
+          : targetValue,
       }));
-  const ratio = valueOf([...measured, ...assumed], target) / goal;
+  const ratio = valueOf([...measured, ...assumed], target) / targetValue;
   if (isHigh ? ratio <= 1 + tolerance.up : ratio >= 1 - tolerance.down) return replicas;
   const proposed = Math.ceil(ratio * (measured.length + assumed.length));
   if (assumed.length === 0) return proposed;

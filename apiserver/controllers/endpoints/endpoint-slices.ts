@@ -86,10 +86,10 @@ function distribute(
       slice,
       listOf(slice.endpoints).flatMap(({ targetRef }) => take(targetRef?.uid)),
     ]);
-  const rest = [...unplaced.values()];
+  const remaining = [...unplaced.values()];
   for (const [, endpoints] of placed)
-    endpoints.push(...rest.splice(0, maxEndpointsPerSlice - endpoints.length));
-  while (rest.length > 0) placed.push([undefined, rest.splice(0, maxEndpointsPerSlice)]);
+    endpoints.push(...remaining.splice(0, maxEndpointsPerSlice - endpoints.length));
+  while (remaining.length > 0) placed.push([undefined, remaining.splice(0, maxEndpointsPerSlice)]);
   return placed.filter(([, endpoints]) => endpoints.length > 0);
 }
 

@@ -298,7 +298,9 @@ class GarbageCollector {
   /** Returns an owner's dependents. References from other namespaces do not count. */
   #dependentsOf({ metadata: { uid = '', namespace } }: KubeObject): readonly Dependent[] {
     const all = this.#graph.dependentsOf(uid);
-    return namespace === undefined ? all : all.filter((one) => one.namespace === namespace);
+    return namespace === undefined
+      ? all
+      : all.filter((dependent) => dependent.namespace === namespace);
   }
 
   async #isBlocking(dependent: Dependent, owner: KubeObject): Promise<boolean> {

@@ -216,12 +216,12 @@ function mergeConditions(
   let isChanged = false;
   const merged = [...old];
   for (const condition of desired) {
-    const at = merged.findIndex((other) => other['type'] === condition['type']);
-    const before = merged[at];
+    const index = merged.findIndex((other) => other['type'] === condition['type']);
+    const before = merged[index];
     if (before !== undefined && isEquivalent(before, condition)) continue;
     isChanged = true;
-    if (at < 0) merged.push(condition);
-    else merged[at] = condition;
+    if (index < 0) merged.push(condition);
+    else merged[index] = condition;
   }
   return isChanged ? merged : undefined;
 }

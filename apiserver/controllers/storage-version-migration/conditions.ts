@@ -20,14 +20,14 @@ export function conditionsWith(
   now: string,
 ): JsonObject[] {
   const conditions = [...getObjects(status, 'conditions')];
-  const at = conditions.findIndex((other) => getString(other, 'type') === condition.type);
-  const old = conditions[at];
+  const index = conditions.findIndex((other) => getString(other, 'type') === condition.type);
+  const old = conditions[index];
   const hasTransitioned = old === undefined || getString(old, 'status') !== condition.status;
   const updated: JsonObject = {
     ...condition,
     lastTransitionTime: hasTransitioned ? now : getString(old, 'lastTransitionTime'),
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
   };
-  if (at < 0) return [...conditions, updated];
-  return conditions.with(at, updated);
+  if (index < 0) return [...conditions, updated];
+  return conditions.with(index, updated);
 }

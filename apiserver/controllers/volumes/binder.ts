@@ -195,7 +195,7 @@ function findReclaimFailure({
 
 function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result {
   const { metadata, spec, status } = volume;
-  const enter = (phase: string): Result => ({
+  const setPhase = (phase: string): Result => ({
     writes: [
       updateStatus(
         volume,
@@ -203,7 +203,7 @@ function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result 
       ),
     ],
   });
-  if (spec.claimRef?.uid === undefined) return enter('Available');
+  if (spec.claimRef?.uid === undefined) return setPhase('Available');
   const claim = cluster.get('PersistentVolumeClaim', undefined, claimKeyOf(volume));
   const { [boundByControllerAnnotation]: byController, ...annotations } =
     metadata.annotations ?? {};
@@ -215,7 +215,7 @@ function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result 
     if (annotations[provisionedByAnnotation] === undefined) return { writes: [update(freed)] };
   }
   if (status.phase === 'Failed') return {};
-  if (status.phase !== 'Released') return enter('Released');
+  if (status.phase !== 'Released') return setPhase('Released');
   const failure = findReclaimFailure(volume);
   if (failure !== undefined) {
     const [reason, message] = failure;

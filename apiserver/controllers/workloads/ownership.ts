@@ -39,16 +39,16 @@ export function findDependents<K extends Kind>(
   const matches = (object: Objects[K]): boolean =>
     selector.matches(labelsOf(object)) && isMember(object);
   const owned: Objects[K][] = [];
-  const strays: Objects[K][] = [];
+  const mismatched: Objects[K][] = [];
   for (const object of cluster.ownedBy(kind, owner))
-    (matches(object) ? owned : strays).push(object);
+    (matches(object) ? owned : mismatched).push(object);
   if (isTerminating(owner)) return { owned, transfers: [] };
   const orphans = findOrphans(cluster, owner, kind).filter(
     (object) => !isTerminating(object) && matches(object),
   );
   const release = { $patch: 'delete', uid: owner.metadata.uid };
   const transfers = [
-    ...strays.map((object) => patchOwner(object, release)),
+    ...mismatched.map((object) => patchOwner(object, release)),
     ...orphans.map((object) => patchOwner(object, controllerReference(owner))),
   ];
   return { owned, transfers };

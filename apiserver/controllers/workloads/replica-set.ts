@@ -90,8 +90,9 @@ function inDeletionOrder(pods: readonly Pod[]): Pod[] {
   }));
   ranked.sort(
     (a, b) =>
-      a.values.map((value, at) => value - (b.values[at] ?? 0)).find((order) => order !== 0) ??
-      byAge(b.pod, a.pod),
+      a.values
+        .map((value, position) => value - (b.values[position] ?? 0))
+        .find((order) => order !== 0) ?? byAge(b.pod, a.pod),
   );
   return ranked.map(({ pod }) => pod);
 }

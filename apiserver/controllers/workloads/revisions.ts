@@ -44,8 +44,10 @@ export function readHistory(
   const { owned, transfers } = findDependents(cluster, workload, 'ControllerRevision');
   if (transfers.length > 0) return { writes: transfers };
   owned.sort((a, b) => b.revision - a.revision);
-  const latest = owned.find((one) => semanticDeepEqual(templateOf(one), workload.spec.template));
-  const older = owned.filter((one) => one !== latest);
+  const latest = owned.find((candidate) =>
+    semanticDeepEqual(templateOf(candidate), workload.spec.template),
+  );
+  const older = owned.filter((candidate) => candidate !== latest);
   const revision = (older[0]?.revision ?? 0) + 1;
   if (latest !== undefined && latest.revision >= revision) return { latest, older };
   if (isTerminating(workload)) return { writes: [] };

@@ -30,8 +30,9 @@ export const podBehaviorAdmission: AdmissionPlugin = {
   name: 'PodBehavior',
   validate: ({ resource, object, oldObject, name, warn }) => {
     const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
-    for (const at of [[], path?.length ? path : template])
-      for (const message of checkKeys(object, oldObject, [...at, 'metadata'])) warn(message);
+    for (const parentPath of [[], path?.length ? path : template])
+      for (const message of checkKeys(object, oldObject, [...parentPath, 'metadata']))
+        warn(message);
     if (path === undefined) return;
     const own = ['metadata', 'annotations', behaviorAnnotation];
     const isAdded = valueAt(object, own) !== undefined && valueAt(oldObject, own) === undefined;

@@ -30,9 +30,9 @@ const baseName = (path = ''): string => path.slice(path.lastIndexOf('/') + 1);
 export function predictCommand(argv: readonly string[]): Prediction | undefined {
   const [program, ...args] = argv;
   if (!shells.has(baseName(program))) return run([{ operator: ';', words: [...argv] }], false);
-  const scriptAt = args.findIndex((word) => !/^-[ceux]+$/.test(word));
-  const options = args.slice(0, scriptAt).join('');
-  const steps = options.includes('c') ? splitScript(args[scriptAt] ?? '') : undefined;
+  const scriptIndex = args.findIndex((word) => !/^-[ceux]+$/.test(word));
+  const options = args.slice(0, scriptIndex).join('');
+  const steps = options.includes('c') ? splitScript(args[scriptIndex] ?? '') : undefined;
   return steps && run(steps, options.includes('e'));
 }
 
@@ -58,14 +58,14 @@ const isConditional = (step: Step | undefined): boolean =>
 function run(steps: readonly Step[], exitsOnError: boolean): Prediction | undefined {
   const state: Prediction = { durationMs: 0, exitCode: 0, logs: [] };
   let isStrict = exitsOnError;
-  for (const [at, { operator, words }] of steps.entries()) {
+  for (const [index, { operator, words }] of steps.entries()) {
     if (operator === (state.exitCode === 0 ? '||' : '&&')) continue;
     const [name, ...args] = words[0] === 'exec' ? words.slice(1) : words;
     const exitCode = execute(baseName(name), args, state);
     if (exitCode === undefined) return undefined;
     state.exitCode = exitCode;
     if (name === 'set' && /^-\w*e/.test(args[0] ?? '')) isStrict = true;
-    const hasFailed = exitCode !== 0 && isStrict && !isConditional(steps[at + 1]);
+    const hasFailed = exitCode !== 0 && isStrict && !isConditional(steps[index + 1]);
     if (hasFailed || name === 'exit' || words[0] === 'exec' || state.durationMs === Infinity) break;
   }
   return state;

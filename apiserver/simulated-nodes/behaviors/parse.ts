@@ -159,7 +159,7 @@ export function parseBehaviorAnnotation(text: string): Behavior[] {
 /** @throws InputError if `input` is not a list of PodBehaviorRules. */
 export function parseRules(input: unknown): Rule[] {
   if (!Array.isArray(input)) throw new InputError(`expected a list of rules, not ${show(input)}`);
-  return input.map((item, at) => {
+  return input.map((item, index) => {
     try {
       const field = fieldsOf(item, 'rule', ['namespace', 'labels', 'image', 'command', 'behavior']);
       const behaviors = field('behavior', ['a behavior', parseBehavior]);
@@ -173,7 +173,7 @@ export function parseRules(input: unknown): Rule[] {
       };
     } catch (error) {
       throw error instanceof InputError
-        ? new InputError(`rule ${at + 1}: ${error.message}`)
+        ? new InputError(`rule ${index + 1}: ${error.message}`)
         : error;
     }
   });

@@ -61,7 +61,7 @@ export function planPod(pod: Pod, sources: BehaviorSources, options: PlanOptions
     chosen !== undefined || sources.rules.some((rule) => matchesRule(rule, pod, container));
   const containers = containersOf(pod).map(([container, role]) => {
     const behavior =
-      pick(chosen ?? [], container, role === 'main') ??
+      findForContainer(chosen ?? [], container, role === 'main') ??
       findByRule(sources.rules, pod, container, role) ??
       {};
     const instant = planContainer(pod, { container, role, behavior }, options);
@@ -97,7 +97,7 @@ function chooseForPod(pod: Pod, { podBehavior }: BehaviorSources): Behavior[] | 
   return text === undefined ? undefined : parseBehaviorAnnotation(text);
 }
 
-const pick = (
+const findForContainer = (
   behaviors: readonly Behavior[],
   { name }: Container,
   takesUnnamed: boolean,
@@ -117,7 +117,7 @@ function findByRule(
     const { image, command, behaviors } = rule;
     const isMatch = matchesRule(rule, pod, container);
     const takesUnnamed = role === 'main' || image !== undefined || command !== undefined;
-    const behavior = isMatch ? pick(behaviors, container, takesUnnamed) : undefined;
+    const behavior = isMatch ? findForContainer(behaviors, container, takesUnnamed) : undefined;
     if (behavior !== undefined) return behavior;
   }
   return undefined;
@@ -129,8 +129,8 @@ export const matchesRule = (rule: Rule, { metadata }: Pod, container: Container)
   matchesPattern(rule.image, container.image ?? '') &&
   matchesPattern(rule.command, argvOf(container).join(' '));
 
-const serves: Run = { readyAfterMs: 0, exitAfterMs: Infinity, exitCode: 0 };
-const completes: Run = { readyAfterMs: 0, exitAfterMs: 0, exitCode: 0 };
+const serviceRun: Run = { readyAfterMs: 0, exitAfterMs: Infinity, exitCode: 0 };
+const completedRun: Run = { readyAfterMs: 0, exitAfterMs: 0, exitCode: 0 };
 
 export const restartPolicyOf = ({ spec }: Pod, container: Container, role: Role): string =>
   role === 'ephemeral' ? 'Never' : (container.restartPolicy ?? spec.restartPolicy ?? 'Always');
@@ -153,9 +153,9 @@ function planContainer(
   const { name, delayMs, failures, createAfterMs = 0, pullFailures = 0, stopAfterMs } = behavior;
   const prediction = predictContainer(pod, container, options);
   const isService = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
-  const success = isService || role === 'ephemeral' ? serves : completes;
-  const usual = prediction
-    ? { ...completes, exitAfterMs: prediction.durationMs, exitCode: prediction.exitCode }
+  const success = isService || role === 'ephemeral' ? serviceRun : completedRun;
+  const defaultRun = prediction
+    ? { ...completedRun, exitAfterMs: prediction.durationMs, exitCode: prediction.exitCode }
     : success;
   const failsByName = name === 'fail' || name === 'crash-loop' || name === 'oom-kill';
   return {
@@ -175,7 +175,11 @@ function planContainer(
     // A container that is slow to stop must be running when it is stopped.
     run: failsByName
       ? success
-      : runOf(behavior, role, stopAfterMs === undefined || role === 'init' ? usual : serves),
+      : runOf(
+          behavior,
+          role,
+          stopAfterMs === undefined || role === 'init' ? defaultRun : serviceRun,
+        ),
     preStopMs: 0,
     stopAfterMs: stopAfterMs ?? 0,
     // A server exits cleanly on SIGTERM, but interrupted work must not count as a success.
@@ -195,7 +199,8 @@ function withSpecRules(pod: Pod, base: ContainerPlan, options: PlanOptions): Con
     configError: checkConfig(pod, container, environmentOf(pod, container, cluster)),
     startError: checkStart(container, pod, cluster),
   };
-  if (plan.startError !== undefined) return { ...plan, postStartMs: 0, run: completes, logs: [] };
+  if (plan.startError !== undefined)
+    return { ...plan, postStartMs: 0, run: completedRun, logs: [] };
   // Process 1 ignores the signals that it does not handle, and no predictable command handles any.
   const isPredicted = logs !== undefined && container.command !== undefined;
   if (isPredicted && shareProcessNamespace !== true && hostPID !== true)
@@ -207,25 +212,25 @@ function withSpecRules(pod: Pod, base: ContainerPlan, options: PlanOptions): Con
   });
 }
 
-function runOf({ name, delayMs }: Behavior, role: Role, usual: Run): Run {
+function runOf({ name, delayMs }: Behavior, role: Role, defaultRun: Run): Run {
   const afterMs = delayMs ?? 0;
   switch (name) {
     case 'ready':
       // An init container is ready when it has completed.
       return role === 'init'
-        ? { ...completes, exitAfterMs: afterMs }
-        : { ...serves, readyAfterMs: afterMs };
+        ? { ...completedRun, exitAfterMs: afterMs }
+        : { ...serviceRun, readyAfterMs: afterMs };
     case 'never-ready': {
       const message = 'Readiness probe failed: simulated by the behavior never-ready';
       const event = { afterMs, type: 'Warning', reason: 'Unhealthy', message } as const;
-      return { ...serves, readyAfterMs: Infinity, events: [event] };
+      return { ...serviceRun, readyAfterMs: Infinity, events: [event] };
     }
     case 'complete':
-      return { ...completes, exitAfterMs: afterMs };
+      return { ...completedRun, exitAfterMs: afterMs };
     default:
-      if (delayMs === undefined) return usual;
-      return usual.exitAfterMs === Infinity
-        ? { ...usual, readyAfterMs: delayMs }
-        : { ...usual, exitAfterMs: delayMs };
+      if (delayMs === undefined) return defaultRun;
+      return defaultRun.exitAfterMs === Infinity
+        ? { ...defaultRun, readyAfterMs: delayMs }
+        : { ...defaultRun, exitAfterMs: delayMs };
   }
 }

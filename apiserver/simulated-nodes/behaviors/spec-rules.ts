@@ -170,7 +170,7 @@ function checkMounts(pod: Pod, container: Container, cluster?: ClusterView): str
   const podDir = `/var/lib/kubelet/pods/${pod.metadata.uid}`;
   const failure = (source: string, target: string, cause: string): string =>
     `${processFailure}: error during container init: error mounting "${source}" to rootfs at "${target}": ${cause}`;
-  for (const [at, { name, path, isFile, isReadOnly }] of mounts.entries()) {
+  for (const [index, { name, path, isFile, isReadOnly }] of mounts.entries()) {
     if (isReadOnly && path === '/') {
       const rootfs = `/run/containerd/io.containerd.runtime.v2.task/k8s.io/${container.name}/rootfs`;
       return failure(
@@ -183,7 +183,7 @@ function checkMounts(pod: Pod, container: Container, cluster?: ClusterView): str
       .filter((other) => isFile && other.path !== path && path.startsWith(other.path))
       .sort((a, b) => b.path.length - a.path.length);
     if (parent?.isReadOnly !== true) continue;
-    const source = `${podDir}/volume-subpaths/${name}/${container.name}/${at}`;
+    const source = `${podDir}/volume-subpaths/${name}/${container.name}/${index}`;
     const target = path.slice(0, -1);
     const cause = `mount ${source}:${target} (via /proc/self/fd/6), flags: 0x5001: not a directory`;
     return failure(source, target, cause);

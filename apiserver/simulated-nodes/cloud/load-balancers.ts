@@ -8,7 +8,7 @@ import {
 } from '../../controllers/framework/reconcile/reconciler.js';
 import { updateStatus } from '../../controllers/framework/reconcile/writes.js';
 import { formatIpv4 } from '../nodes.js';
-import { grant } from './rbac.js';
+import { buildRoleAndBinding } from './rbac.js';
 
 type Service = Objects['Service'];
 
@@ -56,7 +56,7 @@ export const loadBalancerController = reconcilerFor({
   },
 });
 
-export const ingressSeeds = grant('ingress-controller', [
+export const ingressSeeds = buildRoleAndBinding('ingress-controller', [
   { verbs: ['update'], apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'] },
 ]);
 

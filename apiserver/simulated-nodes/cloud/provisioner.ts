@@ -33,7 +33,7 @@ import {
   fallbackClassAnnotation,
 } from '../../kinds/default-class.js';
 import type { SimulationSettings } from '../settings.js';
-import { grant } from './rbac.js';
+import { buildRoleAndBinding } from './rbac.js';
 
 const identity = 'volume-provisioner';
 const driver = 'simulated.frontdesk.test';
@@ -55,7 +55,7 @@ export const provisionerSeeds: readonly KubeObject[] = [
     allowVolumeExpansion: true,
     volumeBindingMode: 'Immediate',
   },
-  ...grant(identity, [
+  ...buildRoleAndBinding(identity, [
     { verbs: ['create', 'delete', 'update'], apiGroups: [''], resources: ['persistentvolumes'] },
     { verbs: ['update'], apiGroups: [''], resources: ['persistentvolumeclaims/status'] },
   ]),

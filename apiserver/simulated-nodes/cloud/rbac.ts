@@ -5,7 +5,7 @@ const apiGroup = 'rbac.authorization.k8s.io';
 const apiVersion = `${apiGroup}/v1`;
 
 /** Returns a ClusterRole and its binding to a ServiceAccount in kube-system. */
-export function grant(serviceAccount: string, rules: JsonObject[]): KubeObject[] {
+export function buildRoleAndBinding(serviceAccount: string, rules: JsonObject[]): KubeObject[] {
   const name = `frontdesk:${serviceAccount}`;
   const events = { verbs: ['create', 'patch', 'update'], apiGroups: [''], resources: ['events'] };
   return [

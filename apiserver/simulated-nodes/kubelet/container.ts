@@ -16,7 +16,7 @@ import {
 } from './container-status.js';
 import {
   isDue,
-  isNews,
+  rememberIfChanged,
   recallTime,
   recordEvent,
   timeOf,
@@ -84,8 +84,11 @@ function keepRunning(
     return restartNow(sync, plan, status, 'definition changed, will be restarted');
   const run = currentRun(sync, plan, status);
   const startedMs = startedMsOf(sync, status);
-  for (const [at, { afterMs, type, reason, message }] of (run.events ?? []).entries())
-    if (isDue(sync, startedMs + afterMs) && isNews(sync, `${name}/${at}`, containerID + message))
+  for (const [index, { afterMs, type, reason, message }] of (run.events ?? []).entries())
+    if (
+      isDue(sync, startedMs + afterMs) &&
+      rememberIfChanged(sync, `${name}/${index}`, containerID + message)
+    )
       recordEvent(sync, plan, [type, reason], message);
   if (isDue(sync, startedMs + run.exitAfterMs)) {
     sync.memory.set(`${name}/finished`, sync.nowMs);
@@ -111,10 +114,10 @@ export function restartNow(
   sync: SyncContext,
   plan: ContainerPlan,
   status: ContainerStatus,
-  why: string,
+  cause: string,
 ): ContainerStatus {
-  recordEvent(sync, plan, ['Normal', 'Killing'], `Container ${status.name} ${why}`);
-  sync.memory.set(`${status.name}/forgiven`, status.restartCount + 1);
+  recordEvent(sync, plan, ['Normal', 'Killing'], `Container ${status.name} ${cause}`);
+  sync.memory.set(`${status.name}/restartsBeforeBackOff`, status.restartCount + 1);
   const stopped = awaitingRestart(terminated(status, sync.now, { exitCode: 0 }));
   const started = start(sync, plan, stopped);
   return started.state?.running ? keepRunning(sync, plan, started) : started;
@@ -133,8 +136,10 @@ function tryToStart(
   } else if (status.image === plan.container.image) {
     const runMs = timeOf(last.finishedAt) - timeOf(last.startedAt);
     if (runMs >= stableRunMs && last.reason !== 'StartError')
-      sync.memory.set(`${name}/forgiven`, restartCount);
-    const delayMs = backOffMs(restartCount - Number(sync.memory.get(`${name}/forgiven`) ?? 0));
+      sync.memory.set(`${name}/restartsBeforeBackOff`, restartCount);
+    const delayMs = backOffMs(
+      restartCount - Number(sync.memory.get(`${name}/restartsBeforeBackOff`) ?? 0),
+    );
     const finishedMs = recallTime(sync, `${name}/finished`, timeOf(last.finishedAt));
     if (!isDue(sync, finishedMs + delayMs)) return backOff(sync, plan, status, delayMs);
   }
@@ -220,7 +225,7 @@ function start(sync: SyncContext, plan: ContainerPlan, status: ContainerStatus):
     }
     return waiting(status, 'CreateContainerConfigError', configError);
   }
-  if (isNews(sync, `${name}/startedAfter`, status.containerID ?? '')) {
+  if (rememberIfChanged(sync, `${name}/startedAfter`, status.containerID ?? '')) {
     sync.memory.set(`${name}/started`, sync.nowMs);
     recordPull(sync, plan);
     recordEvent(sync, plan, ['Normal', 'Created'], `Created container: ${name}`);

@@ -115,10 +115,10 @@ function onRunEnd(
   onEnd: (run: LoggedRun) => void,
 ): () => void {
   const path = keyOf(pod);
-  let isOver = false;
+  let hasEnded = false;
   const end = (): void => {
-    if (!isOver) onEnd({ ...run, finishedAt: formatMicroTime(clock.now() - 999) });
-    isOver = true;
+    if (!hasEnded) onEnd({ ...run, finishedAt: formatMicroTime(clock.now() - 999) });
+    hasEnded = true;
   };
   const check = (): void => {
     // Safe because the cache holds Pods.
@@ -134,7 +134,7 @@ function onRunEnd(
   });
   following.then(check, end);
   return () => {
-    isOver = true;
+    hasEnded = true;
     following.then(({ stop }) => {
       stop();
     }, end);

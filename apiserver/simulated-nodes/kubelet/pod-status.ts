@@ -85,6 +85,7 @@ export function buildPodStatus(
     const list = withRole(states, ...roles).map(({ status }) => status);
     return list.length === 0 ? undefined : list;
   };
+  // A variable avoids the excess property check: `kubernetes-types` has no observedGeneration.
   const status = {
     ...base,
     observedGeneration,

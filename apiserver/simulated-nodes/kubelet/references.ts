@@ -5,7 +5,7 @@ import { warningEvent } from '../../controllers/framework/reconcile/reconciler.j
 import { getObject } from '../../kinds/validation/field-accessors.js';
 import { containersOf } from '../behaviors/plan.js';
 import { mountedVolumes, mountFailure } from '../behaviors/spec-rules.js';
-import { isNews, type SyncContext } from './sync-context.js';
+import { rememberIfChanged, type SyncContext } from './sync-context.js';
 
 export interface Reference {
   readonly kind: 'ConfigMap' | 'PersistentVolumeClaim' | 'Secret';
@@ -79,7 +79,7 @@ export function checkReferences(
     if (!isStrict) {
       const note = 'The simulated Pod starts anyway; with --simulation-strict it would wait.';
       events.push(warningEvent(pod, 'MissingReference', `${message}. ${note}`));
-    } else if (volume !== undefined && isNews(sync, `/${message}`, 1))
+    } else if (volume !== undefined && rememberIfChanged(sync, `/${message}`, 1))
       events.push(warningEvent(pod, 'FailedMount', message));
   }
   return isStrict ? missing : [];

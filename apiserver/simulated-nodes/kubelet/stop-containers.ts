@@ -2,14 +2,14 @@
 import { stopContainer } from './container-status.js';
 import { currentRun, startedMsOf } from './container.js';
 import { withRole, type ContainerState } from './pod-status.js';
-import { isDue, isNews, recordEvent, type SyncContext } from './sync-context.js';
+import { isDue, rememberIfChanged, recordEvent, type SyncContext } from './sync-context.js';
 
 export const isRunning = ({ status }: ContainerState): boolean =>
   status.state?.running !== undefined;
 
 export function recordKilling(sync: SyncContext, state: ContainerState): void {
   const { plan, status } = state;
-  if (!isRunning(state) || !isNews(sync, `${status.name}/stopping`, 1)) return;
+  if (!isRunning(state) || !rememberIfChanged(sync, `${status.name}/stopping`, 1)) return;
   recordEvent(sync, plan, ['Normal', 'Killing'], `Stopping container ${status.name}`);
   if (plan.failsPreStop === true)
     recordEvent(sync, plan, ['Warning', 'FailedPreStopHook'], 'PreStopHook failed');
@@ -29,9 +29,9 @@ export function stopContainers(
     ...withRole(states, 'init', 'main', 'ephemeral'),
     ...withRole(states, 'sidecar').reverse(),
   ];
-  for (const [at, state] of order.entries()) {
+  for (const [index, state] of order.entries()) {
     recordKilling(sync, state);
-    if (state.plan.role === 'sidecar' && order.slice(0, at).some(isRunning)) continue;
+    if (state.plan.role === 'sidecar' && order.slice(0, index).some(isRunning)) continue;
     const exitCode = isRunning(state) ? awaitExit(sync, state, sinceMs, gracePeriodMs) : 137;
     if (exitCode !== undefined) state.status = stopContainer(state.status, sync.now, exitCode);
   }

@@ -51,7 +51,11 @@ export function recallTime(
 }
 
 /** Remembers the value, and returns true if the key had another one. */
-export function isNews({ memory }: SyncContext, key: string, value: number | string): boolean {
+export function rememberIfChanged(
+  { memory }: SyncContext,
+  key: string,
+  value: number | string,
+): boolean {
   if (memory.get(key) === value) return false;
   memory.set(key, value);
   return true;

@@ -44,7 +44,7 @@ import { resize } from './resize.js';
 import { isRunning, recordKilling, stopContainers } from './stop-containers.js';
 import {
   isDue,
-  isNews,
+  rememberIfChanged,
   recallTime,
   timeOf,
   type PodMemory,
@@ -113,9 +113,16 @@ function reject(sync: SyncContext, { rejection }: PodPlan): PodStatus | undefine
     return { ...pod.status, startTime };
   const { reason, message } = rejection;
   sync.events.push(warningEvent(pod, reason, message));
-  const status = { phase: 'Failed', reason, message: `Pod was rejected: ${message}`, qosClass };
-  const observed = { startTime, observedGeneration: pod.metadata.generation };
-  return { ...status, ...observed };
+  // A variable avoids the excess property check: `kubernetes-types` has no observedGeneration.
+  const status = {
+    phase: 'Failed',
+    reason,
+    message: `Pod was rejected: ${message}`,
+    qosClass,
+    startTime,
+    observedGeneration: pod.metadata.generation,
+  };
+  return status;
 }
 
 function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefined {
@@ -183,7 +190,7 @@ function createSandbox(
   { sandboxError, sandboxAfterMs }: PodPlan,
   missing: readonly MissingReference[],
 ): boolean {
-  if (sandboxError !== undefined && isNews(sync, '/sandboxError', sandboxError.message))
+  if (sandboxError !== undefined && rememberIfChanged(sync, '/sandboxError', sandboxError.message))
     sync.events.push(warningEvent(sync.pod, sandboxError.reason, sandboxError.message));
   const isMounted = missing.every(({ volume }) => volume === undefined);
   return isMounted && sandboxError === undefined && isDue(sync, sync.startMs + sandboxAfterMs);
@@ -209,7 +216,7 @@ function advanceContainers(
     (state) => hasStarted(state) && state.plan.role !== 'ephemeral',
   );
   let isBlocked = !hasSandbox;
-  for (const [at, state] of states.entries()) {
+  for (const [index, state] of states.entries()) {
     const { plan, status } = state;
     if (isBlocked && plan.role !== 'ephemeral' && !hasStarted(state)) {
       if (!hasRun(state)) state.status = waiting(status, creatingReason(sync.pod));
@@ -218,7 +225,7 @@ function advanceContainers(
     const configError =
       missing.find(({ container }) => container === status.name)?.message ?? plan.configError;
     state.status = advanceContainer(sync, { ...plan, configError }, status);
-    isBlocked ||= at < initCount && at >= lastStarted && !isInitialized(state);
+    isBlocked ||= index < initCount && index >= lastStarted && !isInitialized(state);
     isBlocked ||= isInPostStart(sync, status);
   }
 }
@@ -236,7 +243,8 @@ function restartAllIfDue(sync: SyncContext, states: readonly ContainerState[]): 
       ? terminated(status, sync.now, { exitCode: 137, reason: restartAllReason })
       : status;
     // Only the container that exited backs off, which keeps a repeated failure from spinning.
-    if (state !== cause) sync.memory.set(`${status.name}/forgiven`, status.restartCount);
+    if (state !== cause)
+      sync.memory.set(`${status.name}/restartsBeforeBackOff`, status.restartCount);
     const reset = stopped.state?.terminated ? awaitingRestart(stopped) : stopped;
     state.status = waiting(reset, restartAllReason);
   }

@@ -47,7 +47,7 @@ export function createScheduler(): Reconciler {
   const { waitingFor, placements } = scheduler;
   return reconcilerFor({
     kind: 'Pod',
-    identity: () => identity,
+    identity,
     filter: isSchedulable,
     priority: (key, cluster) => cluster.get('Pod', undefined, key)?.spec.priority ?? 0,
     concurrency: 64,

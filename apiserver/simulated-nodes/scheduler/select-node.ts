@@ -140,7 +140,7 @@ const maxCandidates = 100;
 export function selectNode(attempt: Attempt, offset = 0): Node | string {
   const { nodes } = attempt;
   if (nodes.length === 0) return 'no nodes available to schedule pods';
-  const explain = (why: string): string => `0/${nodes.length} nodes are available: ${why}.`;
+  const explain = (summary: string): string => `0/${nodes.length} nodes are available: ${summary}.`;
   const checks: NodeCheck[] = [];
   for (const filter of filters) {
     const check = filter(attempt);
@@ -150,8 +150,8 @@ export function selectNode(attempt: Attempt, offset = 0): Node | string {
   const start = nodes.length > maxCandidates ? (offset * maxCandidates) % nodes.length : 0;
   const candidates: Node[] = [];
   const rejections: Counts = new Map();
-  for (let at = 0; at < nodes.length && candidates.length < maxCandidates; at++) {
-    const node = nodes[(start + at) % nodes.length];
+  for (let index = 0; index < nodes.length && candidates.length < maxCandidates; index++) {
+    const node = nodes[(start + index) % nodes.length];
     if (node === undefined) continue;
     const reasons = checks.reduce<ReturnType<NodeCheck>>(
       (found, check) => found ?? check(node),
@@ -182,7 +182,9 @@ function highestScore(attempt: Attempt, candidates: readonly Node[]): Node | und
     const min = Math.min(...values);
     const range = Math.max(...values) - min;
     if (range > 0)
-      totals = totals.map((total, at) => total + (weight * ((values[at] ?? 0) - min)) / range);
+      totals = totals.map(
+        (total, index) => total + (weight * ((values[index] ?? 0) - min)) / range,
+      );
   }
   return candidates[totals.indexOf(Math.max(...totals))];
 }

@@ -63,7 +63,7 @@ function countByDomain({ pod, cluster, placements }: Attempt, term: Term, terms 
   return counts;
 }
 
-function countAt(counts: Counts, node: Node, term: Term | Constraint): number {
+function countInDomainOf(counts: Counts, node: Node, term: Term | Constraint): number {
   const domain = domainOf(node, term);
   return domain === undefined ? 0 : (counts.get(domain) ?? 0);
 }
@@ -80,7 +80,7 @@ export const podAffinity: Filter = (attempt) => {
   );
   return (node) =>
     counted.every(({ term, counts }) =>
-      isFirst ? domainOf(node, term) !== undefined : countAt(counts, node, term) > 0,
+      isFirst ? domainOf(node, term) !== undefined : countInDomainOf(counts, node, term) > 0,
     )
       ? undefined
       : "node(s) didn't match pod affinity rules";
@@ -91,7 +91,7 @@ export const podAntiAffinity: Filter = (attempt) => {
   if (terms === undefined) return undefined;
   const counted = terms.map((term) => ({ term, counts: countByDomain(attempt, term) }));
   return (node) =>
-    counted.some(({ term, counts }) => countAt(counts, node, term) > 0)
+    counted.some(({ term, counts }) => countInDomainOf(counts, node, term) > 0)
       ? "node(s) didn't match pod anti-affinity rules"
       : undefined;
 };
@@ -129,7 +129,7 @@ export const preferredPodAffinity: Score = (attempt) => {
   if (counted.length === 0) return undefined;
   return (node) =>
     counted.reduce(
-      (sum, { weight, term, counts }) => sum + weight * countAt(counts, node, term),
+      (sum, { weight, term, counts }) => sum + weight * countInDomainOf(counts, node, term),
       0,
     );
 };
@@ -178,7 +178,7 @@ export const topologySpread: Filter = (attempt) => {
   return (node) => {
     for (const { constraint, counts, maxCount } of spreads) {
       if (domainOf(node, constraint) === undefined) return `${reason} (missing required label)`;
-      if (countAt(counts, node, constraint) > maxCount) return reason;
+      if (countInDomainOf(counts, node, constraint) > maxCount) return reason;
     }
     return undefined;
   };
@@ -191,7 +191,8 @@ export const preferredTopologySpread: Score = (attempt) => {
     spreads.reduce((sum, { constraint, counts }) => {
       const hasLabel = domainOf(node, constraint) !== undefined;
       return (
-        sum - (hasLabel ? countAt(counts, node, constraint) : Math.max(0, ...counts.values()) + 1)
+        sum -
+        (hasLabel ? countInDomainOf(counts, node, constraint) : Math.max(0, ...counts.values()) + 1)
       );
     }, 0);
 };

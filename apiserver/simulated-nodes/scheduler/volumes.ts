@@ -63,16 +63,16 @@ const topologyLabels = ['zone', 'region'].flatMap((name) => {
 export const volumeZone: Filter = (attempt) => {
   // kube-scheduler does not apply these labels to the volumes that it chooses itself.
   if (attempt.hasChosenVolumes) return undefined;
-  const demands = volumesOf(attempt).flatMap(({ metadata: { labels = {} } }) =>
+  const requirements = volumesOf(attempt).flatMap(({ metadata: { labels = {} } }) =>
     topologyLabels.flatMap((label) =>
       labels[label.key] ? { ...label, values: labels[label.key]?.split('__') ?? [] } : [],
     ),
   );
-  if (demands.length === 0) return undefined;
+  if (requirements.length === 0) return undefined;
   return ({ metadata: { labels = {} } }) =>
     // A Node without any of these labels is taken to be in a cluster with one zone.
     topologyLabels.every(({ key }) => labels[key] === undefined) ||
-    demands.every(({ key, current, values }) =>
+    requirements.every(({ key, current, values }) =>
       values.includes(labels[key] ?? labels[current] ?? ''),
     )
       ? undefined

@@ -145,7 +145,7 @@ export class ObjectCache {
 }
 
 function move(buckets: Buckets, slot: Slot, from: readonly string[], to: readonly string[]): void {
-  if (from.length === to.length && from.every((key, at) => key === to[at])) return;
+  if (from.length === to.length && from.every((key, position) => key === to[position])) return;
   for (const key of from) {
     const bucket = buckets.get(key);
     if (bucket?.delete(slot) === true && bucket.size === 0) buckets.delete(key);

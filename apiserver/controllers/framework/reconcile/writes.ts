@@ -19,12 +19,14 @@ type DeleteSettings = Pick<DeleteOptions, 'gracePeriodSeconds' | 'propagationPol
 
 interface WriteOptions extends WriteEvents, Pick<ClientOptions, 'preconditions'> {
   readonly subresource?: string;
+  /** Sends only the metadata and the status, which saves copying and decoding the spec. */
+  readonly omitsSpec?: true;
 }
 
 export type Write = WriteOptions &
   (
     | { readonly verb: 'create'; readonly object: KubeObject }
-    | { readonly verb: 'update'; readonly object: Observed; readonly omitsSpec?: true }
+    | { readonly verb: 'update'; readonly object: Observed }
     | { readonly verb: 'patch'; readonly object: Observed; readonly patch: JsonObject }
     | { readonly verb: 'delete'; readonly object: Observed; readonly options: DeleteSettings }
     | { readonly verb: 'scale'; readonly object: Observed; readonly replicas: number }
@@ -66,7 +68,7 @@ export function updateStatus<T extends Observed & { status: JsonObject }>(
   events?: WriteEvents,
 ): Write | undefined {
   if (isSameStatus(getObject(object, 'status') ?? {}, status)) return undefined;
-  // A status update ignores the spec, so leaving it out saves copying and decoding it.
+
   return {
     verb: 'update',
     subresource: 'status',

@@ -31,14 +31,17 @@ export function formatLocalTime(atMs: number, { timeZone }: Schedule): string {
 }
 
 /** Returns how far the search can skip ahead without missing a time, or 0 if this time fires. */
-function minutesToSkip([minutes, hours, days, months, weekdays]: readonly FieldValues[], at: Date) {
-  const dayMatches = [days?.values.has(at.getUTCDate()), weekdays?.values.has(at.getUTCDay())];
+function minutesToSkip(
+  [minutes, hours, days, months, weekdays]: readonly FieldValues[],
+  time: Date,
+) {
+  const dayMatches = [days?.values.has(time.getUTCDate()), weekdays?.values.has(time.getUTCDay())];
   // If both day fields are restricted, either of them may match.
   const isDay =
     days?.isWildcard || weekdays?.isWildcard ? dayMatches.every(Boolean) : dayMatches.some(Boolean);
-  const [hour, minute] = [at.getUTCHours(), at.getUTCMinutes()];
+  const [hour, minute] = [time.getUTCHours(), time.getUTCMinutes()];
   // Stopping at 22:00 leaves a margin for a daylight saving change during the day.
-  if (!isDay || !months?.values.has(at.getUTCMonth() + 1))
+  if (!isDay || !months?.values.has(time.getUTCMonth() + 1))
     return Math.max(22 - hour, 1) * 60 - minute;
   if (!hours?.values.has(hour)) return 60 - minute;
   return Math.min(60, ...[...(minutes?.values ?? [])].filter((each) => each >= minute)) - minute;

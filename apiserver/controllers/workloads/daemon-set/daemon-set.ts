@@ -36,7 +36,7 @@ import { pinToNode, placementOn, targetNodeOf, withDaemonTolerations } from './p
 
 type DaemonSet = Objects['DaemonSet'];
 
-interface Host {
+interface DaemonNode {
   readonly name: string;
   readonly placement: ReturnType<typeof placementOn>;
   /** Oldest first. */
@@ -45,7 +45,7 @@ interface Host {
 
 interface State {
   readonly set: DaemonSet;
-  readonly hosts: readonly Host[];
+  readonly nodes: readonly DaemonNode[];
   readonly isUpdated: (pod: Pod) => boolean;
   readonly isAvailable: (pod: Pod) => boolean;
 }
@@ -86,23 +86,23 @@ function reconcile(set: DaemonSet, { cluster, nowMs }: ReconcileContext): Result
   if ('writes' in history) return history;
   const hash = hashOf(history.latest);
   const spec = withDaemonTolerations(set.spec.template.spec ?? { containers: [] });
-  const hosts = new Map<string | undefined, Host>();
+  const nodes = new Map<string | undefined, DaemonNode>();
   for (const node of cluster.list('Node').sort(byAge)) {
     const { name } = node.metadata;
-    hosts.set(name, { name, placement: placementOn(node, spec), pods: [] });
+    nodes.set(name, { name, placement: placementOn(node, spec), pods: [] });
   }
-  for (const pod of owned.sort(byAge)) hosts.get(targetNodeOf(pod))?.pods.push(pod);
+  for (const pod of owned.sort(byAge)) nodes.get(targetNodeOf(pod))?.pods.push(pod);
   const { isAvailable, nextChangeMs } = availabilityOf(owned, set.spec, nowMs);
   const isUpdated = (pod: Pod): boolean => hashOf(pod) === hash;
-  const state: State = { set, hosts: [...hosts.values()], isUpdated, isAvailable };
+  const state: State = { set, nodes: [...nodes.values()], isUpdated, isAvailable };
 
   const changes = plan(state);
   // The Pod garbage collector removes only the Pods that were bound to a missing Node.
-  const stranded = owned.filter(
+  const withoutNode = owned.filter(
     (pod) =>
-      pod.spec.nodeName === undefined && !hosts.has(targetNodeOf(pod)) && !isTerminating(pod),
+      pod.spec.nodeName === undefined && !nodes.has(targetNodeOf(pod)) && !isTerminating(pod),
   );
-  const removed = [...changes.remove, ...stranded].slice(0, maxPodWritesPerPass);
+  const removed = [...changes.remove, ...withoutNode].slice(0, maxPodWritesPerPass);
   const generation = set.metadata.annotations?.['deprecated.daemonset.template.generation'] ?? '1';
   const labels = { [revisionLabel]: hash, 'pod-template-generation': generation };
   const template = withLabels(set.spec.template, labels);
@@ -133,15 +133,15 @@ function finishedPodEvent(set: DaemonSet, pod: Pod): Event {
 }
 
 function plan(state: State): Changes {
-  const { set, hosts, isUpdated } = state;
+  const { set, nodes, isUpdated } = state;
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
-  const eligible = hosts.filter(({ placement }) => placement === 'run');
+  const eligible = nodes.filter(({ placement }) => placement === 'run');
   const isRolling = type !== 'OnDelete';
   const maxSurge = isRolling
     ? resolveCount(rollingUpdate?.maxSurge, eligible.length, Math.ceil)
     : 0;
   const changes: Changes = { create: [], remove: [] };
-  for (const { name, placement, pods } of hosts) {
+  for (const { name, placement, pods } of nodes) {
     const active = placement === 'remove' ? [] : pods.filter(isPodActive);
     // During a surge, a Node keeps an old Pod and an updated one.
     const kept =
@@ -152,9 +152,9 @@ function plan(state: State): Changes {
     if (placement === 'run' && occupying.length === 0) changes.create.push(name);
   }
   // The update works on the Pods that remain after those deletions.
-  const remaining = eligible.map((host) => ({
-    ...host,
-    pods: host.pods.filter((pod) => !isTerminating(pod) && !changes.remove.includes(pod)),
+  const remaining = eligible.map((node) => ({
+    ...node,
+    pods: node.pods.filter((pod) => !isTerminating(pod) && !changes.remove.includes(pod)),
   }));
   if (!isRolling) return changes;
   const update = maxSurge > 0 ? surge(state, remaining, maxSurge) : replace(state, remaining);
@@ -165,24 +165,28 @@ function plan(state: State): Changes {
 }
 
 /** Deletes old Pods first. One that is unavailable anyway goes without regard to the limit. */
-function replace({ set, isUpdated, isAvailable }: State, hosts: readonly Host[]): Changes {
+function replace({ set, isUpdated, isAvailable }: State, nodes: readonly DaemonNode[]): Changes {
   const { maxUnavailable } = set.spec.updateStrategy?.rollingUpdate ?? {};
-  const limit = Math.max(1, resolveCount(maxUnavailable, hosts.length, Math.ceil));
-  const budget = limit - hosts.filter(({ pods }) => !pods.some(isAvailable)).length;
-  const old = hosts.flatMap(({ pods }) => pods.filter((pod) => !isUpdated(pod)));
-  const broken = old.filter((pod) => !isAvailable(pod));
+  const limit = Math.max(1, resolveCount(maxUnavailable, nodes.length, Math.ceil));
+  const budget = limit - nodes.filter(({ pods }) => !pods.some(isAvailable)).length;
+  const old = nodes.flatMap(({ pods }) => pods.filter((pod) => !isUpdated(pod)));
+  const unavailable = old.filter((pod) => !isAvailable(pod));
   return {
     create: [],
-    remove: [...broken, ...old.filter(isAvailable).slice(0, Math.max(0, budget))],
+    remove: [...unavailable, ...old.filter(isAvailable).slice(0, Math.max(0, budget))],
   };
 }
 
 /** Creates an updated Pod beside the old one, and deletes the old one once it is not needed. */
-function surge({ isUpdated, isAvailable }: State, hosts: readonly Host[], limit: number): Changes {
+function surge(
+  { isUpdated, isAvailable }: State,
+  nodes: readonly DaemonNode[],
+  limit: number,
+): Changes {
   const changes: Changes = { create: [], remove: [] };
   const waiting: string[] = [];
   let budget = limit;
-  for (const { name, pods } of hosts) {
+  for (const { name, pods } of nodes) {
     const old = pods.find((pod) => !isUpdated(pod));
     const updated = pods.find(isUpdated);
     if (old === undefined) continue;
@@ -194,8 +198,8 @@ function surge({ isUpdated, isAvailable }: State, hosts: readonly Host[], limit:
   return changes;
 }
 
-function computeStatus({ set, hosts, isUpdated, isAvailable }: State): DaemonSet['status'] {
-  const eligible = hosts.filter(({ placement }) => placement === 'run');
+function computeStatus({ set, nodes, isUpdated, isAvailable }: State): DaemonSet['status'] {
+  const eligible = nodes.filter(({ placement }) => placement === 'run');
   // During a surge, the old Pod represents its Node.
   const scheduled = eligible.flatMap(
     ({ pods }) => pods.find((pod) => !isUpdated(pod)) ?? pods[0] ?? [],
@@ -206,7 +210,7 @@ function computeStatus({ set, hosts, isUpdated, isAvailable }: State): DaemonSet
     observedGeneration: set.metadata.generation,
     desiredNumberScheduled: eligible.length,
     currentNumberScheduled: scheduled.length,
-    numberMisscheduled: hosts.filter(({ pods }) => pods.length > 0).length - scheduled.length,
+    numberMisscheduled: nodes.filter(({ pods }) => pods.length > 0).length - scheduled.length,
     updatedNumberScheduled: scheduled.filter(isUpdated).length,
     numberReady: scheduled.filter(isPodReady).length,
     numberAvailable,

@@ -30,11 +30,11 @@ export function withDaemonTolerations(spec: PodSpec): PodSpec {
   const forHostNetwork =
     spec.hostNetwork === true ? [toleration('network-unavailable', 'NoSchedule')] : [];
   for (const added of [...daemonTolerations, ...forHostNetwork]) {
-    const at = tolerations.findIndex(
+    const index = tolerations.findIndex(
       ({ key, operator, effect }) =>
         key === added.key && operator === added.operator && effect === added.effect,
     );
-    tolerations[at < 0 ? tolerations.length : at] = added;
+    tolerations[index < 0 ? tolerations.length : index] = added;
   }
   return { ...spec, tolerations };
 }

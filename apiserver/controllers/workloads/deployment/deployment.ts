@@ -72,7 +72,7 @@ function reconcile(deployment: Deployment, context: ReconcileContext): Result {
   return {
     writes: [
       ...rollout.sets.map((set) => updateReplicaSet(rollout, set, step.sizes.get(set))),
-      report(rollout, status, rollout.current !== undefined),
+      writeStatus(rollout, status, rollout.current !== undefined),
       ...(canPrune ? expiredReplicaSets(rollout, step).map((set) => remove(set)) : []),
     ],
     requeueAtMs:
@@ -115,7 +115,7 @@ function createReplicaSet(rollout: Rollout, step: Step, context: ReconcileContex
             ? old
             : progressing('False', failureReason, explain(error), now);
       const status = computeStatus(rollout, step, context, creation);
-      return { writes: [report(rollout, status, error === undefined)] };
+      return { writes: [writeStatus(rollout, status, error === undefined)] };
     },
   };
 }
@@ -137,7 +137,7 @@ const scalingEvent = (deployment: Deployment, name: string, from: number, to: nu
   );
 
 /** The revision is written through the status subresource, which leaves the generation alone. */
-function report(
+function writeStatus(
   { deployment, revision }: Rollout,
   status: Deployment['status'],
   hasReplicaSet: boolean,
@@ -147,7 +147,7 @@ function report(
     return updateStatus(deployment, status);
   const annotations = { ...metadata.annotations, [revisionAnnotation]: String(revision) };
   const revised = { ...deployment, metadata: { ...metadata, annotations }, status };
-  return { ...update(revised), subresource: 'status' };
+  return update(revised, { subresource: 'status', omitsSpec: true });
 }
 
 /** Returns the empty ReplicaSets that exceed `revisionHistoryLimit`. */

@@ -24,7 +24,7 @@ export const hasIndex = (indexes: Indexes, index: number): boolean =>
 export const toIndexes = (indexes: readonly number[]): Indexes =>
   indexes.map((index) => [index, index]);
 
-export function unite(a: Indexes, b: Indexes): Indexes {
+export function unionOf(a: Indexes, b: Indexes): Indexes {
   const united: [number, number][] = [];
   for (const [first, last] of [...a, ...b].sort(([x], [y]) => x - y)) {
     const previous = united.at(-1);

@@ -3,7 +3,7 @@ import { countIndexes } from '../../../kinds/batch/job/indexes.js';
 import { getInt, getObjects, getString } from '../../../kinds/validation/field-accessors.js';
 import { isPodFinished, type Pod } from '../../framework/reconcile/objects.js';
 import { isPodActive } from '../pods.js';
-import { parseIndexes, unite } from './indexes.js';
+import { parseIndexes, unionOf } from './indexes.js';
 import { applyFailurePolicy, containerStatusesOf, findTrueCondition, type Job } from './pods.js';
 import type { Tally } from './tally.js';
 
@@ -68,14 +68,14 @@ function findFailure(
 
 function findSuccess({ spec }: Job, pods: readonly Pod[], tally: Tally): Outcome | undefined {
   const { succeeded, completedIndexes } = tally;
-  const at = getObjects(spec, 'successPolicy', 'rules').findIndex((rule) => {
+  const ruleIndex = getObjects(spec, 'successPolicy', 'rules').findIndex((rule) => {
     const wanted = parseIndexes(getString(rule, 'succeededIndexes'), Infinity);
     const count = getInt(rule, 'succeededCount');
     if (wanted.length === 0) return count > 0 && succeeded >= count;
-    const missing = countIndexes(unite(wanted, completedIndexes)) - succeeded;
+    const missing = countIndexes(unionOf(wanted, completedIndexes)) - succeeded;
     return missing === 0 || (count > 0 && countIndexes(wanted) - missing >= count);
   });
-  if (at >= 0) return success('SuccessPolicy', `Matched rules at index ${at}`);
+  if (ruleIndex >= 0) return success('SuccessPolicy', `Matched rules at index ${ruleIndex}`);
   // Without `completions`, the Pods share a work queue, and one success means that it is empty.
   return succeeded >= (spec.completions ?? 1) && !pods.some(isPodActive)
     ? success('CompletionsReached', 'Reached expected number of succeeded pods')

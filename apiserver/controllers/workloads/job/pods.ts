@@ -58,17 +58,17 @@ export function finishTimeMs(pod: Pod): number {
   return Date.parse(times.sort().at(-1) ?? fallback ?? pod.metadata.creationTimestamp);
 }
 
-export interface Verdict {
+export interface FailurePolicyMatch {
   readonly action: string;
   readonly message: string;
 }
 
 /** Applies the first rule of the Pod failure policy that matches a failed Pod. */
-export function applyFailurePolicy(pod: Pod, { spec }: Job): Verdict {
+export function applyFailurePolicy(pod: Pod, { spec }: Job): FailurePolicyMatch {
   const name = `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`;
-  for (const [at, rule] of (spec.podFailurePolicy?.rules ?? []).entries()) {
+  for (const [ruleIndex, rule] of (spec.podFailurePolicy?.rules ?? []).entries()) {
     const { action, onExitCodes, onPodConditions = [] } = rule;
-    const suffix = `matching ${action} rule at index ${at}`;
+    const suffix = `matching ${action} rule at index ${ruleIndex}`;
     for (const { name: container, state } of onExitCodes ? containerStatusesOf(pod) : []) {
       const code = state?.terminated?.exitCode ?? 0;
       if (code === 0 || (onExitCodes?.containerName ?? container) !== container) continue;

@@ -4,7 +4,7 @@ import type { Pod } from '../../framework/reconcile/objects.js';
 import type { Write } from '../../framework/reconcile/writes.js';
 import { byAge } from '../ownership.js';
 import { createPod, isPodActive, maxPodWritesPerPass } from '../pods.js';
-import { hasIndex, missingIndexes, toIndexes, unite } from './indexes.js';
+import { hasIndex, missingIndexes, toIndexes, unionOf } from './indexes.js';
 import {
   applyFailurePolicy,
   awaitsTermination,
@@ -59,8 +59,8 @@ function findSurplus(job: Job, active: readonly Pod[], wanted: number): Pod[] {
   const kept = new Set<number>();
   return active
     .toSorted((a, b) => progress(b) - progress(a) || byAge(a, b))
-    .filter((pod, at) => {
-      const slot = isIndexed(job) ? indexOf(pod, job) : at;
+    .filter((pod, position) => {
+      const slot = isIndexed(job) ? indexOf(pod, job) : position;
       if (slot < 0 || kept.has(slot) || kept.size >= wanted) return true;
       kept.add(slot);
       return false;
@@ -87,7 +87,7 @@ const attemptOf = (pod: Pod): number => earlierFailures(pod).counted + earlierFa
 export function findUnreplaced(job: Job, pods: readonly Pod[], tally: Tally): Map<number, Pod> {
   const last = new Map<number, Pod>();
   if (job.spec.backoffLimitPerIndex === undefined) return last;
-  const done = unite(tally.completedIndexes, tally.failedIndexes);
+  const done = unionOf(tally.completedIndexes, tally.failedIndexes);
   for (const pod of tally.ended.toSorted((a, b) => attemptOf(a) - attemptOf(b))) {
     const index = indexOf(pod, job);
     if (index >= 0 && !hasIndex(done, index)) last.set(index, pod);
@@ -111,8 +111,10 @@ function createIndexed(
   count: number,
   nowMs: number,
 ): Omit<Scaling, 'surplus'> {
-  const running = toIndexes(occupying.map((pod) => indexOf(pod, job)).filter((at) => at >= 0));
-  const taken = unite(unite(tally.completedIndexes, tally.failedIndexes), running);
+  const running = toIndexes(
+    occupying.map((pod) => indexOf(pod, job)).filter((position) => position >= 0),
+  );
+  const taken = unionOf(unionOf(tally.completedIndexes, tally.failedIndexes), running);
   const unreplaced = findUnreplaced(job, occupying, tally);
   const creations: Write[] = [];
   let retryAtMs = Infinity;

@@ -3,7 +3,7 @@
 import { countIndexes } from '../../../kinds/batch/job/indexes.js';
 import type { Pod } from '../../framework/reconcile/objects.js';
 import { maxPodWritesPerPass } from '../pods.js';
-import { formatIndexes, hasIndex, parseIndexes, toIndexes, unite } from './indexes.js';
+import { formatIndexes, hasIndex, parseIndexes, toIndexes, unionOf } from './indexes.js';
 import type { Indexes } from './indexes.js';
 import {
   applyFailurePolicy,
@@ -38,18 +38,18 @@ export function tallyPods(job: Job, pods: readonly Pod[]): Tally {
   const ended = pods.filter((pod) => isTracked(pod) && (hasSucceeded(pod) || hasFailed(pod, job)));
   // A Pod that was recorded as failed while it terminated can still end with exit code 0.
   const recorded = new Set([...succeeded, ...failed]);
-  const fresh = ended.filter((pod) => !recorded.has(uidOf(pod)));
-  const successes = fresh.filter(hasSucceeded);
-  const failures = fresh.filter((pod) => isCountedFailure(pod, job));
-  const add = (list: string | undefined, more: readonly Pod[], except: Indexes): Indexes => {
+  const unrecorded = ended.filter((pod) => !recorded.has(uidOf(pod)));
+  const successes = unrecorded.filter(hasSucceeded);
+  const failures = unrecorded.filter((pod) => isCountedFailure(pod, job));
+  const addIndexes = (list: string | undefined, more: readonly Pod[], except: Indexes): Indexes => {
     const indexes = more.map((pod) => indexOf(pod, job));
     const added = indexes.filter((index) => index >= 0 && !hasIndex(except, index));
-    return unite(parseIndexes(list, spec.completions ?? 0), toIndexes(added));
+    return unionOf(parseIndexes(list, spec.completions ?? 0), toIndexes(added));
   };
-  const completedIndexes = add(
+  const completedIndexes = addIndexes(
     status.completedIndexes,
     successes,
-    add(status.failedIndexes, [], []),
+    addIndexes(status.failedIndexes, [], []),
   );
   const lastAttempts = failures.filter(
     (pod) =>
@@ -62,7 +62,7 @@ export function tallyPods(job: Job, pods: readonly Pod[]): Tally {
       : (status.succeeded ?? 0) + succeeded.length + successes.length,
     failed: (status.failed ?? 0) + failed.length + failures.length,
     completedIndexes,
-    failedIndexes: add(status.failedIndexes, lastAttempts, completedIndexes),
+    failedIndexes: addIndexes(status.failedIndexes, lastAttempts, completedIndexes),
     ended,
   };
 }
@@ -85,29 +85,29 @@ export function recordPods(
   const tracked = new Set(pods.filter(isTracked).map(uidOf));
   const listed = new Set([...succeeded, ...failed]);
   const recorded = settled.slice(0, maxPodWritesPerPass);
-  const fresh = recorded.filter((pod) => !listed.has(uidOf(pod)));
-  const advance = (counter = 0, uids: readonly string[], added: readonly Pod[]) => {
+  const unrecorded = recorded.filter((pod) => !listed.has(uidOf(pod)));
+  const advanceCounter = (counter = 0, uids: readonly string[], added: readonly Pod[]) => {
     const waiting = uids.filter((uid) => tracked.has(uid));
     const uncounted = [...waiting, ...added.map(uidOf)];
     return { count: counter + uids.length - waiting.length, uncounted };
   };
   // An index can be added to a set twice, so the successes of an Indexed Job need no UIDs.
-  const good = advance(
+  const successCounts = advanceCounter(
     status.succeeded,
     succeeded,
-    isIndexed(job) ? [] : fresh.filter(hasSucceeded),
+    isIndexed(job) ? [] : unrecorded.filter(hasSucceeded),
   );
-  const failures = fresh.filter((pod) => isCountedFailure(pod, job));
-  const bad = advance(status.failed, failed, failures);
+  const failures = unrecorded.filter((pod) => isCountedFailure(pod, job));
+  const failureCounts = advanceCounter(status.failed, failed, failures);
   return {
     recorded,
     status: {
       ...status,
-      succeeded: isIndexed(job) ? tally.succeeded : good.count,
-      failed: bad.count,
+      succeeded: isIndexed(job) ? tally.succeeded : successCounts.count,
+      failed: failureCounts.count,
       uncountedTerminatedPods: {
-        ...(good.uncounted.length > 0 && { succeeded: good.uncounted }),
-        ...(bad.uncounted.length > 0 && { failed: bad.uncounted }),
+        ...(successCounts.uncounted.length > 0 && { succeeded: successCounts.uncounted }),
+        ...(failureCounts.uncounted.length > 0 && { failed: failureCounts.uncounted }),
       },
       completedIndexes: formatIndexes(tally.completedIndexes) || undefined,
       ...(job.spec.backoffLimitPerIndex !== undefined && {

@@ -66,9 +66,9 @@ export function createMember(
   revision: Revision,
 ): Write[] {
   const name = `${set.metadata.name}-${ordinal}`;
-  const isDoomed = (claim: Claim): boolean =>
+  const willBeDeleted = (claim: Claim): boolean =>
     isTerminating(claim) || (claim.metadata.ownerReferences ?? []).some(refersTo('Pod', name));
-  if (findClaims(cluster, set, name).some(isDoomed)) return [];
+  if (findClaims(cluster, set, name).some(willBeDeleted)) return [];
   return [
     ...createClaims(cluster, set, name),
     create(buildMember(set, name, revision), eventsFor(set, 'Create', `Pod ${name}`)),

@@ -128,7 +128,7 @@ function plan(state: State): Write[] {
   return [...repairs, ...writes].slice(0, maxPodWritesPerPass);
 }
 
-const countAt = ({ pods }: State, { metadata }: Revision): number =>
+const countAtRevision = ({ pods }: State, { metadata }: Revision): number =>
   [...pods.values()].filter((pod) => !isTerminating(pod) && revisionOf(pod) === metadata.name)
     .length;
 
@@ -137,11 +137,13 @@ function revisionFor(state: State, ordinal: number): Revision {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
   // Without `rollingUpdate`, the number of Pods that are not yet updated acts as the partition.
   const isImplicit = type === 'RollingUpdate' && rollingUpdate === undefined && current !== latest;
-  return ordinal < (isImplicit ? start + countAt(state, current) : firstUpdated) ? current : latest;
+  return ordinal < (isImplicit ? start + countAtRevision(state, current) : firstUpdated)
+    ? current
+    : latest;
 }
 
 /** Creates the Pod of an ordinal, or deletes a finished one so that it can be created again. */
-function fill(state: State, ordinal: number): Write[] {
+function ensurePod(state: State, ordinal: number): Write[] {
   const { cluster, set, pods } = state;
   const pod = pods.get(ordinal);
   if (pod === undefined) return createMember(cluster, set, ordinal, revisionFor(state, ordinal));
@@ -155,11 +157,12 @@ const surplusPods = (state: State): Pod[] =>
 /** Returns undefined if exactly the wanted Pods exist and all are available. */
 function scaleInOrder(state: State): Write[] | undefined {
   for (let ordinal = state.start; ordinal < state.end; ordinal += 1)
-    if (!isHealthy(state, state.pods.get(ordinal))) return fill(state, ordinal);
-  const [last, ...rest] = surplusPods(state);
+    if (!isHealthy(state, state.pods.get(ordinal))) return ensurePod(state, ordinal);
+  const [last, ...others] = surplusPods(state);
   if (last === undefined) return undefined;
   const mustWait =
-    isTerminating(last) || (!isHealthy(state, last) && rest.some((pod) => !isHealthy(state, pod)));
+    isTerminating(last) ||
+    (!isHealthy(state, last) && others.some((pod) => !isHealthy(state, pod)));
   return mustWait ? [] : [deleteMember(state.set, last)];
 }
 
@@ -168,8 +171,12 @@ function scaleInParallel(state: State): Write[] | undefined {
   const writes = surplusPods(state)
     .filter((pod) => !isTerminating(pod))
     .map((pod) => deleteMember(state.set, pod));
-  for (let at = state.start; at < state.end && writes.length < maxPodWritesPerPass; at += 1)
-    writes.push(...fill(state, at));
+  for (
+    let ordinal = state.start;
+    ordinal < state.end && writes.length < maxPodWritesPerPass;
+    ordinal += 1
+  )
+    writes.push(...ensurePod(state, ordinal));
   return writes.length > 0 ? writes : undefined;
 }
 
@@ -198,7 +205,7 @@ function computeStatus(state: State): StatefulSet['status'] {
   const { set, start, end, latest, isAvailable } = state;
   const pods = [...state.pods.values()];
   const readyReplicas = pods.filter(isPodReady).length;
-  const updatedReplicas = countAt(state, latest);
+  const updatedReplicas = countAtRevision(state, latest);
   const isComplete =
     set.spec.updateStrategy?.type !== 'OnDelete' &&
     [pods.length, readyReplicas, updatedReplicas].every((count) => count === end - start);
@@ -209,7 +216,7 @@ function computeStatus(state: State): StatefulSet['status'] {
     replicas: pods.length,
     readyReplicas,
     availableReplicas: pods.filter(isAvailable).length,
-    currentReplicas: countAt(state, current),
+    currentReplicas: countAtRevision(state, current),
     updatedReplicas,
     currentRevision: current.metadata.name,
     updateRevision: latest.metadata.name,
