@@ -248,8 +248,10 @@ const keyOutputFlag = {
 };
 
 const keyLimitFlag = {
-  ...clientFlags.limit,
-  help: 'Maximum number of keys to print.',
+  value: 'COUNT',
+  default: undefined,
+  help: 'Maximum number of keys to print, 1000 by default. With --history, print only this many of the latest changes. With --watch, exit after this many changes.',
+  parse: clientFlags.limit.parse,
 };
 
 export function flagsForCommand(command: ClientCommand): FlagTable {

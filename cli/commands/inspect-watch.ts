@@ -31,6 +31,7 @@ const maxFields = 8;
 
 export async function watchChanges(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
+  let count = 0;
   for await (const line of client.lines({ path: `${inspectKeysPath}?${query.toString()}` })) {
     // Safe because our own endpoint produces these lines.
     const change = parseTrustedJson(line) as Change | { message: string };
@@ -40,6 +41,7 @@ export async function watchChanges(client: ApiClient, prefix: string, flags: Fla
       const { type, revision } = change;
       process.stdout.write(formatDocument({ type, revision, kv }, flags.output));
     } else process.stdout.write(`${formatChange(change, kv, flags, new Date())}\n`);
+    if (++count === flags.limit) return;
   }
 }
 

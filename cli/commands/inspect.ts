@@ -17,6 +17,8 @@ import { UsageError } from '../../apiserver/flags/config.js';
 
 type Flags = ClientArguments['flags'];
 
+const defaultKeyLimit = 1000;
+
 export async function inspect(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseClientArguments('inspect', argv);
   if (positionals.length > 1) throw new UsageError('inspect takes one prefix');
@@ -44,7 +46,7 @@ async function showSummary(client: ApiClient): Promise<void> {
 }
 
 async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
-  const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? '') });
+  const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? defaultKeyLimit) });
   const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
   const { revision, count, keys } = response as {
@@ -73,9 +75,11 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     compactRevision: number;
     events: readonly { type: string; revision: number; kv?: InspectedKey }[];
   };
-  const entries = events.map(({ kv, ...event }) =>
-    kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
-  );
+  const entries = events
+    .slice(-(flags.limit ?? events.length))
+    .map(({ kv, ...event }) =>
+      kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
+    );
   if (flags.output !== undefined) {
     const document = { key, revision, compactRevision, events: entries };
     process.stdout.write(formatDocument(document, flags.output));
@@ -86,7 +90,11 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     throw new Error(
       `no history for key ${name}; frontdesk inspect --keys-only lists the existing keys`,
     );
-  process.stdout.write(`# ${name} at revision ${revision}; compacted up to ${compactRevision}\n`);
+  const shown =
+    entries.length < events.length ? `; last ${entries.length} of ${events.length} changes` : '';
+  process.stdout.write(
+    `# ${name} at revision ${revision}; compacted up to ${compactRevision}${shown}\n`,
+  );
   if (events.length === 0)
     process.stdout.write(
       `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,

@@ -77,6 +77,27 @@ it('inspect --watch prints the old and new values of changed fields in one line'
   expect(await next()).toContain(`delete  ${key}`);
 });
 
+it('inspect --history prints only the latest changes with --limit', async () => {
+  for (const a of ['1', '2', '3']) await apply('changing', { a });
+  const history = ['inspect', '--history', '/registry/configmaps/default/changing'];
+  const inspect = async (...args) =>
+    (await runCommand([...history, ...args, ...kubeconfig()])).stdout;
+  const { events } = JSON.parse(await inspect('--limit=2', '-o', 'json'));
+  expect(events.map(({ kv }) => kv.value.data.a)).toEqual(['2', '3']);
+  expect(await inspect('--limit=1')).toMatch(
+    /^# .*; last 1 of 3 changes\nput at revision \d+\n.*\n.*\n$/,
+  );
+});
+
+it('inspect --watch exits after --limit changes', async () => {
+  const args = ['inspect', '--watch', '--limit=1', '/registry/configmaps/default/counted'];
+  let result;
+  void runCommand([...args, ...kubeconfig()]).then((finished) => (result = finished));
+  // The command prints nothing when its watch starts, so write until it has exited.
+  for (let count = 0; result === undefined; count++) await apply('counted', { a: `${count}` });
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^.*counted.*\n$/) });
+});
+
 it('inspect omits managedFields by default, and values with --keys-only', async () => {
   await apply('quiet', { a: '1' });
   const inspect = async (...args: string[]): Promise<string> =>
