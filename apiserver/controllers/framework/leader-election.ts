@@ -2,8 +2,14 @@
 // etcd, the holder of a lease does. A partitioned leader may briefly overlap with its successor,
 // which is safe because controller writes are fenced.
 import { setMaxListeners } from 'node:events';
-import { leaderTermKey, StoreError, type MemberApi, type Txn } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import {
+  leaderTermKey,
+  StoreError,
+  type KeyValueStore,
+  type MemberApi,
+  type Txn,
+} from '../../../store/index.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
 import type { Fence } from '../../storage/fence.js';
 
 export interface Leadership {
@@ -27,6 +33,7 @@ export const alwaysLeading: Leadership = {
 /** Ties leadership to the Raft leader, so that the controllers' reads and writes are local. */
 export const raftLeadership = (
   node: Pick<MemberApi, 'isLeader' | 'onLeaderChange' | 'header'>,
+  clock: Clock,
 ): Leadership => ({
   get isLeader() {
     return node.isLeader;
@@ -35,7 +42,7 @@ export const raftLeadership = (
     node.onLeaderChange(() => {
       listener();
     }),
-  fence: () => raftFence(node.header().raftTerm),
+  fence: () => raftFence(node.header().raftTerm, clock),
 });
 
 /** Goes through the log like any write, but changes nothing, because the range is empty. */
@@ -45,22 +52,40 @@ const barrier: Txn = {
   failure: [],
 };
 
+const barrierRetryMs = 50;
+
 /** Terms never decrease along the log, so it is enough that only this term's leader appends. */
 const raftFence =
-  (term: number): Fence =>
+  (term: number, clock: Clock): Fence =>
   async (store, txn) => {
     try {
       return await store.txn({ ...txn, [leaderTermKey]: term });
     } catch (error) {
       // A write that timed out may still be in the log. A retry would not see it, so the failure
       // is reported only after a later entry is applied or the term has ended.
-      for (let last = error; isTimeout(last);)
-        last = await store
-          .txn({ ...barrier, [leaderTermKey]: term })
-          .catch((next: unknown) => next);
+      if (isTimeout(error)) await writeBarrier(store, term, clock);
       throw error;
     }
   };
+
+/** Resolves when a barrier has been applied, the term has ended or the store has stopped. */
+async function writeBarrier(
+  store: Pick<KeyValueStore, 'txn'>,
+  term: number,
+  clock: Clock,
+): Promise<void> {
+  for (;;) {
+    try {
+      await store.txn({ ...barrier, [leaderTermKey]: term });
+      return;
+    } catch (error) {
+      const isOverloaded = error instanceof StoreError && error.code === 'too-many-requests';
+      if (!isOverloaded && !isTimeout(error)) return;
+      // An overloaded store rejects a write at once, so an immediate retry would block the loop.
+      if (isOverloaded) await sleep(clock, barrierRetryMs);
+    }
+  }
+}
 
 export const isTimeout = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'timeout';

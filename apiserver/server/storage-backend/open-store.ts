@@ -45,7 +45,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
       : member.store,
     node: member,
     inMemory: config.inMemory ? member : undefined,
-    leadership: raftLeadership(member),
+    leadership: raftLeadership(member, clock),
     failed,
     removed: member.removed,
   };

@@ -4,6 +4,7 @@ import {
   runWhileLeader,
   type Leadership,
 } from '../../../../apiserver/controllers/framework/leader-election.js';
+import { systemClock } from '../../../../runtime/clock.js';
 import { StoreError } from '../../../../store/index.js';
 import { putOp, txnOf } from '../../../contracts/operations.js';
 import { TestNodes, valueOf } from '../../../store/member/test-nodes.js';
@@ -95,7 +96,7 @@ describe('the fence of a Raft leader', () => {
     onTestFinished(() => nodes.close());
     await nodes.bootstrap(...names);
     const leader = await nodes.leader();
-    return { nodes, leader, fence: raftLeadership(leader).fence() };
+    return { nodes, leader, fence: raftLeadership(leader, systemClock).fence() };
   }
 
   it('rejects writes after the term, even if the same member leads again', async () => {
@@ -123,5 +124,23 @@ describe('the fence of a Raft leader', () => {
     const writing = fence(timingOutTwice, txnOf([putOp('slow')]));
     await expect(writing).rejects.toMatchObject({ code: 'timeout' });
     expect(leader.header().revision).toBe(revision + 1);
+  });
+
+  it('keeps waiting after a timeout while the store is too busy to accept a write', async () => {
+    const { leader, fence } = await startMembers('a');
+    const failures = ['timeout', 'too-many-requests', 'too-many-requests'];
+    let slowWrite;
+    const overloaded = {
+      txn: async (txn) => {
+        slowWrite ??= txn;
+        if (failures.length > 0) throw new StoreError(failures.shift());
+        // The write that timed out is still ahead of this one in the log.
+        await leader.store.txn(slowWrite);
+        return leader.store.txn(txn);
+      },
+    };
+    const writing = fence(overloaded, txnOf([putOp('slow', 'applied')]));
+    await expect(writing).rejects.toMatchObject({ code: 'timeout' });
+    expect(await valueOf(leader, 'slow')).toBe('applied');
   });
 });
