@@ -1,5 +1,8 @@
-// Hardens Node.js's HTTP/1 server against pipelined requests and very small writes. The problems
-// were observed on Node.js 20 to 26. Every HTTP/1 server in frontdesk uses this module.
+// Limits HTTP/1 pipelining, and corrects how Node.js 20 to 26 handle pipelined requests. Every HTTP/1
+// server in frontdesk uses this module.
+//
+// Node.js parses every request that it reads, at 15 µs and 5 KB each, and queues their responses
+// without a limit. A connection that pipelines too deeply is therefore closed.
 import {
   createServer,
   type Server as HttpServer,
@@ -9,28 +12,17 @@ import {
 } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
-import {
-  sharedBufferBudget,
-  PipeliningBuffer,
-  type BufferBudget,
-  type QueuedResponses,
-} from './pipelining-buffer.js';
+import type { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers';
 import { coalesceChunks } from './coalesce-chunks.js';
 import { limitKeyUpdates } from './tls-key-update-limit.js';
-import { RequestGate } from '../scheduler/request-gate.js';
-import type { Duplex } from 'node:stream';
 
-/**
- * Limits queued responses on a plaintext connection, where Node.js keeps reading without bound
- * while none is written. TLS connections are limited by their PipeliningBuffer.
- */
-const maxQueuedResponses = 1_000;
+/** The number of requests that may wait behind the active one, on a TLS and on a plain port. */
+export const maxPipelinedRequests = { tls: 32, plain: 1_000 } as const;
 
-interface Connection extends QueuedResponses {
-  backlog?: PipeliningBuffer;
-  /** The last request asked for a protocol upgrade and is being parsed again as a plain request. */
-  isReparsed?: boolean;
-}
+/** Node.js parses all of a chunk even if the socket is destroyed, so it gets small ones. */
+const sliceBytes = 1024;
+const headerTerminator = '\r\n\r\n';
 
 /** Returns the response that is in progress on the socket, even if its request is still queued. */
 export const activeResponse = (socket: Duplex): ServerResponse | undefined =>
@@ -51,28 +43,15 @@ export function createUnboundHttpServer(listener: RequestListener, headersMs = 1
   return server;
 }
 
-/** Adds the protections to `server`, which must have no connections yet, and returns it. */
-export function withPipelining<Server extends HttpServer | HttpsServer>(
-  server: Server,
-  budget = sharedBufferBudget,
-): Server {
+/** Adds the limits to `server`, which must have no connections yet, and returns it. */
+export function withPipelining<Server extends HttpServer | HttpsServer>(server: Server): Server {
   // Safe because both server classes emit these events. Only their overloads differ.
   const events = server as HttpServer;
-  const gate = new RequestGate();
-  const connections = new WeakMap<Socket, Connection>();
-  const connectionFor = (socket: Socket): Connection => {
-    let state = connections.get(socket);
-    if (state === undefined) {
-      state = { responses: new Set(), bodyBytesLeft: 0 };
-      connections.set(socket, state);
-      closeWithConnection(state.responses, socket);
-    }
-    return state;
-  };
-  events.on('setSecureContext' in server ? 'secureConnection' : 'connection', (socket: Socket) => {
-    if ('encrypted' in socket) bufferTlsRecords(socket, connectionFor(socket), gate, budget);
+  const isTls = 'setSecureContext' in server;
+  if (isTls) limitKeyUpdates(server);
+  events.on(isTls ? 'secureConnection' : 'connection', (socket: Socket) => {
+    if ('encrypted' in socket) readThroughStream(socket);
   });
-  if ('setSecureContext' in server) limitKeyUpdates(server);
   /** A request that waits for "100 Continue" is emitted twice. */
   const seen = new WeakSet<IncomingMessage>();
   const trackRequest = (request: IncomingMessage, response: ServerResponse): void => {
@@ -82,11 +61,7 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
     }
     if (request.headers['transfer-encoding'] !== undefined) coalesceRequestBody(request, response);
     // The active response owns the socket, and Node.js notifies it. Only queued ones need tracking.
-    if (response.socket === null) {
-      const connection = connectionFor(request.socket);
-      queue(response, connection, request.socket);
-      if (connection.isReparsed === true) assignSocketWhenFree(response, request.socket);
-    }
+    if (response.socket === null) trackQueuedResponse(response, request.socket);
   };
   events.on('request', trackRequest);
   events.on('checkContinue', (request, response) => {
@@ -103,26 +78,57 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
   return server;
 }
 
+const patchedSockets = new WeakSet<Socket>();
+
 /**
  * Routes TLS records through the socket's stream instead of directly to the HTTP parser, by adding
- * a 'data' listener. This fixes two problems. One-byte records can be coalesced, where a dozen
- * clients could otherwise block the event loop for seconds. Also, under backpressure Node.js pauses
- * the parser but still feeds it decrypted data ("Parse Error: Paused"), which closed the
- * connection. The socket now buffers that data.
+ * a 'data' listener. They can then be merged and sliced. The stream also buffers them while the
+ * parser is paused, where Node.js would close the connection with "Parse Error: Paused".
  */
-function bufferTlsRecords(
-  socket: Socket,
-  connection: Connection,
-  gate: RequestGate,
-  budget: BufferBudget,
-): void {
+function readThroughStream(socket: Socket): void {
   socket.on('data', () => undefined);
   // Earlier bytes bypassed the stream, so its pending read would never finish. An empty push ends
   // it.
   socket.push('');
-  if (connection.backlog !== undefined) connection.isReparsed = true;
-  connection.backlog ??= new PipeliningBuffer(socket, connection, gate, budget);
+  if (patchedSockets.has(socket)) {
+    // The server has declined an upgrade and parses the request again. The new parser does not know
+    // about earlier responses, so it could never send its own after them.
+    if (activeResponse(socket) !== undefined) closeUnparsed(socket);
+    return;
+  }
+  patchedSockets.add(socket);
+  slicePipelinedRequests(socket);
   coalesceChunks(socket);
+}
+
+/** Replaces `socket.push`, because no public API acts before the parser. */
+function slicePipelinedRequests(socket: Socket): void {
+  const push = socket.push.bind(socket);
+  socket.push = (chunk: Buffer | '' | null) => {
+    if (chunk === null) {
+      // Node.js closes the connection at EOF. A client that half-closes after its request gets a
+      // response only if the RequestGate has started the request by then.
+      setImmediate(push, null);
+      return false;
+    }
+    if (chunk === '' || !mayHoldSeveralRequests(chunk)) return push(chunk);
+    let wantsMore = true;
+    for (let start = 0; start < chunk.length; start += sliceBytes)
+      wantsMore = push(chunk.subarray(start, start + sliceBytes));
+    return wantsMore;
+  };
+}
+
+function mayHoldSeveralRequests(chunk: Buffer): boolean {
+  if (chunk.length <= sliceBytes) return false;
+  const first = chunk.indexOf(headerTerminator);
+  return first >= 0 && chunk.includes(headerTerminator, first + headerTerminator.length);
+}
+
+/** Closes the connection, and keeps the data that it has buffered from reaching the parser. */
+function closeUnparsed(socket: Socket): void {
+  socket.removeAllListeners('data');
+  socket.destroy();
 }
 
 /**
@@ -135,55 +141,26 @@ function coalesceRequestBody(request: IncomingMessage, response: ServerResponse)
   response.once('finish', () => request.resume());
 }
 
-/** Emits 'close' on queued responses when the connection closes, which Node.js does not do. */
-function closeWithConnection(answers: ReadonlySet<ServerResponse>, socket: Socket): void {
+/** The responses of each connection that are queued behind the active one. */
+const queuedResponses = new WeakMap<Socket, Set<ServerResponse>>();
+
+function trackQueuedResponse(response: ServerResponse, socket: Socket): void {
+  const queue = queuedResponses.get(socket) ?? createQueue(socket);
+  queue.add(response);
+  response.once('socket', () => queue.delete(response));
+  if (queue.size > maxPipelinedRequests['encrypted' in socket ? 'tls' : 'plain'])
+    closeUnparsed(socket);
+}
+
+function createQueue(socket: Socket): Set<ServerResponse> {
+  const queue = new Set<ServerResponse>();
+  queuedResponses.set(socket, queue);
+  // Node.js does not tell queued responses that their connection has closed.
   socket.once('close', () => {
-    for (const response of answers) {
-      if (response.socket !== null) continue;
+    for (const response of queue) {
       response.destroy();
       response.emit('close');
     }
   });
-}
-
-function queue(response: ServerResponse, connection: Connection, socket: Socket): void {
-  const { responses, backlog } = connection;
-  responses.add(response);
-  connection.last = response;
-  trackBodyBytes(response, connection);
-  if (responses.size > maxQueuedResponses) socket.destroy();
-  response.once('close', () => {
-    responses.delete(response);
-    if (connection.last === response) delete connection.last;
-    backlog?.scheduleFlush();
-  });
-}
-
-/**
- * Assigns the socket once earlier responses finish. After the connection is parsed again, Node.js
- * no longer knows that this response is queued behind them.
- */
-function assignSocketWhenFree(response: ServerResponse, socket: Socket): void {
-  if (socket.destroyed) return;
-  const before = activeResponse(socket);
-  if (before !== undefined) {
-    before.once('close', () => {
-      assignSocketWhenFree(response, socket);
-    });
-    return;
-  }
-  // Clear the keep-alive timeout that was set while the socket was briefly idle.
-  socket.setTimeout(0);
-  response.assignSocket(socket);
-}
-
-function trackBodyBytes(response: ServerResponse, connection: Connection): void {
-  const { req } = response;
-  connection.bodyBytesLeft = Number(req.headers['content-length'] ?? Infinity);
-  if (connection.bodyBytesLeft === Infinity) return;
-  const push = req.push.bind(req);
-  req.push = (chunk: Buffer | null) => {
-    if (chunk !== null && connection.last === response) connection.bodyBytesLeft -= chunk.length;
-    return push(chunk);
-  };
+  return queue;
 }

@@ -1,6 +1,6 @@
 // Tests the pipelining and buffering limits that are added to Node's HTTP/1 server.
 import { once } from 'node:events';
-import { createServer, type RequestListener, type ServerOptions } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import { connect, createServer as createListener, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -8,8 +8,11 @@ import { setImmediate } from 'node:timers';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
-import { BufferBudget } from '../../../runtime/net/pipelining-buffer.js';
-import { createUnboundHttpServer, withPipelining } from '../../../runtime/net/http1-pipelining.js';
+import {
+  createUnboundHttpServer,
+  maxPipelinedRequests,
+  withPipelining,
+} from '../../../runtime/net/http1-pipelining.js';
 
 let server = withPipelining(createServer());
 beforeEach(async () => {
@@ -54,11 +57,7 @@ it('discards an unread body and keeps the connection usable', async () => {
   expect(await send(100_000)).toMatch(/\/first[^]*\/second/);
 });
 
-async function overTls(
-  listener: RequestListener,
-  options: ServerOptions = {},
-  kept?: BufferBudget,
-): Promise<[TlsServer, TLSSocket]> {
+async function overTls(listener: RequestListener): Promise<[TlsServer, TLSSocket]> {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const authority = createCa('test', valid);
   const { certificate: cert, key } = createServerCertificate(
@@ -68,7 +67,7 @@ async function overTls(
     ['127.0.0.1'],
     valid,
   );
-  const encrypted = withPipelining(createTlsServer({ ...options, cert, key }, listener), kept);
+  const encrypted = withPipelining(createTlsServer({ cert, key }, listener));
   encrypted.listen(0, '127.0.0.1');
   await once(encrypted, 'listening');
   const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
@@ -93,61 +92,45 @@ it('coalesces small TLS records that arrive together', async () => {
   encrypted.close();
 });
 
-it.each([
-  ['HTTP/1.1', 'HTTP/'],
-  // Node's parser accepts this as a request too.
-  ['RTSP/1.1', '\r\n\r\n'],
-])('starts only a few of 1,000 pipelined TLS requests at a time (%s)', async (version, inBody) => {
-  let pending = 0;
-  let maxPending = 0;
+it('serves as many pipelined TLS requests as the limit allows, repeatedly', async () => {
   const [encrypted, socket] = await overTls((request, response) => {
-    maxPending = Math.max(maxPending, ++pending);
-    const body = text(request);
-    setImmediate(() => {
-      pending--;
-      void body.then(({ length }) => response.end(`${request.url}:${length},`));
-    });
+    void text(request).then(({ length }) => response.end(`${request.url}:${length},`));
   });
-  const body = inBody.repeat(20_000);
-  const urls = Array.from({ length: 1_000 }, (_, at) => `/${at}`);
-  const heads = urls.map((url) => `GET ${url} ${version}\r\nHost: a\r\n`);
-  socket.write(`POST /first HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
-  socket.write(`${heads.join('\r\n')}Connection: close\r\n\r\n`);
-  const responses = (await text(socket)).match(/\/\w+:\d+(?=,)/g);
-  expect(responses).toEqual([`/first:${body.length}`, ...urls.map((url) => `${url}:0`)]);
-  expect(maxPending).toBeLessThan(20);
+  const body = '\r\n\r\n'.repeat(1_000);
+  const urls = Array.from({ length: 1 + maxPipelinedRequests.tls }, (_, at) => `/${at}`);
+  const requests = urls.map(
+    (url) => `POST ${url} HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+  );
+  for (let round = 0; round < 2; round++) {
+    socket.write(requests.join(''));
+    let output = '';
+    for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+      output += String(chunk);
+      if (output.includes(`${urls.at(-1)}:`)) break;
+    }
+    expect(output.match(/\/\d+:\d+(?=,)/g)).toEqual(urls.map((url) => `${url}:${body.length}`));
+  }
+  socket.destroy();
   encrypted.close();
 });
 
-it.each([
-  [1_000, 1],
-  [40, 30_000],
-])('does not time out %d requests that are pipelined behind a slow one', async (length, size) => {
-  const urls = Array.from({ length }, (_, at) => `/${at}`);
-  const body = 'x'.repeat(size);
-  let begun = 0;
-  let respondToFirst = (): void => undefined;
-  const [encrypted, socket] = await overTls(
-    (request, response) => {
-      begun++;
-      if (request.url === '/0') respondToFirst = () => response.end('/0,');
-      else request.resume().once('end', () => response.end(`${request.url},`));
-    },
-    { headersTimeout: 500, requestTimeout: 500, connectionsCheckingInterval: 50 },
-  );
-  const responses = text(socket);
-  const heads = urls.map((url) => `POST ${url} HTTP/1.1\r\nHost: a\r\nContent-Length: ${size}\r\n`);
-  socket.write(`${heads.join(`\r\n${body}`)}Connection: close\r\n\r\n${body}`);
-  while (begun < 9) await new Promise(setImmediate);
-  // A slow client that connected later has timed out by now.
-  const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
-  const slow = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
-  slow.write('GET / HTTP/1.1\r\n');
-  expect(await text(slow)).toContain('408');
-  respondToFirst();
-  expect((await responses).match(/\/\d+(?=,)/g)).toEqual(urls);
-  encrypted.close();
-});
+// Node's parser accepts RTSP requests too.
+it.each(['HTTP/1.1', 'RTSP/1.1'])(
+  'closes a TLS connection that pipelines more, without parsing the rest (%s)',
+  async (version) => {
+    const closed: Promise<unknown>[] = [];
+    const [encrypted, socket] = await overTls((_, response) => {
+      closed.push(once(response, 'close'));
+    });
+    socket.on('error', () => undefined).resume();
+    socket.write(`GET / ${version}\r\nHost: a\r\n\r\n`.repeat(5_000));
+    await new Promise((resolve) => socket.once('close', resolve));
+    await Promise.all(closed);
+    expect(closed.length).toBeGreaterThan(maxPipelinedRequests.tls);
+    expect(closed.length).toBeLessThan(3 * maxPipelinedRequests.tls);
+    encrypted.close();
+  },
+);
 
 it('preserves body order when a connection is handed back to the server', async () => {
   const [encrypted, socket] = await overTls((request, response) => {
@@ -162,6 +145,15 @@ it('preserves body order when a connection is handed back to the server', async 
   const body = Array.from({ length: 5_000 }, (_, at) => `${at}\r\n\r\nHTTP/1.1`).join('');
   socket.write('POST / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: other\r\n\r\n');
   expect(await text(socket)).toContain(body);
+  encrypted.close();
+});
+
+it('closes a connection that is handed back while an earlier response is pending', async () => {
+  const [encrypted, socket] = await overTls(() => undefined);
+  encrypted.on('upgrade', (_request, connection) => encrypted.emit('secureConnection', connection));
+  const head = 'GET / HTTP/1.1\r\nHost: a\r\n';
+  socket.write(`${head}\r\n${head}Connection: Upgrade\r\nUpgrade: other\r\n\r\n`);
+  expect(await text(socket)).toBe('');
   encrypted.close();
 });
 
@@ -194,31 +186,4 @@ it('sends "100 Continue" only after the earlier responses', async () => {
   const responses = await text(socket);
   expect(responses).toMatch(/200 OK[^]*first.*100 Continue\r\n\r\n.*200 OK[^]*second/);
   expect(responses.match(/second/g)).toHaveLength(1);
-});
-
-it('closes the longest-buffering connection when the shared buffer limit is exceeded', async () => {
-  const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
-  const responses: (() => void)[] = [];
-  let onRequest = (): void => undefined;
-  const hold: RequestListener = (_, response) => {
-    responses.push(() => response.end());
-    onRequest();
-  };
-  const [encrypted, first] = await overTls(hold, {}, new BufferBudget(150 * request.length));
-  const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
-  const requested = new Promise<void>((resolve) => (onRequest = resolve));
-  first.write(request.repeat(100));
-  await requested;
-  const second = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
-  const firstIsGone = once(first.resume(), 'close');
-  second.write(request.repeat(100));
-  await firstIsGone;
-  onRequest = () => responses.at(-1)?.();
-  for (const respond of responses) respond();
-  let seen = '';
-  for await (const chunk of second) {
-    seen += String(chunk);
-    if (seen.split('200 OK').length > 100) break;
-  }
-  encrypted.close();
 });

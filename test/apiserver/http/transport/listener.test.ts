@@ -8,7 +8,6 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { configMap } from '../../../support/objects.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
-import { itSlow } from '../../../support/slow.js';
 import { hasTcpKeepAlive } from '../../../support/system-connections.js';
 
 // Tests persistent HTTP/1.1 connections and streamed responses.
@@ -199,16 +198,13 @@ describe('pipelining', () => {
   });
 
   it.each(['websocket', 'SPDY/3.1'])(
-    'a pipelined %s upgrade request is served in order without upgrading',
+    'a pipelined %s upgrade request closes the connection',
     async (protocol) => {
       const socket = await connectAsAdmin();
       const headers = `Host: a\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\nSec-WebSocket-Key: a\r\n\r\n`;
       const watch = `GET ${configmaps}?watch=1&timeoutSeconds=1 HTTP/1.1\r\n${headers}`;
       socket.write(`${request(`GET ${configmaps}/big`)}${request('GET /livez')}${watch}`);
-      const responses = await text(socket);
-      expect(responses).toMatch(
-        /^HTTP.* 200 [^]*x{9}"[^]*HTTP.* 200 [^]*ok[^]*HTTP.* 200 [^]*"ADDED"/,
-      );
+      expect(await text(socket)).toBe('');
     },
   );
 
@@ -230,17 +226,11 @@ describe('pipelining', () => {
     return Number(/^apiserver_watch_events_total.*"ConfigMap".* (\d+)$/m.exec(text)?.[1] ?? 0);
   }
 
-  itSlow('a client that pipelines thousands of requests gets all responses', async () => {
+  it('a client that pipelines thousands of requests is disconnected', async () => {
     const socket = await connectAsAdmin();
-    const sent = 20_000;
-    let responses = 0;
-    socket.on('data', (chunk: Buffer) => {
-      responses += chunk.toString('latin1').split('HTTP/1.1 200').length - 1;
-      if (responses >= sent) socket.destroy();
-    });
-    socket.write('GET /livez HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(sent));
-    await once(socket, 'close');
-    expect(responses).toBe(sent);
+    socket.on('error', () => undefined).resume();
+    socket.write('GET /livez HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(20_000));
+    await new Promise((resolve) => socket.once('close', resolve));
     expect((await server.request('/livez')).code).toBe(200);
   });
 
