@@ -136,7 +136,6 @@ export const mayImport = {
     'apiserver/schema',
     'apiserver/patch',
     'apiserver/storage/index',
-    'apiserver/storage/serialization-cache',
     'apiserver/kinds',
     'apiserver/crd',
     'apiserver/auth',

@@ -46,7 +46,7 @@ export async function convertForAdmission(
   }
   if (from.isCustom === true) return { ...cloneJson(object), apiVersion };
   const stored = from.storage.conversion?.toStored(object) ?? cloneJson(object);
-  const converted = to.storage.conversion?.fromStored(stored) ?? stored;
+  const converted = to.storage.conversion?.fromStored(stored, Infinity) ?? stored;
   converted.apiVersion = apiVersion;
   return converted;
 }

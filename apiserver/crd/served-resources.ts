@@ -1,13 +1,11 @@
 // Builds the resource descriptors and schemas for the versions of a CRD. All versions share one
 // storage path and are written in the storage version. On read, each version prunes and defaults by
 // its own schema.
-import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import { coerceStored } from '../schema/structural/coerce-stored.js';
-import { addedBytesOf } from '../schema/defaults.js';
 import { typeOf } from '../schema/compile-type.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import { prune } from '../schema/prune.js';
@@ -215,22 +213,24 @@ function buildStorage(
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
   const keepsVersion = definition.conversion !== undefined;
-  const repair = (object: KubeObject, sharing?: DefaultsSharing): boolean => {
+  const repair = (object: KubeObject, storedBytes: number): boolean => {
     // The writer may have omitted apiVersion.
     const { version: storedVersion } = parseApiVersion(getString(object, 'apiVersion'));
     const storedSchema = customSchemaName(group, storedVersion, typeKind);
     const isOtherKnownVersion = storedSchema !== schema && types.has(storedSchema);
-    // Defaults must be real copies if the object is then pruned to another version.
-    const isRepaired = isOtherKnownVersion
-      ? coerceStored(object, storedSchema, types)
-      : coerceStored(object, schema, types, sharing);
+    const isRepaired = coerceStored(
+      object,
+      isOtherKnownVersion ? storedSchema : schema,
+      types,
+      storedBytes,
+    );
     if (isOtherKnownVersion && keepsVersion) return isRepaired;
     if (isOtherKnownVersion) prune(object, typeOf(schema, types));
     object.apiVersion = apiVersionOf(group, version.name);
     return isRepaired || storedSchema !== schema;
   };
-  const fromStored = (object: KubeObject, sharing?: DefaultsSharing): KubeObject => {
-    repair(object, sharing);
+  const fromStored = (object: KubeObject, storedBytes: number): KubeObject => {
+    repair(object, storedBytes);
     return object;
   };
   const toStored = (object: KubeObject): KubeObject => {
@@ -246,7 +246,6 @@ function buildStorage(
     kubernetesPath: kubernetesPath(path),
     apiVersion: apiVersionOf(group, storage.name),
     kind: acceptedNames.kind,
-    addedBytes: () => addedBytesOf(typeOf(schema, types)),
     completesNew:
       version.hasStatus && version.schema?.properties?.['status']?.default !== undefined,
     ...(definition.versions.length > 1 && { trim }),

@@ -2,7 +2,6 @@
 // version and resource. CRDs produce the same descriptors at run time. Kind-specific behavior lives
 // in its `Strategy`.
 import type { FieldError } from '../apimachinery/validation/field-error.js';
-import type { DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import type {
   GroupVersionKind,
   Json,
@@ -67,7 +66,7 @@ export interface StorageDescriptor {
   readonly kind: string;
   /** Set only if the served version differs from the storage version. */
   readonly conversion?: {
-    readonly fromStored: (object: KubeObject, instead?: DefaultsSharing) => KubeObject;
+    readonly fromStored: (object: KubeObject, storedBytes: number) => KubeObject;
     readonly toStored: (object: KubeObject) => KubeObject;
   };
   /** Converts an object that kube-apiserver stored in a version other than `apiVersion`. */
@@ -76,7 +75,7 @@ export interface StorageDescriptor {
    * Normalizes an object in place when it is read in the storage version. Returns true if it
    * changed.
    */
-  readonly repair?: (object: KubeObject, instead?: DefaultsSharing) => boolean;
+  readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
   /**
@@ -93,8 +92,6 @@ export interface StorageDescriptor {
    * If true, a newly created object gains defaults when it is read: those of its unwritten status.
    */
   readonly completesNew?: boolean;
-  /** Estimates how many bytes defaulting adds to an object. */
-  readonly addedBytes?: () => number;
 }
 
 /** The field paths of the scale subresource, each with a leading dot (`.spec.replicas`). */

@@ -8,7 +8,7 @@ import {
 } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { dryRunErrors, readBoolean, readInteger } from './query-options.js';
-import { decodeCall } from './read-body.js';
+import { decodeRequest } from './read-body.js';
 import type { RestRequest } from './rest-request.js';
 
 export type Propagation = 'Foreground' | 'Background' | 'Orphan';
@@ -101,7 +101,7 @@ function fromQuery(query: URLSearchParams): RawOptions {
 }
 
 async function fromBody(request: RestRequest): Promise<RawOptions> {
-  const { value } = await decodeCall(request, 'DeleteOptions');
+  const { value } = await decodeRequest(request, 'DeleteOptions');
   const { kind } = value;
   if (typeof kind === 'string' && kind !== '' && kind !== 'DeleteOptions') {
     throw badRequest(

@@ -18,7 +18,7 @@ import type { RestDeps } from './rest-deps.js';
 import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
 import { WriteYielder } from './write-yielder.js';
-import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../runtime/maybe-promise.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {
@@ -33,44 +33,35 @@ export const ownKind = ({ group, version, kind, schema }: Resource): BodyKind =>
   schemaName: schema,
 });
 
-export function readBody(
+/** A caller with further stages passes its `yielder`, which learns here if defaults are large. */
+export async function readBody(
   deps: RestDeps,
   request: RestRequest,
   kind: BodyKind,
   fieldValidation: FieldValidation,
-): MaybePromise<KubeObject> {
-  const yielder = new WriteYielder(sizeOf(request), request);
-  const decoded = andThen(yielder.next(), () => {
-    rejectOversizedBody(request.body, request.contentType);
-    return decodeCall(request, kind.gvk.kind);
-  });
-  return andThen(decoded, (body) =>
-    yielder.run(convertBody(deps, request, kind, body, fieldValidation)),
-  );
-}
+  yielder = new WriteYielder(sizeOf(request), request),
+): Promise<KubeObject> {
+  if (yielder.isLarge) await yielder.next();
+  rejectOversizedBody(request.body, request.contentType);
+  const decoded = decodeRequest(request, kind.gvk.kind);
+  const { value, duplicates, wholeFloats } = decoded instanceof Promise ? await decoded : decoded;
 
-function* convertBody(
-  deps: RestDeps,
-  request: RestRequest,
-  kind: BodyKind,
-  { value, duplicates, wholeFloats }: Decoded<JsonObject>,
-  fieldValidation: FieldValidation,
-): Incremental<KubeObject> {
-  yield;
+  if (yielder.isLarge) await yielder.next();
   rejectOversizedObject(value, request.body.length);
-  const object = yield* toTypedObject(deps, request, kind, {
-    value,
-    duplicates,
-    wholeFloats,
-    fieldValidation,
-  });
-  yield;
+  const untyped = { value, duplicates, wholeFloats, fieldValidation, yielder };
+  const typed = yielder.run(toTypedObject(deps, request, kind, untyped));
+  const object = typed instanceof Promise ? await typed : typed;
+
+  if (yielder.isLarge) await yielder.next();
   request.auditRequestObject?.(object);
   return object;
 }
 
 /** Decodes the body into an object that the caller may mutate. */
-export function decodeCall(request: RestRequest, kind: string): MaybePromise<Decoded<JsonObject>> {
+export function decodeRequest(
+  request: RestRequest,
+  kind: string,
+): MaybePromise<Decoded<JsonObject>> {
   const { value, body, contentType } = request;
   if (isJsonObject(value)) return { value: cloneJson(value), duplicates: [] };
   const large = contentType === 'application/yaml' ? parseLargeYaml(request, kind) : undefined;
@@ -85,6 +76,7 @@ export interface Untyped {
   readonly duplicates: readonly string[];
   readonly wholeFloats?: readonly WholeFloat[] | undefined;
   readonly fieldValidation: FieldValidation;
+  readonly yielder?: WriteYielder;
   /** See `ReadOptions.keepsNulls`. */
   readonly keepsNulls?: boolean;
   /** Replaces the spec after decoding and before defaulting, because status defaults may read it. */
@@ -96,7 +88,7 @@ export function* toTypedObject(
   { types, validator }: RestDeps,
   { warn, resource }: RestRequest,
   { gvk, schemaName, olderVersion }: BodyKind,
-  { value, duplicates, fieldValidation, keepsNulls, wholeFloats, storedSpec }: Untyped,
+  { value, duplicates, fieldValidation, keepsNulls, wholeFloats, storedSpec, yielder }: Untyped,
 ): Incremental<KubeObject> {
   const object = yield* readObjectInSteps(value, duplicates, {
     gvk,
@@ -105,6 +97,7 @@ export function* toTypedObject(
     fieldValidation,
     keepsNulls,
     wholeFloats,
+    yielder,
     warn,
     types,
     validator,

@@ -84,9 +84,8 @@ export const withRequestChanges = (
   ...changes,
 });
 
-/** Estimates the object's size in bytes: the body plus defaults. */
-export const sizeOf = ({ body, valueBytes, resource }: RestRequest): number =>
-  (valueBytes ?? body.length) + (resource.storage.addedBytes?.() ?? 0);
+/** The size of the request's object in bytes. */
+export const sizeOf = ({ body, valueBytes }: RestRequest): number => valueBytes ?? body.length;
 
 export function throwIfAborted(request: RestRequest): void {
   if (request.isAborted !== false) request.signal.throwIfAborted();

@@ -13,7 +13,7 @@ import {
 import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { typeOf } from './compile-type.js';
-import { maxDefaultBytes, fillDefaults } from './defaults.js';
+import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from './defaults.js';
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 import { prune } from './prune.js';
 import type { Validator } from './validator.js';
@@ -29,6 +29,8 @@ export interface ReadOptions {
   /** Preserves a custom resource's non-nullable nulls, so that validation rejects them. */
   readonly keepsNulls?: boolean | undefined;
   readonly wholeFloats?: readonly WholeFloat[] | undefined;
+  /** Is told when defaults make a small body large. */
+  readonly yielder?: { expect(bytes: number): void } | undefined;
   /** Becomes a Warning header. */
   readonly warn: (text: string) => void;
   readonly types: TypeRegistry;
@@ -47,7 +49,7 @@ export function readObject(
 ): KubeObject {
   if (!isOfKind(value, options)) return withMetadata(value);
   pruneAndReport(value, duplicates, options);
-  return withDefaults(value, options);
+  return withDefaults(value, options, maxDefaultBytes);
 }
 
 /** The incremental form of `readObject`, which yields between passes. */
@@ -60,7 +62,13 @@ export function* readObjectInSteps(
   yield;
   pruneAndReport(value, duplicates, options);
   yield;
-  return withDefaults(value, options);
+  const { schemaName, types, yielder } = options;
+  if (types.isBuiltIn(schemaName)) return asObject(value, options);
+  const small = fillDefaults(value, typeOf(schemaName, types), smallDefaultBytes);
+  if (small.isComplete) return asObject(value, options);
+  yielder?.expect(maxDefaultBytes);
+  yield;
+  return withDefaults(value, options, maxDefaultBytes - small.addedBytes);
 }
 
 /** Returns false for a custom resource of another kind, which validation rejects later. */
@@ -104,14 +112,21 @@ function pruneAndReport(
   reportProblems(problems, isTyped ? [] : duplicates, options);
 }
 
-function withDefaults(value: JsonObject, { schemaName, types }: ReadOptions): KubeObject {
-  const type = typeOf(schemaName, types);
+function withDefaults(value: JsonObject, options: ReadOptions, maxBytes: number): KubeObject {
+  const { schemaName, types } = options;
   // Built-in kinds have their defaults in kinds/.
-  if (!types.isBuiltIn(schemaName) && !fillDefaults(value, type).isComplete)
+  if (
+    !types.isBuiltIn(schemaName) &&
+    !fillDefaults(value, typeOf(schemaName, types), maxBytes).isComplete
+  )
     throw entityTooLarge(
       `Request entity too large: defaults of more than ${maxDefaultBytes} bytes`,
     );
-  const hasMetadata = type.map?.fields.has('metadata') === true;
+  return asObject(value, options);
+}
+
+function asObject(value: JsonObject, { schemaName, types }: ReadOptions): KubeObject {
+  const hasMetadata = typeOf(schemaName, types).map?.fields.has('metadata') === true;
   // Safe because types without metadata are only used as untyped JSON.
   return hasMetadata ? withMetadata(value) : (value as KubeObject);
 }

@@ -1,84 +1,91 @@
-// Converts between objects, stored bytes and served bytes. Stored bytes are compact JSON with a
-// fixed prefix (`{"kind":..,"apiVersion":..,"metadata":{`) and no resourceVersion. Served bytes
-// insert the resourceVersion after that prefix, so a typical read neither parses nor serializes.
+// Converts between objects, stored bytes and served bytes. For a ConfigMap at revision 7:
+//
+//   stored  {"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a"},"data":{}}
+//   served  {"kind":"ConfigMap","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"},"data":{}}
+//
+// Both begin with the same head, up to `"metadata":{`. A typical read therefore only splices the
+// resourceVersion in, and neither parses nor serializes. A value is parsed only if it needs one of
+// the conversions in ObjectForm, or if another server wrote it.
+//
+//   encode          object       -> stored bytes    when a write commits
+//   toServedBytes   stored bytes -> served bytes    for a read or a watch event
+//   decode          stored bytes -> object          before an update
+//   print           object       -> served bytes    for a response that was never stored
 import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
-import { SplicedDefaults, type DefaultsSharing } from '../apimachinery/json/spliced-defaults.js';
 import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { retryDecryption, unreadable } from './decryption-state.js';
 
-/** Describes a kind's stored and served representations. */
+/** Describes a kind's stored and served representations. StorageDescriptor supplies the options. */
 export interface ObjectForm {
   readonly apiVersion: string;
   readonly kind: string;
   readonly storedApiVersion: string;
   readonly storedKind: string;
+  /** Set if the served version differs from the storage version, as for autoscaling/v1. */
+  readonly fromStored?: (object: KubeObject, storedBytes: number) => KubeObject;
+  readonly toStored?: (object: KubeObject) => KubeObject;
+
+  // Built-in kinds:
   /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
   readonly upgrade?: (object: KubeObject) => KubeObject;
-  /** Set only if the storage version differs from the served version. */
-  readonly fromStored?: (object: KubeObject, sharing?: DefaultsSharing) => KubeObject;
-  /**
-   * Prunes and defaults a stored object in place. Returns false if its bytes can be served as is.
-   */
-  readonly repair?: (object: KubeObject, sharing?: DefaultsSharing) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
-  readonly toStored?: (object: KubeObject) => KubeObject;
+
+  // Custom resources:
+  /** Prunes and defaults a stored object in place. Returns whether it changed the object. */
+  readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
   /** Removes, in place, the fields that only other versions have. */
   readonly trim?: (object: KubeObject) => void;
-  /** Serves objects in the version they were stored in, for the caller to convert. */
+  /** Serves objects in the version they were stored in, for the caller to convert by webhook. */
   readonly keepsVersion?: boolean;
   /** Whether reading a new object adds fields, such as the default of an unset status. */
   readonly completesNew?: boolean;
-  /** Estimates the bytes that defaults add to an object. */
-  readonly addedBytes?: () => number;
 }
 
 export class Codec {
   readonly form: ObjectForm;
-  private readonly storedHead: Buffer;
-  private readonly servedHead: Buffer;
-  private readonly isSameForm: boolean;
+  readonly #storedHead: Buffer;
+  readonly #servedHead: Buffer;
+  readonly #isSameForm: boolean;
   /**
-   * The objects that are being committed, by their stored bytes. The embedded store passes the same
-   * bytes to the watch cache, which then does not have to parse them.
+   * The objects whose transactions are in flight, by the identity of their stored bytes. ObjectWrite
+   * adds and removes them, and WatchCache.apply looks them up so that it need not parse the event.
+   * The lookup misses, and the cache parses, if a layer between the two copies the bytes, as an
+   * external etcd and encryption do.
    */
   readonly committing = new Map<Uint8Array, KubeObject>();
 
   constructor(form: ObjectForm) {
     this.form = form;
-    this.storedHead = Buffer.from(headOf(form.storedKind, form.storedApiVersion));
-    this.servedHead = Buffer.from(headOf(form.kind, form.apiVersion));
-    this.isSameForm = form.fromStored === undefined && this.storedHead.equals(this.servedHead);
+    this.#storedHead = Buffer.from(headOf(form.storedKind, form.storedApiVersion));
+    this.#servedHead = Buffer.from(headOf(form.kind, form.apiVersion));
+    this.#isSameForm = form.fromStored === undefined && this.#storedHead.equals(this.#servedHead);
   }
 
   /** Returns the offset of the first metadata field in served bytes. */
   metadataStart(bytes: Uint8Array): number {
-    return this.isServedForm(bytes) ? this.servedHead.length : metadataSpans(bytes).metadata[0] + 1;
+    return this.isServedForm(bytes)
+      ? this.#servedHead.length
+      : metadataSpans(bytes).metadata[0] + 1;
   }
 
   /** Only where `keepsVersion` is set may served bytes be of another version. */
   isServedForm(bytes: Uint8Array): boolean {
-    return this.form.keepsVersion !== true || startsWith(bytes, this.servedHead);
+    return this.form.keepsVersion !== true || startsWith(bytes, this.#servedHead);
   }
 
   /**
    * Returns false if the value is not in the storage version, so that a no-op update rewrites it.
    */
   isStoredForm(value: Uint8Array): boolean {
-    if (startsWith(value, this.storedHead)) return true;
+    if (startsWith(value, this.#storedHead)) return true;
     return isProtobuf(value) && parseStored(value).apiVersion === this.form.storedApiVersion;
   }
 
-  /** Estimates the size of the served bytes, which determines the cost of processing the object. */
-  servedBytes(value: Uint8Array): number {
-    return value.length + (this.form.addedBytes?.() ?? 0);
-  }
-
-  /** Served object -> stored bytes. */
   encode(object: KubeObject): Uint8Array {
     const { toStored, trim, storedKind, storedApiVersion } = this.form;
     if (toStored === undefined) trim?.(object);
@@ -86,19 +93,18 @@ export class Codec {
     return Buffer.from(serialize(stored));
   }
 
-  /** Converts stored bytes to a served object. `sharing` avoids copying large defaults. */
-  decode(value: Uint8Array, revision: number, sharing?: DefaultsSharing): KubeObject {
-    const stored = this.upgraded(parseStored(value));
-    const object = this.isSameForm ? stored : this.fromStored(stored, sharing);
-    this.form.repair?.(object, sharing);
+  decode(value: Uint8Array, revision: number): KubeObject {
+    const stored = this.#upgraded(parseStored(value));
+    const object = this.#isSameForm ? stored : this.#fromStored(stored, value.length);
+    this.form.repair?.(object, value.length);
     this.form.fillZeros?.(object);
     object.metadata.resourceVersion = String(revision);
     return object;
   }
 
-  /** Round-trips an object through the storage version, which may lack some of its fields. */
-  readBack(object: KubeObject): KubeObject {
-    if (this.isSameForm) return object;
+  /** Encodes and decodes an object, because the storage version may lack some of its fields. */
+  roundTrip(object: KubeObject): KubeObject {
+    if (this.#isSameForm) return object;
     const read = this.decode(this.encode(object), 0);
     delete read.metadata.resourceVersion;
     return read;
@@ -108,45 +114,42 @@ export class Codec {
    * Returns what the served bytes of a written object would parse to, or undefined if a read
    * changes the object. The result shares its values with `object` and must not be mutated.
    */
-  asServed(object: KubeObject, revision: number): KubeObject | undefined {
+  toServedObject(object: KubeObject, revision: number): KubeObject | undefined {
     const { kind, apiVersion, repair, toStored } = this.form;
-    const isVerbatim = this.isSameForm && repair === undefined && toStored === undefined;
+    const isVerbatim = this.#isSameForm && repair === undefined && toStored === undefined;
     return isVerbatim ? ordered(object, kind, apiVersion, revision) : undefined;
   }
 
   /** Adds read-time defaults to a new object in place. Returns whether it changed the object. */
-  completeNew(object: KubeObject): boolean {
-    return this.form.completesNew === true && this.form.repair?.(object) === true;
+  completeNew(object: KubeObject, storedBytes: number): boolean {
+    return this.form.completesNew === true && this.form.repair?.(object, storedBytes) === true;
   }
 
   /**
-   * Converts stored bytes to served bytes. `isRecent` says that the value was written while this
-   * server was watching. Such a value has its zero values, which saves parsing it.
+   * `isRecent` says that the value was written while this server was watching. Such a value has its
+   * zero values, which saves parsing it.
    */
-  finish(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
+  toServedBytes(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
     const { repair } = this.form;
-    // A value in any other form is decoded by finishWritten, which adds the zero values too.
-    const mayLackZeros = !isRecent && this.isSameForm && startsWith(value, this.servedHead);
+    // A value in any other form is decoded by spliceResourceVersion, which adds the zero values too.
+    const mayLackZeros = !isRecent && this.#isSameForm && startsWith(value, this.#servedHead);
     const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
-    if (repair === undefined && fillZeros === undefined) return this.finishWritten(value, revision);
-    const stored = parseStored(value);
-    const spliced = new SplicedDefaults();
-    const isRepaired = repair?.(stored, spliced) === true;
-    return fillZeros?.(stored) === true || isRepaired
-      ? this.print(stored, revision, spliced)
-      : this.finishWritten(value, revision);
+    if (repair !== undefined || fillZeros !== undefined) {
+      const stored = parseStored(value);
+      const isRepaired = repair?.(stored, value.length) === true;
+      if (fillZeros?.(stored) === true || isRepaired) return this.print(stored, revision);
+    }
+    return this.spliceResourceVersion(value, revision);
   }
 
-  /** Like `finish`, for a value that this server has just written and that needs no repair. */
-  finishWritten(value: Uint8Array, revision: number): Uint8Array {
-    const head = this.servedHead;
+  /** Like `toServedBytes`, for a value that needs no repair, such as one that was just encoded. */
+  spliceResourceVersion(value: Uint8Array, revision: number): Uint8Array {
+    const head = this.#servedHead;
     // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
     const isCompact =
       value[head.length] !== closingBrace && value[value.length - 1] === closingBrace;
-    if (!this.isSameForm || !isCompact || !startsWith(value, head)) {
-      const spliced = new SplicedDefaults();
-      return this.print(this.decode(value, revision, spliced), revision, spliced);
-    }
+    if (!this.#isSameForm || !isCompact || !startsWith(value, head))
+      return this.print(this.decode(value, revision), revision);
     const version = `"resourceVersion":"${revision}",`;
     // Avoid Node's buffer pool, because these long-lived bytes would retain a whole slab.
     const length = value.length + version.length;
@@ -159,22 +162,19 @@ export class Codec {
     return bytes.subarray(0, length);
   }
 
-  /** Served object -> served bytes, without passing through the store (dry run, nothing written). */
-  print(object: KubeObject, revision: number | undefined, spliced?: SplicedDefaults): Uint8Array {
+  print(object: KubeObject, revision: number | undefined): Uint8Array {
     const { kind, apiVersion, keepsVersion = false } = this.form;
     const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
     // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
-    return spliced === undefined || spliced.count === 0
-      ? encodeUtf8(serialize(shaped))
-      : spliced.print(shaped, object);
+    return encodeUtf8(serialize(shaped));
   }
 
-  /** Served bytes with another resourceVersion: the last state of a deleted object, at the deletion's revision. */
-  restamp(bytes: Uint8Array, revision: number): Uint8Array {
+  /** Replaces the resourceVersion of served bytes. A DELETED event has the deletion's revision. */
+  withResourceVersion(bytes: Uint8Array, revision: number): Uint8Array {
     const at = this.metadataStart(bytes);
     const label = '"resourceVersion":"';
     const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const end = view.indexOf(0x22, at + label.length);
+    const end = view.indexOf(quote, at + label.length);
     return Buffer.concat([
       view.subarray(0, at),
       Buffer.from(label + String(revision)),
@@ -182,14 +182,14 @@ export class Codec {
     ]);
   }
 
-  private upgraded(stored: KubeObject): KubeObject {
+  #upgraded(stored: KubeObject): KubeObject {
     const { upgrade, storedApiVersion: apiVersion } = this.form;
     if (upgrade === undefined || stored.apiVersion === apiVersion) return stored;
     return { ...upgrade(stored), apiVersion };
   }
 
-  private fromStored(stored: KubeObject, sharing?: DefaultsSharing): KubeObject {
-    const object = this.form.fromStored?.(stored, sharing) ?? stored;
+  #fromStored(stored: KubeObject, storedBytes: number): KubeObject {
+    const object = this.form.fromStored?.(stored, storedBytes) ?? stored;
     object.kind = this.form.kind;
     if (this.form.keepsVersion !== true) object.apiVersion = this.form.apiVersion;
     return object;
@@ -230,6 +230,7 @@ function serialize(object: KubeObject): string {
 }
 
 const closingBrace = 0x7d;
+const quote = 0x22;
 const newline = 0x0a;
 
 const headOf = (kind: string, apiVersion: string): string =>

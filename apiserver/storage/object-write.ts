@@ -269,7 +269,7 @@ export class ObjectWrite {
     if (value === undefined) return new CommittedResult(cache, 'deleted', object, revision);
     const type = this.#current === undefined ? 'created' : 'updated';
     if (storageVersion.usesWebhook) return this.#convertBack(type, value, revision);
-    const hasNewDefaults = type === 'created' && cache.kind.codec.completeNew(object);
+    const hasNewDefaults = type === 'created' && cache.kind.codec.completeNew(object, value.length);
     const stored = hasNewDefaults ? undefined : { key, value };
     return new CommittedResult(cache, type, object, revision, stored);
   }

@@ -57,7 +57,7 @@ export class StorageVersion {
     } catch (error) {
       throw withStorageKey(error, key);
     }
-    const sizeBytes = this.#codec.servedBytes(value);
+    const sizeBytes = value.length;
     if (!this.usesWebhook) return { object, revision, value, sizeBytes };
     return this.#convert(object, this.#resource, user).then((converted) => ({
       object: converted,
@@ -77,7 +77,7 @@ export class StorageVersion {
       throw toApiError(error);
     }
     const kv = result.kvs[0];
-    const sizeBytes = kv === undefined ? 0 : this.#codec.servedBytes(kv.value);
+    const sizeBytes = kv?.value.length ?? 0;
     const isLarge = sizeBytes > largeObjectBytes;
     const yielded = yieldIfOverBudget(sizeBytes);
     if (yielded !== undefined) await yielded;

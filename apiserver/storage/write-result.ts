@@ -45,7 +45,7 @@ export class CommittedResult implements WriteResult {
 
   /** The object that `bytes` encodes, if it is available without parsing. */
   get decoded(): KubeObject | undefined {
-    return this.#stored && this.#cache.kind.codec.asServed(this.object, this.revision);
+    return this.#stored && this.#cache.kind.codec.toServedObject(this.object, this.revision);
   }
 
   #serialize(): Uint8Array {
@@ -54,7 +54,7 @@ export class CommittedResult implements WriteResult {
     // If the object has watchers, the cache has already computed the same bytes.
     const entry = this.#cache.at(this.#stored.key.slice(prefix.length));
     const cached = entry?.revision === this.revision ? entry.computedBytes : undefined;
-    return cached ?? codec.finishWritten(this.#stored.value, this.revision);
+    return cached ?? codec.spliceResourceVersion(this.#stored.value, this.revision);
   }
 }
 
@@ -67,7 +67,7 @@ export function unchangedResult(
   const { object, revision, value } = current;
   const bytes = storageVersion.usesWebhook
     ? codec.print(object, revision)
-    : codec.finish(value, revision);
+    : codec.toServedBytes(value, revision);
   return { type: 'unchanged', bytes, object, revision };
 }
 
@@ -78,9 +78,9 @@ export function dryRunResult(
   mutation: Mutation,
 ): WriteResult {
   const { codec } = cache.kind;
-  const object = storageVersion.usesWebhook ? mutation.object : codec.readBack(mutation.object);
+  const object = storageVersion.usesWebhook ? mutation.object : codec.roundTrip(mutation.object);
   codec.form.trim?.(object);
-  if (current === undefined) codec.completeNew(object);
+  if (current === undefined) codec.completeNew(object, 0);
   const revision = current?.revision;
   const bytes = codec.print(object, revision);
   if (mutation.type === 'delete') return { type: 'deleted', bytes, object, revision };

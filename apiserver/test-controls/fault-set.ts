@@ -4,7 +4,7 @@ import { systemClock } from '../../runtime/clock.js';
 import { ApiError, conflict, notFound, staleObject, timeout } from '../apimachinery/api-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { readBoolean } from '../rest/query-options.js';
-import { decodeCall } from '../rest/read-body.js';
+import { decodeRequest } from '../rest/read-body.js';
 import { withRequestChanges, type RestReply, type RestRequest } from '../rest/rest-request.js';
 import { patchType, readPatch } from '../rest/verbs/patch-body.js';
 import { Fault, type Release } from './fault.js';
@@ -169,7 +169,7 @@ async function readBodyEarly({ request, record }: LoggedRequest): Promise<void> 
   try {
     const { value }: { value: Json } = await (request.verb === 'patch'
       ? readPatch(silent, patchType(request, request.resource.isCustom !== true))
-      : decodeCall(silent, request.resource.kind));
+      : decodeRequest(silent, request.resource.kind));
     recordBody(record, value);
   } catch (error) {
     // The handler reports an invalid body.

@@ -14,7 +14,7 @@ export function internJson(value: JsonObject): void {
 /**
  * Deep-freezes a value, so that mutating it throws instead of affecting every object sharing it.
  */
-export function freezeJson(value: JsonObject | Json[]): void {
+function freezeJson(value: JsonObject | Json[]): void {
   Object.freeze(value);
   for (const member of Object.values<Json | undefined>(value))
     if (typeof member === 'object' && member !== null && !Object.isFrozen(member))

@@ -67,38 +67,19 @@ export function* transformedListChunks(
   layout: ListTypeMeta,
   page: ListPage,
   write: (builder: ChunkBuilder, bytes: Uint8Array) => void,
-  reuseBuffer = false,
 ): Generator<Uint8Array> {
-  const builder = new ChunkBuilder(reuseBuffer);
+  const builder = new ChunkBuilder();
   builder.text(listPrefix(layout, page));
   let isFirst = true;
   for (const entry of page.entries) {
     if (!isFirst) builder.text(',');
     isFirst = false;
     write(builder, entry.bytes);
-    if (builder.isFull || entry.isGrown === true) yield builder.take();
+    if (builder.isFull) yield builder.take();
   }
   builder.bytes(suffix);
   yield builder.take();
 }
-
-/**
- * Like `listBody`, but serializes each entry only after the client has read the previous ones, and
- * does not retain the bytes.
- */
-export const lazyListBody = (
-  layout: ListLayout,
-  page: ListPage,
-): Pick<ListBody, 'chunks' | 'reusedChunks'> => {
-  const write = (builder: ChunkBuilder, bytes: Uint8Array): void => {
-    builder.text('{');
-    builder.bytes(bytes.subarray(layout.itemStart + 1));
-  };
-  return {
-    chunks: transformedListChunks(layout, page, write),
-    reusedChunks: transformedListChunks(layout, page, write, true),
-  };
-};
 
 const listPrefix = ({ kind, apiVersion }: ListTypeMeta, page: ListPage): string =>
   `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},` +
@@ -106,31 +87,25 @@ const listPrefix = ({ kind, apiVersion }: ListTypeMeta, page: ListPage): string 
 
 /**
  * Serializes the entries of a page, yielding every few milliseconds. Entries are serialized on
- * first use, so the first list after many writes would otherwise block the event loop. Stops and
- * returns false at the first entry whose bytes are not cached.
+ * first use, so the first list after many writes would otherwise block the event loop.
  */
-export function serializeEntries({ entries }: ListPage, clock: Clock): boolean | Promise<boolean> {
+export function serializeEntries({ entries }: ListPage, clock: Clock): Promise<void> | undefined {
   const steps = serializeSteps(entries, clock);
-  const { done, value } = steps.next();
-  return done === true ? value : continueSerializing(steps);
+  return steps.next().done === true ? undefined : continueSerializing(steps);
 }
 
-async function continueSerializing(steps: Incremental<boolean>): Promise<boolean> {
-  for (;;) {
-    await nextTurn();
-    const { done, value } = steps.next();
-    if (done === true) return value;
-  }
+async function continueSerializing(steps: Incremental<void>): Promise<void> {
+  do await nextTurn();
+  while (steps.next().done !== true);
 }
 
-function* serializeSteps(entries: ListPage['entries'], clock: Clock): Incremental<boolean> {
+function* serializeSteps(entries: ListPage['entries'], clock: Clock): Incremental<void> {
   let sinceMs = clock.monotonic();
   let [count, size] = [0, 0];
   for (const entry of entries) {
     // Reading `bytes` triggers the serialization. The result is never empty.
     const { length } = entry.bytes;
     assert(length !== 0);
-    if (entry.isGrown === true) return false;
     count += 1;
     size += length;
     if (count < entriesPerClockCheck && size < bytesPerClockCheck) continue;
@@ -139,7 +114,6 @@ function* serializeSteps(entries: ListPage['entries'], clock: Clock): Incrementa
     yield;
     sinceMs = clock.monotonic();
   }
-  return true;
 }
 
 export function listMetadata(page: ListPage): Record<string, string | number> {

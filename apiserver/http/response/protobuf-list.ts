@@ -69,7 +69,7 @@ function* encodeChunks(
   builder.field(fields.metadata, metadata);
   for (const entry of page.entries) {
     builder.field(fields.items, entries.get(entry.bytes).message);
-    if (builder.isFull || entry.isGrown === true) yield builder.take();
+    if (builder.isFull) yield builder.take();
   }
   builder.bytes(envelope.tail);
   yield builder.take();

@@ -1,6 +1,7 @@
 // Renders a REST result in the negotiated representation (object, PartialObjectMetadata or Table)
 // and format (JSON, indented JSON or YAML). Serialized JSON is passed through unparsed where
 // possible. Protobuf is delegated to ProtobufRenderer.
+import { andThen } from '../../../runtime/maybe-promise.js';
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -22,13 +23,7 @@ import {
   prefersPretty,
   withNewline,
 } from './json-body.js';
-import {
-  serializeEntries,
-  listBody,
-  getListLayout,
-  lazyListBody,
-  transformedListChunks,
-} from './list-body.js';
+import { serializeEntries, listBody, getListLayout, transformedListChunks } from './list-body.js';
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
 import type { ProtobufRenderer } from './protobuf-response.js';
@@ -102,10 +97,9 @@ export function render(
     case 'object':
       return scheduleObjectReply(context, reply.code, reply.entry.bytes, target);
     case 'list': {
-      const areCached = serializeEntries(reply.page, context.clock);
-      return typeof areCached === 'boolean'
-        ? scheduleListReply(context, reply.page, target, areCached)
-        : areCached.then((areCached) => scheduleListReply(context, reply.page, target, areCached));
+      const { page } = reply;
+      const serializing = serializeEntries(page, context.clock);
+      return andThen(serializing, () => scheduleListReply(context, page, target));
     }
     case 'status':
       return formatReply(context, reply.code, encodeJsonBody(reply.status), target.media);
@@ -156,30 +150,21 @@ function scheduleListReply(
   context: RequestContext,
   page: ListPage,
   target: RenderTarget,
-  areCached: boolean,
 ): Reply | Promise<Reply> {
-  const build = (): Reply => listReply(context, page, target, areCached);
+  const build = (): Reply => listReply(context, page, target);
   if (target.media.as === undefined && isCompactJson(context, target.media)) return build();
-  // Measuring uncached entries would serialize all of them at once.
-  const bytes = areCached ? sizeOf(page) : Infinity;
+  const bytes = sizeOf(page);
   const yielded = bytes > largeObjectBytes ? yieldToEventLoop() : yieldIfOverBudget(bytes);
   return yielded?.then(build) ?? build();
 }
 
-/** If `areCached` is false, the entries must not all be serialized at the same time. */
-function listReply(
-  context: RequestContext,
-  page: ListPage,
-  target: RenderTarget,
-  areCached: boolean,
-): Reply {
+function listReply(context: RequestContext, page: ListPage, target: RenderTarget): Reply {
   const { media, resource } = target;
   const { version } = media;
-  const isLong =
-    !areCached || page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
+  const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
   if (media.as === undefined) {
     const layout = getListLayout(resource);
-    const body = areCached ? listBody(layout, page) : lazyListBody(layout, page);
+    const body = listBody(layout, page);
     if (isCompactJson(context, media)) {
       return { type: 'chunks', code: 200, contentType: 'application/json', ...body };
     }

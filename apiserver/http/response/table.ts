@@ -78,7 +78,7 @@ export function* tableChunks(
     isFirst = false;
     writeRow(builder, { resource, columns, options }, entry);
     bytesRead += entry.bytes.length + rowOverheadBytes;
-    if (!builder.isFull && bytesRead < maxBytesPerChunk && entry.isGrown !== true) continue;
+    if (!builder.isFull && bytesRead < maxBytesPerChunk) continue;
     bytesRead = 0;
     yield builder.take();
   }
@@ -136,10 +136,7 @@ function writeRow(builder: ChunkBuilder, rowContext: RowContext, entry: ListedEn
  * but CRD columns may show any field.
  */
 function parseForCells(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
-  const { bytes, isGrown } = entry;
-  // Reuse the parsed object if defaulting has made it large, because parsing it again is slow.
-  const cached = isGrown === true ? entry.read?.() : undefined;
-  if (cached !== undefined) return cached;
+  const { bytes } = entry;
   return parseEntry(
     resource.isCustom === true ? decodeUtf8(bytes) : textWithoutManagedFields(bytes, spans),
   );

@@ -14,24 +14,11 @@ import {
   type RestRequest,
   type RestReply,
 } from '../rest-request.js';
-import {
-  isGrown,
-  serializationCache,
-  type CachedBytes,
-} from '../../storage/serialization-cache.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import type { RestDeps } from '../rest-deps.js';
 
-/** A pending or completed conversion. */
-type CachedConversion = Promise<Uint8Array> | CachedBytes;
-
-/** Conversions, keyed by the object's serialized bytes in the storage version. */
-const known = new WeakMap<Resource, WeakMap<Uint8Array, CachedConversion>>();
-
-const cachedResult = (
-  result: CachedConversion | undefined,
-): Promise<Uint8Array> | Uint8Array | undefined =>
-  result instanceof Promise ? result : result?.bytes;
+/** Pending and completed conversions, keyed by the object's bytes in the storage version. */
+const conversions = new WeakMap<Resource, WeakMap<Uint8Array, Promise<Uint8Array>>>();
 
 export async function handleConvertedRead(
   deps: RestDeps,
@@ -164,13 +151,9 @@ function convertAll(
   const needsNoConversion = (bytes: Uint8Array): boolean => isStored && codec.isServedForm(bytes);
   const all = entries.map(({ bytes }) => bytes);
   if (all.every(needsNoConversion)) return undefined;
-  const done = known.get(resource) ?? new WeakMap<Uint8Array, CachedConversion>();
-  known.set(resource, done);
-  // Hold on to cached results, because they may be evicted before the rest are converted.
-  const found = new Map(
-    all.map((bytes) => [bytes, needsNoConversion(bytes) ? bytes : cachedResult(done.get(bytes))]),
-  );
-  const missing = all.filter((bytes) => found.get(bytes) === undefined);
+  const cached = conversions.get(resource) ?? new WeakMap<Uint8Array, Promise<Uint8Array>>();
+  conversions.set(resource, cached);
+  const missing = all.filter((bytes) => !needsNoConversion(bytes) && !cached.has(bytes));
   if (missing.length > 0) {
     // Safe because the bytes are serialized objects.
     const objects = missing.map((bytes) => parseTrustedJson(decodeUtf8(bytes)) as KubeObject);
@@ -179,17 +162,11 @@ function convertAll(
       const result = pending.then((converted) => {
         // Safe because the converter returns one object per input.
         const object = converted[index] as KubeObject;
-        const printed = codec.print(object, Number(object.metadata.resourceVersion));
-        // Results count against the cache budget if the webhook made them much larger.
-        const isAccounted =
-          !serializationCache.has(bytes) && !isGrown(printed.length, bytes.length);
-        done.set(bytes, isAccounted ? { bytes: printed } : serializationCache.keep(printed));
-        return printed;
+        return codec.print(object, Number(object.metadata.resourceVersion));
       });
-      done.set(bytes, result);
-      result.catch(() => done.delete(bytes));
-      found.set(bytes, result);
+      cached.set(bytes, result);
+      result.catch(() => cached.delete(bytes));
     }
   }
-  return Promise.all(all.map(async (bytes) => ({ bytes: (await found.get(bytes)) ?? bytes })));
+  return Promise.all(all.map(async (bytes) => ({ bytes: (await cached.get(bytes)) ?? bytes })));
 }

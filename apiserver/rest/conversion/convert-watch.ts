@@ -114,7 +114,7 @@ export class ConvertingSink implements WatchSink {
     const was = selects(before);
     if (is) return { type: was ? type : 'ADDED', object, frames: new Map() };
     if (!was) return undefined;
-    const bytes = codec.restamp(before.bytes, revisionOf(object));
+    const bytes = codec.withResourceVersion(before.bytes, revisionOf(object));
     return { type: 'DELETED', object: { bytes }, frames: new Map() };
   }
 }

@@ -91,7 +91,13 @@ export function* applyTo(
   const copy = cloneJson(merged);
   yield;
   const { fieldValidation } = parameters;
-  const untyped = { value: copy, duplicates: [], fieldValidation, keepsNulls: true };
+  const untyped = {
+    value: copy,
+    duplicates: [],
+    fieldValidation,
+    keepsNulls: true,
+    yielder: write.yielder,
+  };
   return yield* toTypedObject(deps, request, kind, untyped);
 }
 

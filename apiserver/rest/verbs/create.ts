@@ -6,7 +6,7 @@
 //   A precondition has failed    ResourceStorage.create asks for the object again. The name stays.
 //   A generated name is in use   `createObject` starts again with another name.
 //   The CRD has changed          RestHandler restarts the request with the new schema.
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import type { MaybePromise } from '../../../runtime/maybe-promise.js';
 import { ApiError, conflict } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
@@ -81,12 +81,17 @@ async function createObject(
 export const isAlreadyExists = (error: unknown): boolean =>
   error instanceof ApiError && error.reason === 'AlreadyExists';
 
-function readFromBody({ deps, request, parameters }: WriteContext): MaybePromise<KubeObject> {
-  const body = readBody(deps, request, ownKind(request.resource), parameters.fieldValidation);
-  return andThen(body, (object) => {
-    ensureNamespaceMatches(request, object);
-    return object;
-  });
+async function readFromBody(write: WriteContext): Promise<KubeObject> {
+  const { deps, request, resource, parameters, yielder } = write;
+  const object = await readBody(
+    deps,
+    request,
+    ownKind(resource),
+    parameters.fieldValidation,
+    yielder,
+  );
+  ensureNamespaceMatches(request, object);
+  return object;
 }
 
 function authorizeCreate({ deps, request, resource }: WriteContext): Promise<void> {

@@ -83,7 +83,7 @@ function* patchObject(
  * managedFields need no copying or decoding, and neither does the spec on /status.
  */
 function* decodeResult(
-  { deps, request, resource, parameters: { fieldValidation } }: WriteContext,
+  { deps, request, resource, yielder, parameters: { fieldValidation } }: WriteContext,
   stored: KubeObject,
   result: JsonObject,
   duplicates: readonly string[],
@@ -101,7 +101,8 @@ function* decodeResult(
   if (keepsSpec) changed['spec'] = {};
   const value = cloneJson<JsonObject>(changed);
   yield;
-  const untyped = { value, duplicates, fieldValidation, storedSpec: keepsSpec ? spec : undefined };
+  const storedSpec = keepsSpec ? spec : undefined;
+  const untyped = { value, duplicates, fieldValidation, storedSpec, yielder };
   const object = yield* toTypedObject(deps, request, ownKind(resource), untyped);
   if (keepsManagedFields) object.metadata.managedFields = managedFields;
   return object;

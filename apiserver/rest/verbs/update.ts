@@ -19,14 +19,21 @@ export async function update(
 ): Promise<RestReply> {
   const { resource, namespace, name = '' } = request;
   const parameters = writeParameters(request.query, 'UpdateOptions');
-  const object = await readBody(deps, request, ownKind(resource), parameters.fieldValidation);
+  const write = createWriteContext(deps, request, parameters);
+  const { storage, yielder } = write;
+  const object = await readBody(
+    deps,
+    request,
+    ownKind(resource),
+    parameters.fieldValidation,
+    yielder,
+  );
   ensureNamespaceMatches(request, object);
   checkName(request, object);
 
-  const write = createWriteContext(deps, request, parameters);
-  const location = write.storage.locate(namespace, name);
+  const location = storage.locate(namespace, name);
   const mayCreate = rules.isMain && resource.strategy.allowCreateOnUpdate === true;
-  if (mayCreate && !(await write.storage.exists(location)))
+  if (mayCreate && !(await storage.exists(location)))
     return createMissing(write, () => copyForCreate(write, object), 'record');
   return { type: 'object', code: 200, entry: await replace(write, location, object, rules) };
 }

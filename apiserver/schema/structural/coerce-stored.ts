@@ -1,20 +1,23 @@
 // Coerces a stored custom resource as apiextensions does when it decodes from storage: drops
 // unknown fields and malformed metadata, and applies the current defaults of its stored version.
-import type { DefaultsSharing } from '../../apimachinery/json/spliced-defaults.js';
+import { chargeIteration, largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { objectMeta, typeOf } from '../compile-type.js';
 import { findDecodeError } from '../decode-error.js';
-import { fillDefaults } from '../defaults.js';
+import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from '../defaults.js';
 import type { SchemaName, TypeRegistry } from '../type-registry.js';
 import { prune } from '../prune.js';
 import { embeddedResources } from './validate-custom-resource.js';
 
-/** Mutates `object` and returns whether it changed. For `sharing`, see fillDefaults. */
+/**
+ * Mutates `object` and returns whether it changed. Memory is budgeted by `storedBytes`,
+ * so defaults that would make the object much larger than that are omitted (docs/limits.md).
+ */
 export function coerceStored(
   object: JsonObject,
   schema: SchemaName,
   types: TypeRegistry,
-  sharing?: DefaultsSharing,
+  storedBytes: number,
 ): boolean {
   const type = typeOf(schema, types);
   let isChanged = false;
@@ -35,7 +38,11 @@ export function coerceStored(
     if (isJsonObject(embeddedMetadata)) isChanged = dropMalformed(embeddedMetadata) || isChanged;
   }
   isChanged = prune(object, type).hasDropped || isChanged;
-  return fillDefaults(object, type, sharing).isChanged || isChanged;
+  const maxBytes = Math.min(smallDefaultBytes + 2 * storedBytes, maxDefaultBytes);
+  const { addedBytes } = fillDefaults(object, type, maxBytes);
+  // A loop over many objects has been charged only for their stored size, and now yields sooner.
+  if (addedBytes > 0) chargeIteration(addedBytes / (2 * largeObjectBytes));
+  return addedBytes > 0 || isChanged;
 }
 
 /** Drops whole metadata fields, so one malformed label removes all labels. */

@@ -1,6 +1,5 @@
 // One object in the watch cache. Its served bytes, labels and selectable fields are computed
-// lazily. The served bytes replace the stored bytes, unless defaults make them much larger; then
-// they go in the SerializationCache and are recomputed after eviction.
+// lazily. The served bytes then replace the stored bytes.
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import {
@@ -8,7 +7,6 @@ import {
   textWithoutManagedFields,
 } from '../../apimachinery/json/metadata-offsets.js';
 import type { Codec } from '../codec.js';
-import { isGrown, serializationCache, type CachedBytes } from '../serialization-cache.js';
 import { largeObjectBytes } from '../../../runtime/scheduler/yield.js';
 import { withStorageKey } from '../decryption-state.js';
 import { scanLabels } from './label-scan.js';
@@ -33,13 +31,11 @@ export class StoredEntry implements CacheEntry {
   /** See `ListedEntry.decoded`. It is set only while the entry's event is delivered. */
   decoded: KubeObject | undefined;
   readonly #reader: EntryReader;
-  /** See `Codec.finish`. */
+  /** See `Codec.toServedBytes`. */
   readonly #isRecent: boolean;
   /** The stored bytes, released once the served bytes are computed. */
   #value: Uint8Array | undefined;
   #served: Uint8Array | undefined;
-  /** The served bytes if they are much larger than the stored bytes, which are then retained. */
-  #grown: CachedBytes | undefined;
   #cachedLabels: Readonly<Record<string, string>> | undefined;
   #hasManyLabels: boolean | undefined;
   #shared: WeakRef<KubeObject> | undefined;
@@ -60,28 +56,17 @@ export class StoredEntry implements CacheEntry {
   }
 
   get bytes(): Uint8Array {
-    return this.#served ?? this.#grown?.bytes ?? this.#finish();
+    return this.#served ?? this.#computeServedBytes();
   }
 
-  /** The served bytes, if they have been computed and are retained. */
+  /** The served bytes, if they have been computed. */
   get computedBytes(): Uint8Array | undefined {
     return this.#served;
   }
 
-  /** The size of the served bytes, estimated if they are not computed yet. */
+  /** The size of the served bytes, or of the stored bytes until those are computed. */
   get sizeBytes(): number {
-    if (this.#served !== undefined) return this.#served.length;
-    return this.#value === undefined ? 0 : this.#reader.codec.servedBytes(this.#value);
-  }
-
-  /** The bytes that this entry retains in memory. */
-  get retainedBytes(): number {
     return (this.#served ?? this.#value)?.length ?? 0;
-  }
-
-  /** Only meaningful once the served bytes have been computed. */
-  get isGrown(): boolean {
-    return this.#grown !== undefined;
   }
 
   /** The object's JSON, in stored or served form. Use it to search a large object cheaply. */
@@ -140,37 +125,32 @@ export class StoredEntry implements CacheEntry {
   read(): KubeObject {
     const known = this.#shared?.deref();
     if (known !== undefined) return known;
-    const object = this.parse('shared');
+    const object = this.parse();
     this.#shared = new WeakRef(object);
     return object;
   }
 
-  /** Returns a fresh copy. The caller may mutate it, unless large defaults are `shared`. */
-  parse(sharing?: 'shared'): KubeObject {
+  /** Returns a fresh copy, which the caller may mutate. */
+  parse(): KubeObject {
     // Safe because the served bytes are a serialized object.
     if (this.#value === undefined)
       return parseTrustedJson(decoder.decode(this.bytes)) as KubeObject;
     try {
-      return this.#reader.codec.decode(this.#value, this.revision, sharing);
+      return this.#reader.codec.decode(this.#value, this.revision);
     } catch (error) {
       throw withStorageKey(error, this.key);
     }
   }
 
-  #finish(): Uint8Array {
+  #computeServedBytes(): Uint8Array {
     const value = this.#value ?? new Uint8Array();
-    let bytes: Uint8Array;
     try {
-      bytes = this.#reader.codec.finish(value, this.revision, this.#isRecent);
+      this.#served = this.#reader.codec.toServedBytes(value, this.revision, this.#isRecent);
     } catch (error) {
       throw withStorageKey(error, this.key);
     }
-    if (isGrown(bytes.length, value.length)) this.#grown = serializationCache.keep(bytes);
-    else {
-      this.#served = bytes;
-      this.#value = undefined;
-    }
-    return bytes;
+    this.#value = undefined;
+    return this.#served;
   }
 
   #readFields(): Record<string, string> {
@@ -185,11 +165,8 @@ export class StoredEntry implements CacheEntry {
   }
 
   #parseForFields(): KubeObject {
-    const { bytes } = this;
     // Safe because the served bytes are a serialized object.
-    return this.isGrown
-      ? this.read()
-      : (parseTrustedJson(textWithoutManagedFields(bytes)) as KubeObject);
+    return parseTrustedJson(textWithoutManagedFields(this.bytes)) as KubeObject;
   }
 }
 

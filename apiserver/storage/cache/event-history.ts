@@ -1,7 +1,6 @@
 // The recent changes of one kind, oldest first, so that a watch can start from a recent revision.
 // It is bounded by count and bytes, and older changes are replayed from the store.
 import type { Codec } from '../codec.js';
-import { FrameCache, lazyCachedBytes } from '../serialization-cache.js';
 import type { StoredEntry } from './entry.js';
 import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
 
@@ -32,7 +31,7 @@ export class Change {
     this.path = at.path;
     this.before = before;
     this.after = after;
-    const stateBytes = (before?.retainedBytes ?? 0) + (after?.retainedBytes ?? 0);
+    const stateBytes = (before?.sizeBytes ?? 0) + (after?.sizeBytes ?? 0);
     this.sizeBytes = 2 * stateBytes + at.path.length + overheadBytes;
   }
 
@@ -61,25 +60,20 @@ export class Change {
     return (this.#deleted ??= createWatchEvent('DELETED', this.#lastState(before)));
   }
 
-  #lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'retainedBytes'> {
-    const { retainedBytes } = before;
-    const restamp = (): Uint8Array => this.#codec.restamp(before.bytes, this.revision);
-    const bytes = restamp();
-    return before.isGrown
-      ? Object.assign(lazyCachedBytes(restamp), { retainedBytes })
-      : { bytes, retainedBytes };
+  #lastState(before: StoredEntry): Pick<StoredEntry, 'bytes'> {
+    return { bytes: this.#codec.withResourceVersion(before.bytes, this.revision) };
   }
 }
 
 export const createWatchEvent = (
   type: WatchFrameEvent['type'],
-  object: Pick<CacheEntry, 'bytes'> & { readonly retainedBytes?: number },
+  object: Pick<CacheEntry, 'bytes'>,
   before?: StoredEntry,
 ): WatchFrameEvent => ({
   type,
   object,
   before,
-  frames: new FrameCache(object.retainedBytes ?? object.bytes.length),
+  frames: new Map(),
 });
 
 /** The last change that a watcher processed. Without a path, it is the last of its revision. */

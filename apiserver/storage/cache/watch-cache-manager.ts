@@ -1,7 +1,6 @@
 // Runs one store watch over the whole registry and dispatches its events to a WatchCache per served
 // kind. All caches are at the same revision, so one number tracks their freshness.
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { DefaultsSharing } from '../../apimachinery/json/spliced-defaults.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { Codec } from '../codec.js';
 import { RevisionFetcher } from './revision-fetcher.js';
@@ -36,16 +35,15 @@ export interface CachedResource extends KeyedResource {
   readonly kind: string;
   readonly storage: StoredKind & {
     readonly conversion?: {
-      readonly fromStored: (object: KubeObject, sharing?: DefaultsSharing) => KubeObject;
+      readonly fromStored: (object: KubeObject, storedBytes: number) => KubeObject;
       readonly toStored: (object: KubeObject) => KubeObject;
     };
     readonly upgrade?: (object: KubeObject) => KubeObject;
-    readonly repair?: (object: KubeObject, sharing?: DefaultsSharing) => boolean;
+    readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
     readonly fillZeros?: (object: KubeObject) => boolean;
     readonly trim?: (object: KubeObject) => void;
     readonly keepsVersion?: boolean;
     readonly completesNew?: boolean;
-    readonly addedBytes?: () => number;
   };
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
 }
@@ -320,7 +318,6 @@ export function codecFor(resource: CachedResource): Codec {
     ...(storage.trim === undefined ? {} : { trim: storage.trim }),
     ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),
     ...(storage.completesNew === undefined ? {} : { completesNew: storage.completesNew }),
-    ...(storage.addedBytes === undefined ? {} : { addedBytes: storage.addedBytes }),
   });
 }
 

@@ -14,12 +14,8 @@ export interface CacheEntry {
 }
 
 export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
-  /** True if the served bytes are not retained and may be recomputed. Set once `bytes` was read. */
-  readonly isGrown?: boolean;
   /** The object that `bytes` encodes, if it is available without parsing. It must not be mutated. */
   readonly decoded?: KubeObject | undefined;
-  /** Returns the parsed object, which the caller must not mutate. */
-  read?(): KubeObject;
 }
 
 export interface ListPage {
@@ -39,9 +35,7 @@ export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ER
 export interface WatchFrameEvent {
   readonly type: WatchEventType;
   readonly object: ListedEntry;
-  readonly frames: Pick<Map<string, Uint8Array>, 'get' | 'has'> & {
-    set(format: string, bytes: Uint8Array): unknown;
-  };
+  readonly frames: Map<string, Uint8Array>;
   /** The previous state. Set only for MODIFIED. */
   readonly before?: Pick<CacheEntry, 'bytes'> | undefined;
   /** BOOKMARK only: the one that ends the initial events of a WatchList. */

@@ -192,7 +192,7 @@ export class WatchCache {
       );
       const { codec } = this.kind;
       const written = codec.committing.get(kv.value);
-      after.decoded = written && codec.asServed(written, kv.modRevision);
+      after.decoded = written && codec.toServedObject(written, kv.modRevision);
       this.#entries.set(path, after);
     } else {
       if (before === undefined) return;

@@ -6,7 +6,6 @@ import {
   type KubeObject,
   type WatchEvent,
 } from '../../../apiserver/index.js';
-import { serializationCache } from '../../../apiserver/storage/serialization-cache.js';
 import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
 import { itSlow } from '../../support/slow.js';
 import type { WebhookServer } from '../../support/webhook-server.js';
@@ -20,26 +19,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster.stop();
   await hook.close();
-});
-
-// Must run before any watch starts, because watch events are cached too.
-it('charges the serialization cache for each version of an object enlarged by defaults', async () => {
-  const admin = cluster.client();
-  await admin.create(host('v1', 'small', { host: 'a', port: '1' }));
-  const crdKind = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
-  const note = { type: 'string', default: 'x'.repeat(9_000) };
-  const at = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/note';
-  const hosts = { ...crdKind, name: 'hosts.example.com' };
-  await admin.patch(hosts, [{ op: 'add', path: at, value: note }], { type: 'json' });
-  const { respond } = hook;
-  hook.respond = (review) => converted(review).replaceAll('"address":"', `$&${'y'.repeat(9_000)}`);
-  const before = serializationCache.sizeBytes;
-  const created = await admin.get(host('v2', 'small'));
-  expect(JSON.stringify(created)).toContain('yyy');
-  expect(serializationCache.sizeBytes).toBeGreaterThan(before + 18_000);
-  hook.respond = respond;
-  await admin.patch(hosts, [{ op: 'remove', path: at }], { type: 'json' });
-  await admin.delete(created);
 });
 
 itSlow('queues conversions fairly, so that one user cannot starve others', async () => {
@@ -83,20 +62,6 @@ it('serves get, list and watch in both versions', async () => {
   expect(items.map(({ spec }) => spec)).toEqual([{ address: 'a:1' }, { address: 'b:2' }]);
   // An open watch would convert the objects of later tests.
   await watch.return?.();
-});
-
-it('charges the serialization cache for an object that the webhook enlarges', async () => {
-  const admin = cluster.client();
-  const { respond } = hook;
-  const much = `"address":"${'x'.repeat(9_000)}`;
-  hook.respond = (review) => converted(review).replaceAll('"address":"', much);
-  await admin.create(host('v1', 'little', { host: 'a', port: '1' }));
-  const before = serializationCache.sizeBytes;
-  const created = await admin.get(host('v2', 'little'));
-  expect(JSON.stringify(created)).toContain(much);
-  expect(serializationCache.sizeBytes).toBeGreaterThan(before + 9_000);
-  hook.respond = respond;
-  await admin.delete(created);
 });
 
 it('supports patch, apply and delete in the non-storage version', async () => {

@@ -1,11 +1,11 @@
 // Tests the size limits and cost of CRD schema defaults.
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { Codec } from '../../../apiserver/storage/codec.js';
 import { coerceStored } from '../../../apiserver/schema/structural/coerce-stored.js';
-import { maxDefaultBytes } from '../../../apiserver/schema/defaults.js';
+import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 import { read, types } from './reading.js';
 
 const gvk = { group: 'example.com', version: 'v1', kind: 'Row' };
@@ -35,42 +35,31 @@ describe('defaults', () => {
     expect(readOversized).toThrow('Request entity too large: defaults of more than 1572864 bytes');
   });
 
-  it('are applied only up to the size limit when a stored object is read', () => {
-    const schemaName = registerRowType('stored', 300, () => ({ type: 'string', default: 'a' }));
-    const object = withRows(10_000);
-    expect(coerceStored(object, schemaName, types)).toBe(true);
-    expect(JSON.stringify(object).length).toBeLessThan(2 * maxDefaultBytes);
-    expect(object['rows']).toContainEqual(expect.objectContaining({ m299: 'a' }));
+  it('add at most 16 KiB and twice the stored size when a stored object is read', () => {
+    const schemaName = registerRowType('stored', 1, () => ({
+      type: 'string',
+      default: 'a'.repeat(1_000),
+    }));
+    const countDefaulted = (storedBytes: number) => {
+      const object = withRows(100);
+      expect(coerceStored(object, schemaName, types, storedBytes)).toBe(true);
+      return object.rows.filter((row) => 'm0' in row).length;
+    };
+    expect([0, 10_000, 50_000].map(countDefaulted)).toEqual([16, 36, 100]);
   });
 
-  it('that are large serialize as if they were stored in the object', () => {
-    const large: SchemaNode = { type: 'string', default: 'é"'.repeat(3_000) };
-    const below: SchemaNode = {
-      type: 'object',
-      properties: { x: { type: 'integer', default: 1 } },
-      default: { y: 'y'.repeat(5_000) },
-      'x-kubernetes-preserve-unknown-fields': true,
-    };
-    const open = { ...below, properties: {}, default: { z: 'z'.repeat(5_000) } };
-    const members: readonly SchemaNode[] = [large, below, { type: 'string' }, open];
-    const schema = registerRowType('printed', 4, (n) => members[n] ?? large);
-    const codec = new Codec({
-      kind: 'Row',
-      apiVersion: 'example.com/v1',
-      storedKind: 'Row',
-      storedApiVersion: 'example.com/v1',
-      repair: (object, gaps) => coerceStored(object, schema, types, gaps),
-    });
-    const object = { ...withRows(2), after: { big: 2n ** 60n }, rows: [{ m2: 'a' }, { m0: 'b' }] };
-    // Safe because withRows returns a KubeObject.
-    const value = codec.encode(object as unknown as KubeObject);
-    const served = Buffer.from(codec.finish(value, 7)).toString();
-    expect(served).toBe(Buffer.from(codec.print(codec.decode(value, 7), 7)).toString());
-    expect(served).toContain('"m0":"é');
-    const shared = codec.decode(value, 7, 'shared');
-    expect(shared).toEqual(codec.decode(value, 7));
-    const [row] = shared['rows'] as JsonObject[]; // Safe because rows is set above.
-    expect(Object.isFrozen(row?.['m3'])).toBe(true);
+  it('that a read adds are charged to the budget of the event loop', async () => {
+    const schemaName = registerRowType('charged', 1, () => ({
+      type: 'string',
+      default: 'a'.repeat(1_000),
+    }));
+    await setImmediate();
+    await setImmediate();
+    expect(yieldBeforeItem()).toBeUndefined();
+    for (let count = 0; count < 10; count++) coerceStored(withRows(16), schemaName, types, 0);
+    const yielded = yieldBeforeItem();
+    expect(yielded).toBeInstanceOf(Promise);
+    await yielded;
   });
 
   it('cost nothing under properties that no item has', () => {

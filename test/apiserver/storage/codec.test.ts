@@ -37,13 +37,13 @@ describe('the codec', () => {
   });
 
   it('serves a converted object in a buffer of its own, because the cache retains it', () => {
-    const served = codec.finish(Buffer.from(JSON.stringify(object())), 7);
+    const served = codec.toServedBytes(Buffer.from(JSON.stringify(object())), 7);
     expect(JSON.parse(toUtf8(served)).metadata.resourceVersion).toBe('7');
     expect(served.buffer.byteLength).toBe(served.length);
   });
 
   it('serves the stored bytes with the resourceVersion inserted', () => {
-    const served = toUtf8(codec.finish(codec.encode(object()), 7));
+    const served = toUtf8(codec.toServedBytes(codec.encode(object()), 7));
     expect(served).toContain('"metadata":{"resourceVersion":"7","name":"n"');
     expect(JSON.parse(served)).toEqual({
       ...object(),
@@ -52,15 +52,17 @@ describe('the codec', () => {
   });
 
   it('shows a deleted object’s last state at the revision of its deletion', () => {
-    const served = codec.finish(codec.encode(object()), 7);
-    expect(toUtf8(codec.restamp(served, 12345))).toBe(toUtf8(served).replace('"7"', '"12345"'));
+    const served = codec.toServedBytes(codec.encode(object()), 7);
+    expect(toUtf8(codec.withResourceVersion(served, 12345))).toBe(
+      toUtf8(served).replace('"7"', '"12345"'),
+    );
   });
 
   it('serves externally written JSON with any field order', () => {
     const foreign = Buffer.from(
       '{ "metadata": {"name":"n"}, "kind":"ConfigMap", "apiVersion":"v1", "data":{"x":"1"} }',
     );
-    expect(toUtf8(codec.finish(foreign, 9))).toBe(
+    expect(toUtf8(codec.toServedBytes(foreign, 9))).toBe(
       '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"resourceVersion":"9","name":"n"},"data":{"x":"1"}}',
     );
   });
@@ -73,7 +75,7 @@ describe('the codec', () => {
         const expected = parseJson(JSON.stringify(whole)) as KubeObject;
         expected.metadata.resourceVersion = String(revision);
         expect(codec.decode(stored, revision)).toEqual(expected);
-        expect(parseJson(toUtf8(codec.finish(stored, revision)))).toEqual(expected);
+        expect(parseJson(toUtf8(codec.toServedBytes(stored, revision)))).toEqual(expected);
       }),
     );
   });
@@ -92,7 +94,7 @@ describe('the codec', () => {
     expect(toUtf8(stored)).toBe(
       '{"kind":"Thing","apiVersion":"v1","metadata":{"name":"t"},"old":1}',
     );
-    expect(JSON.parse(toUtf8(renamed.finish(stored, 5)))).toEqual({
+    expect(JSON.parse(toUtf8(renamed.toServedBytes(stored, 5)))).toEqual({
       ...thing,
       metadata: { name: 't', resourceVersion: '5' },
     });

@@ -22,10 +22,3 @@ it('yields to the event loop between large entries', async () => {
   await done;
   expect(serialized).toBe(20);
 });
-
-it('stops at an entry whose bytes are not cached, to avoid serializing it twice', () => {
-  const cached = { bytes: new Uint8Array(1) };
-  const entries = [cached, { ...cached, isGrown: true }, cached];
-  expect(serializeEntries({ revision: 1, entries }, new SteppedClock(0))).toBe(false);
-  expect(serializeEntries({ revision: 1, entries: [cached] }, new SteppedClock(0))).toBe(true);
-});
