@@ -23,7 +23,7 @@ const notEnforced: ReadonlySet<string> = new Set([
   // Generation 0 is valid, and the count has its own rule.
   'ResourcePool.generation',
   'ResourcePool.resourceSliceCount',
-  // apiserver/apimachinery/validation/object-meta.ts says `must not be empty`.
+  // apimachinery/validation/object-meta.ts reports these as `must not be empty`.
   'OwnerReference.apiVersion',
   'OwnerReference.kind',
   'OwnerReference.name',
@@ -136,7 +136,7 @@ export const isValidatedWhenMissing = (structName: string, field: string): boole
  * Lists whose items must be unique by a field, or as a whole for ''. Other built-in map lists are
  * checked by a strategy or not at all: two env variables may have the same name.
  */
-const distinct: Readonly<Record<string, string>> = {
+const uniqueKeyFields: Readonly<Record<string, string>> = {
   'MutatingWebhookConfiguration.webhooks': 'name',
   'ValidatingWebhookConfiguration.webhooks': 'name',
   'MutatingWebhook.matchConditions': 'name',
@@ -148,4 +148,4 @@ const distinct: Readonly<Record<string, string>> = {
 };
 
 export const uniqueKeyField = (structName: string, field: string): string | undefined =>
-  distinct[`${structName}.${field}`];
+  uniqueKeyFields[`${structName}.${field}`];
