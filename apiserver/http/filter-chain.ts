@@ -46,7 +46,7 @@ export interface FilterChainDeps {
 /** The returned handler never rejects. */
 export function createFilterChain(deps: FilterChainDeps, handler: Handler): Handler {
   const { trace, failures, faultInjector, testHooks } = deps;
-  const filters = inOrder({
+  const filters = toFilterList({
     metrics: recordMetrics(deps.metrics),
     'request info': readRequestInfo,
     deadline: withFailedAuthenticationAudit(
@@ -79,12 +79,13 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
   const serve = async (context: RequestContext): Promise<void> => {
     try {
       await runFilters(context);
-      const controls = testHooks?.routes;
-      const isControl = controls !== undefined && context.rawPath.startsWith(testControlsPrefix);
-      context.setReply(await (isControl ? controls : handler)(context));
+      const testControlRoutes = testHooks?.routes;
+      const isTestControl =
+        testControlRoutes !== undefined && context.rawPath.startsWith(testControlsPrefix);
+      context.setReply(await (isTestControl ? testControlRoutes : handler)(context));
     } catch (error) {
       // Errors after the deadline are dropped, because the client already has its response.
-      if (!context.hasReply) context.setReply(replyTo(context, error, failures));
+      if (!context.hasReply) context.setReply(safeFailureReply(context, error, failures));
     }
     context.endWork();
   };
@@ -101,7 +102,7 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
  * An error can contain external data that fails to serialize. That is reported as an internal error
  * instead of crashing the process.
  */
-function replyTo(context: RequestContext, error: unknown, failures: FailureLog): Reply {
+function safeFailureReply(context: RequestContext, error: unknown, failures: FailureLog): Reply {
   try {
     return failureReply(context, error, failures);
   } catch (serializationError) {
@@ -109,7 +110,7 @@ function replyTo(context: RequestContext, error: unknown, failures: FailureLog):
   }
 }
 
-const inOrder = (
+const toFilterList = (
   filters: Readonly<Record<string, Filter>>,
 ): readonly { readonly name: string; readonly stage: Filter }[] =>
   Object.entries(filters).map(([name, stage]) => ({ name, stage }));

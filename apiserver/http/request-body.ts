@@ -15,19 +15,19 @@ const emptyBody = new Uint8Array(0);
 
 export function receiveBody(context: RequestContext): Uint8Array | Promise<Uint8Array> {
   const { headers } = context.request;
-  const declared = headers['content-length'];
-  if (declared === undefined && headers['transfer-encoding'] === undefined) return emptyBody;
-  if (Number(declared) > maxRequestBodyBytes) throw tooLarge();
-  return Number(declared) === 0 ? emptyBody : collect(context);
+  const contentLength = headers['content-length'];
+  if (contentLength === undefined && headers['transfer-encoding'] === undefined) return emptyBody;
+  if (Number(contentLength) > maxRequestBodyBytes) throw tooLarge();
+  return Number(contentLength) === 0 ? emptyBody : readChunks(context);
 }
 
-function collect({ request, beginClientWait }: RequestContext): Promise<Uint8Array> {
+function readChunks({ request, beginClientWait }: RequestContext): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     const chunks: Uint8Array[] = [];
     let length = 0;
     let hasEnded = false;
-    const onDone = beginClientWait?.((createError) => {
-      length = Infinity;
+    const endClientWait = beginClientWait?.((createError) => {
+      length = Infinity; // Chunks that still arrive are discarded as being over the limit.
       chunks.length = 0;
       reject(createError());
     });
@@ -43,7 +43,7 @@ function collect({ request, beginClientWait }: RequestContext): Promise<Uint8Arr
     });
     request.once('end', () => {
       hasEnded = true;
-      onDone?.();
+      endClientWait?.();
       if (!request.complete) {
         reject(incompleteBody());
         return;
@@ -58,7 +58,7 @@ function collect({ request, beginClientWait }: RequestContext): Promise<Uint8Arr
     request.once('close', () => {
       // Every request emits 'close', and creating an Error costs as much as reading a short body.
       if (hasEnded) return;
-      onDone?.();
+      endClientWait?.();
       reject(incompleteBody());
     });
   });

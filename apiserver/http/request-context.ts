@@ -268,7 +268,7 @@ export class RequestContext {
 
   endWork(): void {
     this.#isWorking = false;
-    if (this.#isFinished) this.#end();
+    if (this.#isFinished) this.#settle();
   }
 
   /** Runs `task` once the request has finished and its handler work has ended. */
@@ -282,10 +282,10 @@ export class RequestContext {
     this.#isFinished = true;
     this.#controller?.abort(abortReason);
     for (const task of this.#onFinish ?? []) task();
-    if (!this.#isWorking) this.#end();
+    if (!this.#isWorking) this.#settle();
   }
 
-  #end(): void {
+  #settle(): void {
     const tasks = this.#onSettled ?? [];
     this.#onSettled = undefined;
     for (const task of tasks) task();

@@ -16,7 +16,7 @@ import type { HttpRequest } from '../transport/types.js';
 import type { RequestInfo } from '../filters/request-info.js';
 import type { AuditLog } from './audit-log.js';
 import type { AuditConfig, AuditStage } from './policy.js';
-import { sourceIps, type Source } from './source-ips.js';
+import { sourceIps, type RequestSource } from './source-ips.js';
 
 /**
  * Larger than any request body or stored object, while two of them still fit in the queue of a
@@ -39,7 +39,7 @@ export type AuditedRequest = Pick<
   | 'code'
   | 'receivedAtMs'
   | 'clock'
-> & { readonly request: Source & Pick<HttpRequest, 'url'> };
+> & { readonly request: RequestSource & Pick<HttpRequest, 'url'> };
 
 export class AuditRecord implements AuditRecorder {
   readonly auditing: AuditConfig;
@@ -72,12 +72,12 @@ export class AuditRecord implements AuditRecorder {
     this.#requestName ??= getMetadataString(value, 'name');
     if (level !== 'Request' && level !== 'RequestResponse') return;
     const text = stringifyJson(omitsManagedFields ? withoutManagedFields(value) : value);
-    if (this.#fits(Buffer.byteLength(text))) this.#requestObject ??= text;
+    if (this.#checkSize(Buffer.byteLength(text))) this.#requestObject ??= text;
   }
 
   recordResponse(object: Uint8Array): void {
     this.#responseBytes = object;
-    if (this.auditing.level === 'RequestResponse' && this.#fits(object.length))
+    if (this.auditing.level === 'RequestResponse' && this.#checkSize(object.length))
       this.#responseObject = this.#serialize(object);
   }
 
@@ -90,7 +90,7 @@ export class AuditRecord implements AuditRecorder {
     let size = 0;
     for (const { bytes } of entries) {
       size += bytes.length + 1;
-      if (!this.#fits(size)) return;
+      if (!this.#checkSize(size)) return;
       items.push(`{${this.#serialize(bytes).slice(itemStart + 1)}`);
     }
     const listHeader = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
@@ -108,32 +108,34 @@ export class AuditRecord implements AuditRecorder {
     if (this.auditing.level === 'RequestResponse') this.#responseObject = JSON.stringify(status);
   }
 
-  #fits(bytes: number): boolean {
+  /** Returns true if a body may be logged. Otherwise it marks the event as truncated. */
+  #checkSize(bytes: number): boolean {
     if (bytes > maxBodyBytes) this.annotate(truncatedAnnotation, 'true');
     return bytes <= maxBodyBytes;
   }
 
   toLine(context: AuditedRequest, stage: AuditStage, log: AuditLog): string {
-    const objects = stage === 'RequestReceived' ? '' : this.#objects();
+    const objects = stage === 'RequestReceived' ? '' : this.#serializeObjects();
     const shouldTruncate = isOversizedUntrusted(context);
     const omitsObjects = objects.length > (shouldTruncate ? maxStringLength : log.maxObjectChars);
     if (omitsObjects) this.annotate(truncatedAnnotation, 'true');
     const event = JSON.stringify(
-      this.#eventOf(context, stage, log),
+      this.#buildEvent(context, stage, log),
       shouldTruncate ? truncateStrings : undefined,
     );
     return `${event.slice(0, -1)}${omitsObjects ? '' : objects}}\n`;
   }
 
-  #objects(): string {
-    const [sent, answered] = [this.#requestObject, this.#responseObject];
+  #serializeObjects(): string {
+    const requestObject = this.#requestObject;
+    const responseObject = this.#responseObject;
     return [
-      sent === undefined ? '' : `,"requestObject":${sent}`,
-      answered === undefined ? '' : `,"responseObject":${answered}`,
+      requestObject === undefined ? '' : `,"requestObject":${requestObject}`,
+      responseObject === undefined ? '' : `,"responseObject":${responseObject}`,
     ].join('');
   }
 
-  #eventOf(context: AuditedRequest, stage: AuditStage, log: AuditLog): object {
+  #buildEvent(context: AuditedRequest, stage: AuditStage, log: AuditLog): object {
     const authenticatedUser = context.impersonator ?? context.user;
     const hasResponse = stage !== 'RequestReceived';
     // A Status embedded in an Event has no kind or apiVersion.
@@ -165,8 +167,8 @@ export class AuditRecord implements AuditRecorder {
    * or the error.
    */
   #writtenRef(info: RequestInfo): WrittenRef {
-    const writes = info.verb === 'create' || info.verb === 'update';
-    if (info.type === 'path' || info.subresource !== '' || !writes) return {};
+    const isWrite = info.verb === 'create' || info.verb === 'update';
+    if (info.type === 'path' || info.subresource !== '' || !isWrite) return {};
     const resourceVersion = this.#requestVersion ?? '';
     if (this.#responseBytes === undefined)
       return { name: this.#status?.details?.name ?? this.#requestName, resourceVersion };
@@ -220,7 +222,7 @@ const authenticationMetadata = ({ impersonation }: UserInfo): object =>
 function objectRefOf(info: RequestInfo, written: WrittenRef): object {
   if (info.type === 'path') return {};
   const { plural, namespace, name, group, version, subresource } = info;
-  const filled = Object.entries({
+  const fields = Object.entries({
     resource: plural,
     namespace,
     name: name || (written.name ?? ''),
@@ -229,6 +231,6 @@ function objectRefOf(info: RequestInfo, written: WrittenRef): object {
     apiGroup: group,
     subresource,
   });
-  const objectRef = Object.fromEntries(filled.filter(([, value]) => value !== ''));
+  const objectRef = Object.fromEntries(fields.filter(([, value]) => value !== ''));
   return { objectRef: { ...objectRef, apiVersion: version } };
 }

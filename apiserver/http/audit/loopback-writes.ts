@@ -43,11 +43,11 @@ async function runAudited(
   };
   write('RequestReceived', 0);
   try {
-    const notes = {
+    const auditHooks = {
       annotate: record.annotate.bind(record),
       auditRequestObject: record.recordRequest.bind(record),
     };
-    const reply = await work(withRequestChanges(request, notes));
+    const reply = await work(withRequestChanges(request, auditHooks));
     recordReply(record, reply, request);
     write('ResponseComplete', 'code' in reply ? reply.code : 200);
     return reply;

@@ -29,14 +29,14 @@ const validateRule = (rule: JsonObject, field: string): readonly FieldError[] =>
 
 function validateLevel(level: string, field: string): readonly FieldError[] {
   if (level === '') return [required(field)];
-  return levels.some((each) => each === level) ? [] : [unsupported(field, level, levels)];
+  return levels.some((known) => known === level) ? [] : [unsupported(field, level, levels)];
 }
 
 function validateNonResourceUrls(rule: JsonObject, field: string): readonly FieldError[] {
   const paths = getStrings(rule, 'nonResourceURLs');
-  const hasOthers =
+  const hasResourceFields =
     getObjects(rule, 'resources').length + getStrings(rule, 'namespaces').length > 0;
-  if (paths.length > 0 && hasOthers) {
+  if (paths.length > 0 && hasResourceFields) {
     const message = 'rules cannot apply to both regular resources and non-resource URLs';
     return [invalid(field, [...paths], message)];
   }
@@ -67,6 +67,6 @@ function validateGroupResources(groupResources: JsonObject, field: string): read
 
 const validateOmitStages = (parent: JsonObject, field: string): readonly FieldError[] =>
   getStrings(parent, 'omitStages').flatMap((name, index) => {
-    if (stages.some((each) => each === name)) return [];
+    if (stages.some((known) => known === name)) return [];
     return [invalid(`${field}[${index}]`, name, `allowed stages are ${stages.join(',')}`)];
   });

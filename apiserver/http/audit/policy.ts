@@ -42,23 +42,27 @@ export const defaultPolicy: JsonObject = {
   ],
 };
 
-const names: Shape = { list: 'string' };
-const perRule = { omitStages: names, omitManagedFields: 'bool' } as const;
+const stringList: Shape = { list: 'string' };
+const omitFields = { omitStages: stringList, omitManagedFields: 'bool' } as const;
 
 const schema = struct('Policy', {
-  ...perRule,
+  ...omitFields,
   metadata: 'any',
   rules: {
     list: struct('PolicyRule', {
-      ...perRule,
+      ...omitFields,
       level: 'string',
-      users: names,
-      userGroups: names,
-      verbs: names,
-      namespaces: names,
-      nonResourceURLs: names,
+      users: stringList,
+      userGroups: stringList,
+      verbs: stringList,
+      namespaces: stringList,
+      nonResourceURLs: stringList,
       resources: {
-        list: struct('GroupResources', { group: 'string', resources: names, resourceNames: names }),
+        list: struct('GroupResources', {
+          group: 'string',
+          resources: stringList,
+          resourceNames: stringList,
+        }),
       },
     }),
   },
@@ -88,16 +92,18 @@ export function parseAuditPolicy(
 }
 
 export function compileAuditPolicy(policy: JsonObject): AuditPolicy {
-  const shared = omittedStages(policy);
-  const omitsAll = getBool(policy, 'omitManagedFields');
+  const policyOmittedStages = omittedStages(policy);
+  const policyOmitsManagedFields = getBool(policy, 'omitManagedFields');
   const rules = getObjects(policy, 'rules').map((rule) => {
     const level = levels.find((name) => name === rule['level']) ?? 'None';
-    const omitted = [...shared, ...omittedStages(rule)];
+    const omitted = [...policyOmittedStages, ...omittedStages(rule)];
     const omitsManagedFields =
-      rule['omitManagedFields'] === undefined ? omitsAll : getBool(rule, 'omitManagedFields');
-    return { fits: compileRule(rule), auditing: { level, omitted, omitsManagedFields } };
+      rule['omitManagedFields'] === undefined
+        ? policyOmitsManagedFields
+        : getBool(rule, 'omitManagedFields');
+    return { matches: compileRule(rule), auditing: { level, omitted, omitsManagedFields } };
   });
-  return (user, info) => rules.find(({ fits }) => fits(user, info))?.auditing ?? noAudit;
+  return (user, info) => rules.find(({ matches }) => matches(user, info))?.auditing ?? noAudit;
 }
 
 function omittedStages(parent: JsonObject): readonly AuditStage[] {
@@ -130,7 +136,8 @@ function compileTargetMatcher(rule: JsonObject): (info: RequestInfo) => boolean 
     return (info) =>
       info.type === 'resource' &&
       (namespaces.length === 0 || namespaces.includes(info.namespace)) &&
-      (resources.length === 0 || resources.some((each) => matchesGroupResources(each, info)));
+      (resources.length === 0 ||
+        resources.some((groupResources) => matchesGroupResources(groupResources, info)));
   if (paths.length === 0) return () => true;
   return (info) =>
     info.type === 'path' &&
@@ -147,12 +154,11 @@ function matchesGroupResources(groupResources: JsonObject, info: RequestInfo): b
   const group = getString(groupResources, 'group');
   if (info.type !== 'resource' || (group !== '*' && group !== info.group)) return false;
   const { plural, subresource, name } = info;
-  const [names, kinds] = [
-    getStrings(groupResources, 'resourceNames'),
-    getStrings(groupResources, 'resources'),
-  ];
+  const resourceNames = getStrings(groupResources, 'resourceNames');
+  const resources = getStrings(groupResources, 'resources');
   const patterns = subresource === '' ? [plural] : [`${plural}/${subresource}`, `*/${subresource}`];
-  const isKind =
-    kinds.length === 0 || ['*', `${plural}/*`, ...patterns].some((kind) => kinds.includes(kind));
-  return isKind && (names.length === 0 || names.includes(name));
+  const matchesResource =
+    resources.length === 0 ||
+    ['*', `${plural}/*`, ...patterns].some((pattern) => resources.includes(pattern));
+  return matchesResource && (resourceNames.length === 0 || resourceNames.includes(name));
 }

@@ -5,12 +5,12 @@ import { getListLayout } from '../response/list-body.js';
 import type { AuditRecorder } from '../request-context.js';
 
 export function recordReply(
-  notes: AuditRecorder,
+  recorder: AuditRecorder,
   reply: RestReply,
   { verb, resource }: Pick<RestRequest, 'verb' | 'resource'>,
 ): void {
-  if (reply.type === 'object') notes.recordResponse(reply.entry.bytes);
-  if (reply.type === 'status') notes.recordStatus(reply.status);
+  if (reply.type === 'object') recorder.recordResponse(reply.entry.bytes);
+  if (reply.type === 'status') recorder.recordStatus(reply.status);
   if (reply.type === 'list' && verb === 'deletecollection')
-    notes.recordListResponse(getListLayout(resource), reply.page);
+    recorder.recordListResponse(getListLayout(resource), reply.page);
 }

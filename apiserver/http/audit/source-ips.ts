@@ -3,14 +3,14 @@
 import { isIP } from 'node:net';
 import type { HttpRequest } from '../transport/types.js';
 
-export interface Source extends Pick<HttpRequest, 'headers'> {
+export interface RequestSource extends Pick<HttpRequest, 'headers'> {
   readonly socket: Pick<HttpRequest['socket'], 'remoteAddress'>;
 }
 
-export function sourceIps({ headers, socket }: Source): readonly string[] {
+export function sourceIps({ headers, socket }: RequestSource): readonly string[] {
   const ips = parseIps(headers['x-forwarded-for']);
-  const [real] = parseIps(headers['x-real-ip']);
-  if (real !== undefined && !ips.includes(real)) ips.push(real);
+  const [realIp] = parseIps(headers['x-real-ip']);
+  if (realIp !== undefined && !ips.includes(realIp)) ips.push(realIp);
   const [peer] = parseIps(socket.remoteAddress);
   if (peer !== undefined && ips.at(-1) !== peer) ips.push(peer);
   return ips;

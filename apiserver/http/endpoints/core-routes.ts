@@ -41,7 +41,7 @@ export class CoreRoutes {
       if (!isRead) throw methodNotAllowedError();
       return this.#deps.discovery(context) ?? notFoundReply();
     }
-    const app = await this.#loadNonResourceRoutes();
-    return app(context);
+    const handleNonResource = await this.#loadNonResourceRoutes();
+    return handleNonResource(context);
   }
 }

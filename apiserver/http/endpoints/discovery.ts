@@ -32,7 +32,7 @@ import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 
 type DiscoveryVersion = 'v2' | 'v2beta1';
 
-const json = 'application/json';
+const jsonMediaType = 'application/json';
 
 /** Serves the discovery documents under /api and /apis. */
 export class Discovery {
@@ -67,33 +67,35 @@ export class Discovery {
       this.#documents = new Map();
       this.#generation = this.#resources.generation;
     }
-    const page = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
-    const isRoot = page === '/api' || page === '/apis';
-    const aggregated = isRoot ? aggregatedVersion(request.accept) : undefined;
+    const documentPath = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
+    const isRoot = documentPath === '/api' || documentPath === '/apis';
+    const aggregated = isRoot ? negotiateDiscoveryVersion(request.accept) : undefined;
     if (aggregated !== undefined)
-      return this.#document(`${page} ${aggregated}`, () =>
-        this.#discoveryList(page, aggregated),
+      return this.#getOrBuild(`${documentPath} ${aggregated}`, () =>
+        this.#buildAggregatedDocument(documentPath, aggregated),
       )?.replyTagged(request);
     const format = negotiateStatus(request.accept);
-    const document = this.#document(`${page} ${format}`, () => this.#plain(page, format));
+    const document = this.#getOrBuild(`${documentPath} ${format}`, () =>
+      this.#buildLegacyDocument(documentPath, format),
+    );
     return document?.reply(request, isRoot ? { Vary: 'Accept' } : {});
   }
 
-  #document(key: string, make: () => CachedDocument | undefined): CachedDocument | undefined {
+  #getOrBuild(key: string, build: () => CachedDocument | undefined): CachedDocument | undefined {
     const cached = this.#documents.get(key);
     if (cached !== undefined) return cached;
-    const document = make();
+    const document = build();
     // Misses are not cached, because clients can request unlimited distinct paths.
     if (document !== undefined) this.#documents.set(key, document);
     return document;
   }
 
-  #plain(page: string, format: Format): CachedDocument | undefined {
-    const value = this.#plainValue(page.split('/').slice(1));
+  #buildLegacyDocument(documentPath: string, format: Format): CachedDocument | undefined {
+    const value = this.#buildLegacyValue(documentPath.split('/').slice(1));
     if (value === undefined) return undefined;
     switch (format) {
       case 'json':
-        return new CachedDocument(encode(value), json);
+        return new CachedDocument(encode(value), jsonMediaType);
       case 'yaml':
         return new CachedDocument(encodeUtf8(stringifyYaml(value)), 'application/yaml');
       case 'protobuf':
@@ -101,10 +103,12 @@ export class Discovery {
     }
   }
 
-  #plainValue([root, first, second, ...rest]: readonly string[]): JsonObject | undefined {
-    if (rest.length > 0) return undefined;
+  /** Takes the segments of /api/VERSION or /apis/GROUP/VERSION, or of a prefix of either. */
+  #buildLegacyValue([root, first, second, ...extraSegments]: readonly string[]):
+    JsonObject | undefined {
+    if (extraSegments.length > 0) return undefined;
     if (root === 'api') {
-      if (first === undefined) return this.#legacyVersions();
+      if (first === undefined) return this.#coreVersions();
       return second === undefined && first === 'v1' ? this.#resourceList('', 'v1') : undefined;
     }
     if (root !== 'apis' || first === '') return undefined;
@@ -112,7 +116,7 @@ export class Discovery {
     return second === undefined ? this.#group(first) : this.#resourceList(first, second);
   }
 
-  #legacyVersions(): JsonObject {
+  #coreVersions(): JsonObject {
     return {
       kind: 'APIVersions',
       versions: ['v1'],
@@ -126,7 +130,7 @@ export class Discovery {
 
   #versionDiscovery(group: string, version: string): JsonObject {
     const remote = this.#aggregated.find(
-      (each) => each.group === group && each.version === version,
+      (remoteVersion) => remoteVersion.group === group && remoteVersion.version === version,
     );
     if (remote?.isAvailable === false) return { version, freshness: 'Stale' };
     const resources =
@@ -139,13 +143,15 @@ export class Discovery {
     return {
       kind: 'APIGroupList',
       apiVersion: 'v1',
-      groups: groups.map(({ name, versions }) => groupOf(name, versions)),
+      groups: groups.map(({ name, versions }) => groupEntry(name, versions)),
     };
   }
 
   #group(groupName: string): JsonObject | undefined {
     const group = this.#groups().find(({ name }) => name === groupName);
-    return group && { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(groupName, group.versions) };
+    return (
+      group && { kind: 'APIGroup', apiVersion: 'v1', ...groupEntry(groupName, group.versions) }
+    );
   }
 
   #resourceList(group: string, version: string): JsonObject | undefined {
@@ -164,13 +170,13 @@ export class Discovery {
     };
   }
 
-  #discoveryList(page: string, version: DiscoveryVersion): CachedDocument {
-    const isCore = page === '/api';
+  #buildAggregatedDocument(documentPath: string, version: DiscoveryVersion): CachedDocument {
+    const isCore = documentPath === '/api';
     const items = this.#groups()
       .filter(({ name }) => (name === '') === isCore)
       .map(({ name, versions }) => ({
         metadata: name === '' ? {} : { name },
-        versions: versions.map((it) => this.#versionDiscovery(name, it)),
+        versions: versions.map((localVersion) => this.#versionDiscovery(name, localVersion)),
       }));
     return new CachedDocument(
       encode({
@@ -180,7 +186,7 @@ export class Discovery {
         items,
       }),
       // Clients use these parameters to recognize aggregated discovery.
-      `${json};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
+      `${jsonMediaType};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
     );
   }
 }
@@ -199,7 +205,13 @@ export function servedGroups(
   );
   const local = resources.groups().flatMap(({ name: group, versions }) =>
     versions
-      .filter((it) => !aggregated.some((each) => each.group === group && each.version === it))
+      .filter(
+        (localVersion) =>
+          !aggregated.some(
+            (remoteVersion) =>
+              remoteVersion.group === group && remoteVersion.version === localVersion,
+          ),
+      )
       .map((version) => ({
         group,
         version,
@@ -207,14 +219,14 @@ export function servedGroups(
         versionPriority: customVersionPriority,
       })),
   );
-  const all = [...local, ...aggregated].sort(
+  const groupVersions = [...local, ...aggregated].sort(
     (a, b) =>
       b.groupPriority - a.groupPriority ||
       (builtIn.has(a.group) && builtIn.has(b.group) ? 0 : a.group.localeCompare(b.group)),
   );
-  return [...new Set(all.map(({ group }) => group))].map((name) => ({
+  return [...new Set(groupVersions.map(({ group }) => group))].map((name) => ({
     name,
-    versions: all
+    versions: groupVersions
       .filter(({ group }) => group === name)
       .sort(
         (a, b) => b.versionPriority - a.versionPriority || compareVersions(a.version, b.version),
@@ -229,7 +241,7 @@ const encode = (value: JsonObject): Uint8Array => encodeUtf8(`${JSON.stringify(v
  * Returns the client's preferred aggregated discovery version, or undefined if it prefers plain
  * JSON.
  */
-function aggregatedVersion(accept: string | undefined): DiscoveryVersion | undefined {
+function negotiateDiscoveryVersion(accept: string | undefined): DiscoveryVersion | undefined {
   if (accept?.includes('apidiscovery.k8s.io') !== true) return undefined;
   for (const { type, subtype, parameters } of parseAccept(accept)) {
     const isJson =
@@ -243,15 +255,15 @@ function aggregatedVersion(accept: string | undefined): DiscoveryVersion | undef
   return undefined;
 }
 
-function groupOf(name: string, versions: readonly string[]): JsonObject {
-  const all = versions.map((version) => ({ groupVersion: `${name}/${version}`, version }));
-  return { name, versions: all, preferredVersion: all[0] };
+function groupEntry(name: string, versions: readonly string[]): JsonObject {
+  const entries = versions.map((version) => ({ groupVersion: `${name}/${version}`, version }));
+  return { name, versions: entries, preferredVersion: entries[0] };
 }
 
 /** Sorts subresources by name, except that custom resources always list /status before /scale. */
 const subresourcesOf = ({ subresources, isCustom }: Resource): readonly Subresource[] => {
-  const all = Object.values(subresources);
-  return isCustom === true ? all : all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const list = Object.values(subresources);
+  return isCustom === true ? list : list.sort((a, b) => (a.name < b.name ? -1 : 1));
 };
 
 const writeVerbs: ReadonlySet<string> = new Set(['create', 'patch', 'update']);

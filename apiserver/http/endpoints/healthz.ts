@@ -18,18 +18,18 @@ export interface HealthChecks {
   readonly readyz: readonly HealthCheck[];
 }
 
-const endpoints = /^\/(healthz|livez|readyz)(?:\/(.*))?$/;
+const healthPathPattern = /^\/(healthz|livez|readyz)(?:\/(.*))?$/;
 
-export const isHealthPath = (path: string): boolean => endpoints.test(path);
+export const isHealthPath = (path: string): boolean => healthPathPattern.test(path);
 
 export async function healthReply(
   context: RequestContext,
   checks: HealthChecks,
 ): Promise<Reply | undefined> {
-  const [, endpoint = '', name = ''] = endpoints.exec(context.info.path) ?? [];
+  const [, endpoint = '', name = ''] = healthPathPattern.exec(context.info.path) ?? [];
   const additional = { livez: [], healthz: checks.healthz, readyz: checks.readyz }[endpoint] ?? [];
-  const list = [...checks.livez, ...additional];
-  if (name === '') return summary(endpoint, list, context.query);
+  const endpointChecks = [...checks.livez, ...additional];
+  if (name === '') return runChecks(endpoint, endpointChecks, context.query);
   // A check can be requested by name under any of the endpoints.
   const all = [...checks.livez, ...checks.readyz];
   const check = all.find((candidate) => candidate.name === name);
@@ -39,20 +39,20 @@ export async function healthReply(
     : textReply(500, 'internal server error: failed\n');
 }
 
-async function summary(
+async function runChecks(
   endpoint: string,
-  list: readonly HealthCheck[],
+  endpointChecks: readonly HealthCheck[],
   query: URLSearchParams,
 ): Promise<Reply> {
   const excluded = new Set(query.getAll('exclude').flatMap((names) => names.split(',')));
   excluded.delete('');
   const lines: string[] = [];
-  let passing = true;
-  for (const check of list) {
+  let allPassed = true;
+  for (const check of endpointChecks) {
     if (excluded.delete(check.name)) lines.push(`[+]${check.name} excluded: ok`);
     else if (await isPassing(check)) lines.push(`[+]${check.name} ok`);
     else {
-      passing = false;
+      allPassed = false;
       lines.push(`[-]${check.name} failed: reason withheld`);
     }
   }
@@ -60,7 +60,7 @@ async function summary(
     const names = [...excluded].map((name) => JSON.stringify(name)).join(', ');
     lines.push(`warn: some health checks cannot be excluded: no matches for ${names}`);
   }
-  if (!passing) return textReply(500, [...lines, `${endpoint} check failed`, ''].join('\n'));
+  if (!allPassed) return textReply(500, [...lines, `${endpoint} check failed`, ''].join('\n'));
   if (!query.has('verbose')) return textReply(200, 'ok');
   return textReply(200, [...lines, `${endpoint} check passed`, ''].join('\n'));
 }

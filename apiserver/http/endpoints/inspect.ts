@@ -52,31 +52,31 @@ async function routeInspect(context: RequestContext, deps: InspectDeps): Promise
   if (context.query.get('summary') === '1')
     return jsonReply(context, await summarizeKeys(store, keyRoot));
   const key = context.query.get('history');
-  if (key !== null) return history(context, deps, encodeUtf8(key));
+  if (key !== null) return historyReply(context, deps, encodeUtf8(key));
   const prefix = context.query.get('prefix') ?? `${keyRoot}/`;
   if (prefix === '') throw badRequest('prefix must not be empty');
   const watch = context.query.get('watch');
   if (watch !== null && watch !== '0' && watch !== 'false')
     return watchReply(context, deps, prefix);
-  return list(context, deps, encodeUtf8(prefix));
+  return listReply(context, deps, encodeUtf8(prefix));
 }
 
 /**
- * Returns `{...head, [name]: rows}`. Rows are formatted as the client reads the response, because
- * formatting 10,000 values at once would block the event loop for half a second.
+ * Returns `{...fields, [name]: items}`. Items are formatted as the client reads the response,
+ * because formatting 10,000 values at once would block the event loop for half a second.
  */
-function streamRows<Row>(
+function streamList<Item>(
   context: RequestContext,
   fields: object,
   name: string,
-  rows: readonly Row[],
-  format: (row: Row) => string,
+  items: readonly Item[],
+  format: (item: Item) => string,
 ): Reply {
   const chunks = (function* () {
     const builder = new ChunkBuilder();
     builder.text(`${JSON.stringify(fields).slice(0, -1)},${JSON.stringify(name)}:[`);
-    for (const [index, row] of rows.entries()) {
-      builder.text(`${index === 0 ? '' : ','}${format(row)}`);
+    for (const [index, item] of items.entries()) {
+      builder.text(`${index === 0 ? '' : ','}${format(item)}`);
       if (builder.isFull) yield builder.take();
     }
     builder.text(']}\n');
@@ -91,8 +91,8 @@ function streamRows<Row>(
 }
 
 function formatKeyValue(kv: KeyValue, { apiStore }: InspectDeps): string {
-  const plain = isEncrypted(kv.value) ? (apiStore.decrypt?.(kv) ?? kv.value) : kv.value;
-  const json = jsonLine(protobufToJson(plain));
+  const plaintext = isEncrypted(kv.value) ? (apiStore.decrypt?.(kv) ?? kv.value) : kv.value;
+  const json = jsonLine(protobufToJson(plaintext));
   const encryption = encryptionPrefix.exec(decodeUtf8(kv.value.subarray(0, 256)))?.[0];
   const fields = JSON.stringify({
     key: decodeUtf8(kv.key),
@@ -100,7 +100,7 @@ function formatKeyValue(kv: KeyValue, { apiStore }: InspectDeps): string {
     modRevision: kv.modRevision,
     version: kv.version,
     lease: kv.lease === 0n ? undefined : kv.lease.toString(16),
-    encoding: isProtobuf(plain) ? 'protobuf' : undefined,
+    encoding: isProtobuf(plaintext) ? 'protobuf' : undefined,
     encryption,
     // The ciphertext is included so that encryption at rest can be verified.
     bytes:
@@ -123,7 +123,7 @@ function jsonLine(bytes: Uint8Array): string | undefined {
   }
 }
 
-async function list(
+async function listReply(
   context: RequestContext,
   deps: InspectDeps,
   prefix: Uint8Array,
@@ -134,7 +134,7 @@ async function list(
     end: prefixEnd(prefix),
     limit,
   });
-  return streamRows(context, { revision, count }, 'keys', kvs, (kv) => formatKeyValue(kv, deps));
+  return streamList(context, { revision, count }, 'keys', kvs, (kv) => formatKeyValue(kv, deps));
 }
 
 interface HistoryEvent extends WatchEvent {
@@ -145,7 +145,7 @@ const formatHistoryEvent = ({ type, revision, kv }: HistoryEvent, deps: InspectD
   `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${formatKeyValue(kv, deps)}` : ''}}`;
 
 /** Watches from the oldest retained revision until it reaches the current one. */
-async function history(
+async function historyReply(
   context: RequestContext,
   deps: InspectDeps,
   key: Uint8Array,
@@ -164,7 +164,7 @@ async function history(
   }
   stop.abort();
   const fields = { key: decodeUtf8(key), revision, compactRevision };
-  return streamRows(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
+  return streamList(context, fields, 'events', events, (event) => formatHistoryEvent(event, deps));
 }
 
 function watchReply(context: RequestContext, deps: InspectDeps, prefix: string): Reply {
@@ -182,12 +182,12 @@ function watchReply(context: RequestContext, deps: InspectDeps, prefix: string):
         end: prefixEnd(encodeUtf8(prefix)),
         prevKv: context.query.get('before') === '1',
       };
-      void pump(deps, query, output, stop.signal);
+      void streamChanges(deps, query, output, stop.signal);
     },
   };
 }
 
-async function pump(
+async function streamChanges(
   deps: InspectDeps,
   query: WatchQuery,
   output: Output,

@@ -53,18 +53,18 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
   for (const [path, createHandler] of Object.entries(routeTable))
     router
       .route(path)
-      .get(select(createHandler(deps)))
-      .all(select(rejectMethod));
-  router.use(select(notFoundReply));
+      .get(toExpressHandler(createHandler(deps)))
+      .all(toExpressHandler(rejectMethod));
+  router.use(toExpressHandler(notFoundReply));
   return async (context) => {
     // The router must match exactly the path that was authorized, which is already decoded.
     const url = context.info.path.split('/').map(encodeURIComponent).join('/');
     const handler = await new Promise<RouteHandler>((onMatch) => {
-      // Safe because the router reads only `method` and `url`, and `select` only `locals`.
+      // Safe because the router reads only `method` and `url`, and its handlers only `locals`.
       /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment */
       router(
         { method: context.method, url } as Request,
-        { locals: { onMatch } } as Selection,
+        { locals: { onMatch } } as MatchResponse,
         () => {
           onMatch(notFoundReply);
         },
@@ -75,11 +75,11 @@ export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandl
   };
 }
 
-type Selection = Response<unknown, { onMatch: (handler: RouteHandler) => void }>;
+type MatchResponse = Response<unknown, { onMatch: (handler: RouteHandler) => void }>;
 
-const select =
+const toExpressHandler =
   (handler: RouteHandler) =>
-  (_: Request, { locals }: Selection): void => {
+  (_: Request, { locals }: MatchResponse): void => {
     locals.onMatch(handler);
   };
 
@@ -161,7 +161,8 @@ const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version']
  * without access to the index could read.
  */
 function pathList(context: RequestContext, { apiPaths }: NonResourceDeps): Reply {
-  const [, ...named] = Object.keys(routeTable).map((path) => path.replace('{/*rest}', ''));
-  const paths = new Set([...corePaths, ...apiPaths(), ...named]);
+  // The first route is the index itself.
+  const [, ...routePaths] = Object.keys(routeTable).map((path) => path.replace('{/*rest}', ''));
+  const paths = new Set([...corePaths, ...apiPaths(), ...routePaths]);
   return jsonReply(context, { paths: [...paths].sort() });
 }

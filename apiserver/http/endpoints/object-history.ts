@@ -43,16 +43,23 @@ export async function objectHistoryReply(
   });
   const location = locateObject(historyDeps.deps, info);
   const status = await mapStoreErrors(historyDeps.deps.store.status());
-  const oldest = Math.max(1, status.compactRevision);
+  const oldestRevision = Math.max(1, status.compactRevision);
   const { kvs } = await mapStoreErrors(
-    historyDeps.deps.store.range({ key: encodeUtf8(location.key), revision: oldest }),
+    historyDeps.deps.store.range({ key: encodeUtf8(location.key), revision: oldestRevision }),
   );
   return {
     type: 'stream',
     code: 200,
     contentType: 'application/json',
     start: (output) => {
-      void streamHistory({ ...historyDeps, output, location, first: kvs[0], status, oldest });
+      void streamHistory({
+        ...historyDeps,
+        output,
+        location,
+        oldestValue: kvs[0],
+        status,
+        oldestRevision,
+      });
     },
   };
 }
@@ -68,17 +75,17 @@ function locateObject({ resources, layout }: ApiDeps, info: ResourceInfo): Objec
 interface HistoryStream extends ObjectHistoryDeps {
   readonly output: Output;
   readonly location: ObjectLocation;
-  readonly first: KeyValue | undefined;
+  readonly oldestValue: KeyValue | undefined;
   readonly status: StoreStatus;
-  readonly oldest: number;
+  readonly oldestRevision: number;
 }
 
 async function streamHistory({
   output,
   location,
-  first,
+  oldestValue,
   status,
-  oldest,
+  oldestRevision,
   deps,
   timeline,
 }: HistoryStream): Promise<void> {
@@ -96,9 +103,9 @@ async function streamHistory({
     if (!output.write(encodeUtf8(`${json}\n`))) await output.drained();
   };
   try {
-    await write({ revision, oldest }, first);
+    await write({ revision, oldest: oldestRevision }, oldestValue);
     const key = encodeUtf8(location.key);
-    const query = { key, startRevision: oldest + 1, progress: true };
+    const query = { key, startRevision: oldestRevision + 1, progress: true };
     for await (const batch of deps.store.watch(query, stop.signal)) {
       if (batch.revision > revision) break;
       for (const { type, kv } of batch.events) {

@@ -15,16 +15,16 @@ export const jwksPath = '/openid/v1/jwks';
 /** Clients may cache both documents for an hour. */
 const headers = { 'Cache-Control': 'public, max-age=3600' };
 
-const reply = (context: RequestContext, document: object, contentType: string): Reply => ({
-  ...jsonReply(context, document),
-  ...{ contentType, headers },
-});
+function cacheableReply(context: RequestContext, document: object, contentType: string): Reply {
+  const overrides = { contentType, headers };
+  return { ...jsonReply(context, document), ...overrides };
+}
 
 export const oidcConfigurationReply = (
   context: RequestContext,
   { issuer, jwksUrl, keys }: OidcDiscoveryDeps,
 ): Reply =>
-  reply(
+  cacheableReply(
     context,
     {
       issuer: issuer(),
@@ -39,7 +39,7 @@ export const oidcConfigurationReply = (
   );
 
 export const jwksReply = (context: RequestContext, { keys }: OidcDiscoveryDeps): Reply =>
-  reply(
+  cacheableReply(
     context,
     {
       keys: keys().map(({ id, algorithm, publicKey }) => {

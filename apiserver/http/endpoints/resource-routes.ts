@@ -44,7 +44,7 @@ export interface ResourceRoutesDeps extends RenderDeps {
 
 export class ResourceRoutes {
   readonly #resources: ResourceRegistry;
-  readonly #rest: Rest;
+  readonly #restHandler: Rest;
   readonly #deps: ResourceRoutesDeps;
   readonly #onWarning: (text: string) => void;
   readonly #negotiator = new Negotiator();
@@ -52,12 +52,12 @@ export class ResourceRoutes {
   /** @param onWarning receives each API warning, because many clients do not display them */
   constructor(
     resources: ResourceRegistry,
-    rest: Rest,
+    restHandler: Rest,
     deps: ResourceRoutesDeps,
     onWarning: (text: string) => void,
   ) {
     this.#resources = resources;
-    this.#rest = rest;
+    this.#restHandler = restHandler;
     this.#deps = deps;
     this.#onWarning = onWarning;
   }
@@ -86,8 +86,9 @@ export class ResourceRoutes {
     }
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
-    const call = new HttpRestRequest(context, info, resolved);
-    const reply = await (context.intercept?.(call, this.#rest) ?? this.#rest.handle(call));
+    const restRequest = new HttpRestRequest(context, info, resolved);
+    const reply = await (context.intercept?.(restRequest, this.#restHandler) ??
+      this.#restHandler.handle(restRequest));
     // Let the watch events of a write reach their sockets first, so that controllers act on current
     // caches. This is the last step of "Events before the response" in docs/architecture.md.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
@@ -146,12 +147,12 @@ export function checkResourceScope({ group, scope }: Resource, info: ResourceInf
   const { plural, namespace, name, verb, path } = info;
   // The core group is served only under /api.
   if (group === '' && path.startsWith('/apis/')) throw noSuchResource();
-  const isItself = plural === 'namespaces' && group === '' && namespace === name;
-  const isFound =
+  const isNamespaceItself = plural === 'namespaces' && group === '' && namespace === name;
+  const fitsScope =
     scope === 'Cluster'
-      ? isItself || (namespace === '' && !emptyNamespacePattern.test(path))
+      ? isNamespaceItself || (namespace === '' && !emptyNamespacePattern.test(path))
       : name === '' || namespace !== '' || verb === 'watch';
-  if (!isFound) throw noSuchResource();
+  if (!fitsScope) throw noSuchResource();
 }
 
 function subresourceVerb(resource: Resource, info: ResourceInfo): Verb {

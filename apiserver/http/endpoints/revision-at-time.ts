@@ -23,14 +23,14 @@ export async function revisionAtTimeReply(
   if (time === null) return jsonReply(context, range);
   const timeMs = Date.parse(time);
   if (Number.isNaN(timeMs)) throw badRequest(`invalid time ${JSON.stringify(time)}`);
-  const then = timeline.revisionAt(timeMs);
-  if (then === undefined)
+  const revisionAtTime = timeline.revisionAt(timeMs);
+  if (revisionAtTime === undefined)
     throw gone(
       `this server has recorded times only since ${toIsoString(timeline.beginMs) ?? 'now'}: specify a revision instead, ${oldest} or later`,
     );
-  if (then < oldest)
+  if (revisionAtTime < oldest)
     throw gone(`the history at that time has been compacted: the oldest revision is ${oldest}`);
-  return jsonReply(context, { ...range, then });
+  return jsonReply(context, { ...range, then: revisionAtTime });
 }
 
 const toIsoString = (timeMs: number | undefined): string | undefined =>

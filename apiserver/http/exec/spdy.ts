@@ -4,7 +4,7 @@
 import type { Socket } from 'node:net';
 import { constants, deflateRawSync, deflateSync, inflateSync } from 'node:zlib';
 import type { UpgradeRequest } from '../transport/types.js';
-import { piecesOf, type Channel, type ConnectionOptions } from './types.js';
+import { splitOutput, type Channel, type ConnectionOptions } from './types.js';
 
 const frameTypes = { synStream: 1, synReply: 2, rstStream: 3, ping: 6 };
 /** The control bit and the version, in the first 32 bits of a control frame. */
@@ -45,10 +45,10 @@ const dictionary = Buffer.concat([
 ]);
 
 /** The header blocks of each direction form one zlib stream that never ends. */
-const unfinished = { finishFlush: constants.Z_SYNC_FLUSH };
+const syncFlush = { finishFlush: constants.Z_SYNC_FLUSH };
 
 export function openSpdy(
-  { request: { socket }, early }: UpgradeRequest,
+  { request: { socket }, head }: UpgradeRequest,
   options: ConnectionOptions,
 ): void {
   socket.write(
@@ -63,7 +63,7 @@ export function openSpdy(
       socket.destroy(); // The frame is malformed.
     }
   };
-  receive(early);
+  receive(head);
   socket.on('data', receive);
 }
 
@@ -73,7 +73,7 @@ class Session {
   readonly #streamIds = new Map<Channel, number>();
   #unread = Buffer.alloc(0);
   #compressedHeaders = Buffer.alloc(0);
-  #readHeaderBytes = 0;
+  #headerOffset = 0;
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -87,44 +87,53 @@ class Session {
       const end = frameHeaderBytes + frame.readUIntBE(5, 3);
       if (frame.length < end) return;
       this.#unread = frame.subarray(end);
-      this.#handle(frame.readUInt32BE(), frame.readUInt8(4), frame.subarray(frameHeaderBytes, end));
+      this.#handleFrame(
+        frame.readUInt32BE(),
+        frame.readUInt8(4),
+        frame.subarray(frameHeaderBytes, end),
+      );
     }
   }
 
-  /** `first` is a stream ID for a data frame, and otherwise includes the frame's type. */
-  #handle(first: number, flags: number, payload: Buffer): void {
+  /** `firstWord` is the stream ID of a data frame, or `controlBits` plus a control frame's type. */
+  #handleFrame(firstWord: number, flags: number, payload: Buffer): void {
     const stdinId = this.#streamIds.get('stdin');
-    const type = first - controlBits;
-    if (first === stdinId) {
+    const type = firstWord - controlBits;
+    if (firstWord === stdinId) {
       this.#options.onStdin(payload);
       if (flags & finFlag) this.#options.onStdinEnd();
-    } else if (type === frameTypes.synStream) this.#accept(payload);
-    else if (type === frameTypes.ping) this.#write(first, 0, payload);
+    } else if (type === frameTypes.synStream) this.#acceptStream(payload);
+    else if (type === frameTypes.ping) this.#writeFrame(firstWord, 0, payload);
     else if (type === frameTypes.rstStream && payload.readUInt32BE() === stdinId)
       this.#options.onStdinEnd();
   }
 
-  #accept(payload: Buffer): void {
+  #acceptStream(payload: Buffer): void {
     const { channels, onReady } = this.#options;
     const id = payload.readUInt32BE();
     const streamType = this.#readHeaders(payload.subarray(10)).get('streamtype');
     const channel = channels.find((name) => name === streamType && !this.#streamIds.has(name));
     if (channel === undefined) throw new Error('unexpected stream');
-    const noHeaders =
+    const emptyHeaderBlock =
       this.#streamIds.size === 0
-        ? deflateSync(uint32(0), { ...unfinished, dictionary })
-        : deflateRawSync(uint32(0), unfinished);
-    this.#write(controlBits + frameTypes.synReply, 0, Buffer.concat([uint32(id), noHeaders]));
+        ? deflateSync(uint32(0), { ...syncFlush, dictionary })
+        : deflateRawSync(uint32(0), syncFlush);
+    this.#writeFrame(
+      controlBits + frameTypes.synReply,
+      0,
+      Buffer.concat([uint32(id), emptyHeaderBlock]),
+    );
     this.#streamIds.set(channel, id);
     if (this.#streamIds.size < channels.length) return;
     onReady({
       send: (name, bytes) => {
-        for (const piece of piecesOf(bytes)) this.#write(this.#streamIds.get(name) ?? 0, 0, piece);
+        for (const piece of splitOutput(bytes))
+          this.#writeFrame(this.#streamIds.get(name) ?? 0, 0, piece);
       },
       // The client closes the connection when all streams have ended.
       close: () => {
         for (const streamId of this.#streamIds.values())
-          this.#write(streamId, finFlag, Buffer.of());
+          this.#writeFrame(streamId, finFlag, Buffer.of());
       },
     });
   }
@@ -132,21 +141,26 @@ class Session {
   /** Inflates all blocks again, because there are at most five and Node.js keeps no sync state. */
   #readHeaders(compressed: Buffer): Map<string, string> {
     this.#compressedHeaders = Buffer.concat([this.#compressedHeaders, compressed]);
-    const options = { ...unfinished, dictionary, maxOutputLength: maxHeaderBytes };
+    const options = { ...syncFlush, dictionary, maxOutputLength: maxHeaderBytes };
     const blocks = inflateSync(this.#compressedHeaders, options);
-    const readLength = (): number => blocks.readUInt32BE((this.#readHeaderBytes += 4) - 4);
+    const readLength = (): number => {
+      this.#headerOffset += 4;
+      return blocks.readUInt32BE(this.#headerOffset - 4);
+    };
     const readString = (): string => {
       const length = readLength();
-      return blocks.toString('utf8', this.#readHeaderBytes, (this.#readHeaderBytes += length));
+      this.#headerOffset += length;
+      return blocks.toString('utf8', this.#headerOffset - length, this.#headerOffset);
     };
     const headers = new Map<string, string>();
-    for (let left = readLength(); left > 0; left--) headers.set(readString(), readString());
+    for (let remaining = readLength(); remaining > 0; remaining--)
+      headers.set(readString(), readString());
     return headers;
   }
 
-  #write(first: number, flags: number, payload: Uint8Array): void {
+  #writeFrame(firstWord: number, flags: number, payload: Uint8Array): void {
     if (!this.#socket.writable) return;
     const flagsAndLength = uint32(flags * 2 ** 24 + payload.length);
-    this.#socket.write(Buffer.concat([uint32(first), flagsAndLength, payload]));
+    this.#socket.write(Buffer.concat([uint32(firstWord), flagsAndLength, payload]));
   }
 }

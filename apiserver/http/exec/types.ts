@@ -19,7 +19,8 @@ export interface ConnectionOptions {
 }
 
 /** Splits output as a container runtime does, because some clients limit the size of a message. */
-export function* piecesOf(bytes: Uint8Array): Generator<Uint8Array> {
+export function* splitOutput(bytes: Uint8Array): Generator<Uint8Array> {
   const pieceBytes = 32 * 1024;
-  for (let at = 0; at < bytes.length; at += pieceBytes) yield bytes.subarray(at, at + pieceBytes);
+  for (let offset = 0; offset < bytes.length; offset += pieceBytes)
+    yield bytes.subarray(offset, offset + pieceBytes);
 }

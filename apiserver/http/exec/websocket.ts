@@ -1,7 +1,7 @@
 // The remote command protocol over WebSocket. The first byte of each message is its channel.
 import { WebSocketServer } from 'ws';
 import type { UpgradeRequest } from '../transport/types.js';
-import { channelNames, piecesOf, type ConnectionOptions } from './types.js';
+import { channelNames, splitOutput, type ConnectionOptions } from './types.js';
 
 const stdinChannel = channelNames.indexOf('stdin');
 /** In version 5, the second byte of such a message names a channel that the client has closed. */
@@ -9,22 +9,24 @@ const closeSignal = 255;
 const normalClosure = 1000;
 
 export function openWebSocket(
-  { request, early }: UpgradeRequest,
+  { request, head }: UpgradeRequest,
   { protocol, channels, onReady, onStdin, onStdinEnd }: ConnectionOptions,
 ): void {
   const options = { noServer: true, clientTracking: false, handleProtocols: () => protocol };
-  new WebSocketServer(options).handleUpgrade(request, request.socket, early, (socket) => {
+  new WebSocketServer(options).handleUpgrade(request, request.socket, head, (socket) => {
     socket.on('error', () => undefined); // ws closes the connection itself.
     socket.on('message', (message: Buffer) => {
       if (message[0] === stdinChannel) onStdin(message.subarray(1));
       else if (message[0] === closeSignal && message[1] === stdinChannel) onStdinEnd();
     });
     // An empty message on the first writable channel tells the client that the command has started.
-    const first = channelNames.findIndex((name) => name !== 'stdin' && channels.includes(name));
-    socket.send(Uint8Array.of(first));
+    const firstWritable = channelNames.findIndex(
+      (name) => name !== 'stdin' && channels.includes(name),
+    );
+    socket.send(Uint8Array.of(firstWritable));
     onReady({
       send: (channel, bytes) => {
-        for (const piece of piecesOf(bytes))
+        for (const piece of splitOutput(bytes))
           socket.send(Buffer.concat([Uint8Array.of(channelNames.indexOf(channel)), piece]));
       },
       close: () => {

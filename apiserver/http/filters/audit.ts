@@ -12,7 +12,7 @@ import { isLongRunning, type RequestInfo } from './request-info.js';
 export const audit =
   (log: AuditLog | undefined): Filter =>
   (context) => {
-    if (log !== undefined) begin(log, context);
+    if (log !== undefined) beginAudit(log, context);
   };
 
 /**
@@ -48,7 +48,7 @@ function auditRejection(log: AuditLog, context: RequestContext): void {
   });
 }
 
-function begin(log: AuditLog, context: RequestContext): void {
+function beginAudit(log: AuditLog, context: RequestContext): void {
   const info = auditedRequestInfo(context);
   const auditing = log.policy(context.user, info);
   if (auditing.level === 'None') return;

@@ -18,8 +18,8 @@ export const authenticate =
       applyIdentity(context, identity, mode);
       return;
     }
-    return identity.then((found) => {
-      applyIdentity(context, found, mode);
+    return identity.then((resolved) => {
+      applyIdentity(context, resolved, mode);
     });
   };
 

@@ -20,8 +20,8 @@ export const authorize =
       enforce(context, decision);
       return;
     }
-    return decision.then((found) => {
-      enforce(context, found);
+    return decision.then((resolved) => {
+      enforce(context, resolved);
     });
   };
 
@@ -43,7 +43,8 @@ export function authorizationAttributes(context: RequestContext): Attributes {
   if (info.name !== '' || !context.search.includes('Selector='))
     return { user, verb, resource, path: info.path, waiter: context };
   const { query } = context;
-  const [fields, labels] = [query.get('fieldSelector') ?? '', query.get('labelSelector') ?? ''];
+  const fields = query.get('fieldSelector') ?? '';
+  const labels = query.get('labelSelector') ?? '';
   const narrowed = {
     name: nameFromFieldSelector(verb, fields),
     selection: createLazySelectors(verb, fields, labels),

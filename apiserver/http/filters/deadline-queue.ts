@@ -10,6 +10,7 @@ interface Deadline {
 
 export class DeadlineQueue {
   readonly #durationMs: number;
+  /** A deadline's `slot` is its index in this array, or -1 once it is no longer pending. */
   readonly #pending = new SlotArray<Deadline & { slot: number }>();
   #isArmed = false;
 

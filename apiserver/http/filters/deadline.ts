@@ -13,7 +13,7 @@ import { isLongRunning } from './request-info.js';
  * clock
  */
 export function setDeadline(requestTimeoutMs: number, pausableClock?: Clock): Filter {
-  const defaults = new DeadlineQueue(requestTimeoutMs);
+  const defaultDeadlines = new DeadlineQueue(requestTimeoutMs);
   return (context) => {
     if (isLongRunning(context.info)) return;
     const timeoutMs = requestedTimeoutMs(context) ?? requestTimeoutMs;
@@ -24,7 +24,7 @@ export function setDeadline(requestTimeoutMs: number, pausableClock?: Clock): Fi
     };
     context.timeoutMs = timeoutMs;
     if (timeoutMs >= requestTimeoutMs)
-      context.onFinish(defaults.add(pausableClock ?? context.clock, expire));
+      context.onFinish(defaultDeadlines.add(pausableClock ?? context.clock, expire));
     else if (pausableClock)
       context.onFinish(new DeadlineQueue(timeoutMs).add(pausableClock, expire));
     else context.onFinish(context.clock.after(timeoutMs, expire));

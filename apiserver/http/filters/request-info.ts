@@ -32,7 +32,7 @@ export interface PathInfo {
 export type RequestInfo = ResourceInfo | PathInfo;
 
 /** Maps each HTTP method to its verb for a named object and for a collection. */
-const verbs: ReadonlyMap<string, readonly [one: string, all: string]> = new Map([
+const verbsByMethod: ReadonlyMap<string, readonly [object: string, collection: string]> = new Map([
   ['GET', ['get', 'list']],
   ['HEAD', ['get', 'list']],
   ['POST', ['create', 'create']],
@@ -46,12 +46,12 @@ export function parseRequestInfo(method: string, rawPath: string, search: string
   const path = decodePath(rawPath);
   const segments = path.slice(1, path.endsWith('/') ? -1 : undefined).split('/');
   const root = segments[0];
-  const versionAt = root === 'api' ? 1 : 2;
-  const afterVersion = segments[versionAt + 1];
+  const versionIndex = root === 'api' ? 1 : 2;
+  const afterVersion = segments[versionIndex + 1];
   // Legacy verb prefixes precede the resource in the path.
   const prefix = afterVersion === 'watch' || afterVersion === 'proxy' ? afterVersion : undefined;
   // The index of the first segment after the version and any legacy prefix.
-  let index = versionAt + (prefix === undefined ? 1 : 2);
+  let index = versionIndex + (prefix === undefined ? 1 : 2);
   if ((root !== 'api' && root !== 'apis') || segments.length <= index)
     return { type: 'path', verb: method.toLowerCase(), path };
   const namespace = segments[index] === 'namespaces' ? (segments[index + 1] ?? '') : '';
@@ -62,7 +62,7 @@ export function parseRequestInfo(method: string, rawPath: string, search: string
     verb: prefix ?? verbOf(method, name, search),
     path,
     group: root === 'api' ? '' : (segments[1] ?? ''),
-    version: segments[versionAt] ?? '',
+    version: segments[versionIndex] ?? '',
     namespace,
     plural: segments[index] ?? '',
     // Under /proxy/, everything after the name belongs to the proxied request.
@@ -73,7 +73,7 @@ export function parseRequestInfo(method: string, rawPath: string, search: string
 }
 
 function verbOf(method: string, name: string, search: string): string {
-  const [one, all] = verbs.get(method) ?? ['', ''];
+  const [one, all] = verbsByMethod.get(method) ?? ['', ''];
   if (name !== '') return one;
   return all === 'list' && hasWatchParameter(search) ? 'watch' : all;
 }

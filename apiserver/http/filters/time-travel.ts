@@ -15,14 +15,14 @@ export interface RevisionPath {
 }
 
 export function parseRevisionPrefix(path: string): RevisionPath {
-  const [, digits = '', rest = ''] = path.startsWith(prefix)
+  const [, digits = '', innerPath = ''] = path.startsWith(prefix)
     ? (/^\/at\/(\d+)(\/.*)?$/.exec(path) ?? [])
     : [];
   if (digits === '') return { revision: undefined, path };
   const revision = Number(digits);
   if (revision === 0 || !Number.isSafeInteger(revision))
     throw badRequest(`invalid revision ${digits}: revisions start at 1`);
-  return { revision, path: rest === '' ? '/' : rest };
+  return { revision, path: innerPath === '' ? '/' : innerPath };
 }
 
 /** Reviews use POST but modify nothing. */

@@ -31,13 +31,13 @@ export interface FlowObjects {
  * overrides one.
  */
 export function resolveFlowControlConfig(
-  seats: number,
+  serverSeats: number,
   stored: FlowObjects,
   bootstrap: FlowObjects,
 ): FlowControlConfig {
   const levels = withBootstrap(stored.levels, bootstrap.levels, ({ metadata }) => metadata.name);
-  const sum = levels.reduce((all, level) => all + sharesOf(level), 0);
-  const configs = levels.map((level) => resolveLevel(level, seats, sum));
+  const totalShares = levels.reduce((total, level) => total + sharesOf(level), 0);
+  const configs = levels.map((level) => resolveLevel(level, serverSeats, totalShares));
   const names = new Set(configs.map(({ name }) => name));
   const schemas = withBootstrap(stored.schemas, bootstrap.schemas, ({ name }) => name);
   return {
@@ -53,12 +53,12 @@ export function resolveFlowControlConfig(
 function withBootstrap<T>(
   stored: readonly T[],
   bootstrap: readonly T[],
-  nameOf: (one: T) => string | undefined,
+  nameOf: (item: T) => string | undefined,
 ): readonly T[] {
   if (stored.length === 0) return bootstrap;
   const names = new Set(stored.map(nameOf));
   const missing = bootstrap.filter(
-    (one) => mandatoryNames.has(nameOf(one) ?? '') && !names.has(nameOf(one)),
+    (item) => mandatoryNames.has(nameOf(item) ?? '') && !names.has(nameOf(item)),
   );
   return [...stored, ...missing];
 }
@@ -113,9 +113,13 @@ const sharesOf = (level: KubeObject): number =>
 
 const maxHandSize = 60;
 
-function resolveLevel(level: KubeObject, seats: number, sharesSum: number): PriorityLevelConfig {
+function resolveLevel(
+  level: KubeObject,
+  serverSeats: number,
+  totalShares: number,
+): PriorityLevelConfig {
   const spec = levelSpec(level);
-  const nominal = sharesSum === 0 ? 0 : Math.ceil((seats * sharesOf(level)) / sharesSum);
+  const nominal = totalShares === 0 ? 0 : Math.ceil((serverSeats * sharesOf(level)) / totalShares);
   const percentOfNominal = (percent: number): number => Math.round((nominal * percent) / 100);
   const borrowing = getOptionalInt(spec, 'borrowingLimitPercent');
   const queuing = getObject(spec, 'limitResponse', 'queuing');
@@ -126,7 +130,7 @@ function resolveLevel(level: KubeObject, seats: number, sharesSum: number): Prio
     limits: {
       nominal,
       lower: nominal - percentOfNominal(getInt(spec, 'lendablePercent')),
-      upper: nominal + (borrowing === undefined ? seats : percentOfNominal(borrowing)),
+      upper: nominal + (borrowing === undefined ? serverSeats : percentOfNominal(borrowing)),
     },
     shape: {
       queues: getInt(queuing, 'queues'),
@@ -137,7 +141,7 @@ function resolveLevel(level: KubeObject, seats: number, sharesSum: number): Prio
   };
 }
 
-// The effective settings of a PriorityLevelConfiguration on this server.
+/** The effective settings of a PriorityLevelConfiguration on this server. */
 
 export interface PriorityLevelConfig {
   readonly name: string;

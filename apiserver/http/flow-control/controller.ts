@@ -61,18 +61,18 @@ const group = 'flowcontrol.apiserver.k8s.io';
 export class FlowController {
   readonly slowClients = new SlowClientSeats();
   readonly #deps: FlowControllerDeps;
-  readonly #seats: number;
+  readonly #serverSeats: number;
   readonly #pool: SeatPool;
   readonly #tickets = new SlotArray<Ticket>();
   readonly #bootstrap: FlowObjects;
   #levels: readonly PriorityLevel[] = [];
   #routes: readonly Route[] = [];
   /** Returns the changed objects. Undefined if the configuration is up to date. */
-  #changed: (() => FlowObjects) | undefined;
+  #pendingConfig: (() => FlowObjects) | undefined;
 
   constructor(deps: FlowControllerDeps) {
     this.#deps = deps;
-    this.#seats = deps.maxReadOnlyInFlight + deps.maxMutatingInFlight;
+    this.#serverSeats = deps.maxReadOnlyInFlight + deps.maxMutatingInFlight;
     this.#pool = new SeatPool(() =>
       Math.min(deps.pendingExternalCalls(), maxExternalWaitFactor * deps.maxMutatingInFlight),
     );
@@ -83,7 +83,7 @@ export class FlowController {
     };
     this.#applyConfig(
       deps.isApfEnabled
-        ? resolveFlowControlConfig(this.#seats, { levels: [], schemas: [] }, this.#bootstrap)
+        ? resolveFlowControlConfig(this.#serverSeats, { levels: [], schemas: [] }, this.#bootstrap)
         : maxInFlightConfig(deps.maxReadOnlyInFlight, deps.maxMutatingInFlight),
     );
   }
@@ -111,7 +111,11 @@ export class FlowController {
       levels: [...levels.values()],
       schemas: [...schemas.values()],
     });
-    const watchConfig = <T>(plural: string, all: Map<string, T>, read: (object: KubeObject) => T) =>
+    const watchObjects = <T>(
+      plural: string,
+      byName: Map<string, T>,
+      read: (object: KubeObject) => T,
+    ) =>
       startInformer({
         clock: caches.clock,
         signal,
@@ -120,18 +124,18 @@ export class FlowController {
           return resource && caches.for(resource);
         },
         onChange: ({ path, after }) => {
-          if (after === undefined) all.delete(path);
-          else all.set(path, read(after.read()));
-          if (hasSynced) this.#changed = objects;
+          if (after === undefined) byName.delete(path);
+          else byName.set(path, read(after.read()));
+          if (hasSynced) this.#pendingConfig = objects;
         },
       }).synced;
     const synced = [
-      watchConfig('prioritylevelconfigurations', levels, (object) => object),
-      watchConfig('flowschemas', schemas, readFlowSchema),
+      watchObjects('prioritylevelconfigurations', levels, (object) => object),
+      watchObjects('flowschemas', schemas, readFlowSchema),
     ];
     void Promise.all(synced).then(() => {
       hasSynced = true;
-      this.#changed = objects;
+      this.#pendingConfig = objects;
     });
   }
 
@@ -140,7 +144,7 @@ export class FlowController {
    * 'over'.
    */
   enter(request: RequestDigest, nowMs: number): Ticket {
-    if (this.#changed !== undefined) this.#update(this.#changed(), nowMs);
+    if (this.#pendingConfig !== undefined) this.#update(this.#pendingConfig(), nowMs);
     const { info } = request;
     let { user } = request;
     let route = this.#classify(user, info);
@@ -150,7 +154,7 @@ export class FlowController {
       route = this.#classify(user, info);
     }
     const { level } = route;
-    const seats = level.isExempt ? 1 : this.#seatsOf(request, level);
+    const seats = level.isExempt ? 1 : this.#estimateSeats(request, level);
     const ticket = level.enter(getFlow(route, user, info), seats, request, nowMs);
     if (ticket.state !== 'over') ticket.slot = this.#tickets.add(ticket);
     // Other queued requests may be able to start by now.
@@ -162,10 +166,10 @@ export class FlowController {
    * Without APF there are no queues, so a body of unknown length takes one seat. Most such bodies
    * are short, and a larger estimate would get other requests rejected immediately.
    */
-  #seatsOf({ info, search, bodyBytes }: RequestDigest, { limits }: PriorityLevel): number {
-    const { isApfEnabled, workStats: existing } = this.#deps;
+  #estimateSeats({ info, search, bodyBytes }: RequestDigest, { limits }: PriorityLevel): number {
+    const { isApfEnabled, workStats } = this.#deps;
     const assumedBytes = isApfEnabled ? bodyBytes : (bodyBytes ?? 0);
-    return estimateSeats({ info, search, bodyBytes: assumedBytes }, limits.nominal, existing);
+    return estimateSeats({ info, search, bodyBytes: assumedBytes }, limits.nominal, workStats);
   }
 
   /** Releases a request that has finished, timed out in its queue or been cancelled. Idempotent. */
@@ -201,15 +205,15 @@ export class FlowController {
   }
 
   #update(objects: FlowObjects, nowMs: number): void {
-    this.#changed = undefined;
-    this.#applyConfig(resolveFlowControlConfig(this.#seats, objects, this.#bootstrap));
+    this.#pendingConfig = undefined;
+    this.#applyConfig(resolveFlowControlConfig(this.#serverSeats, objects, this.#bootstrap));
     this.dispatch(nowMs);
   }
 
   #applyConfig({ levels, schemas }: FlowControlConfig): void {
-    const before = new Map(this.#levels.map((level) => [level.name, level]));
+    const previousLevels = new Map(this.#levels.map((level) => [level.name, level]));
     const current = levels.map((config) => {
-      const existing = before.get(config.name);
+      const existing = previousLevels.get(config.name);
       const level =
         existing?.isExempt === config.isExempt && !existing.isQuiescing
           ? existing
@@ -221,7 +225,7 @@ export class FlowController {
     for (const level of quiescing) level.quiesce();
     this.#levels = [...current, ...quiescing];
     this.#pool.configure(
-      this.#seats,
+      this.#serverSeats,
       this.#levels.filter(({ isExempt }) => !isExempt),
     );
     const routes = new Map(this.#routes.map((route) => [route.counts.schema, route]));

@@ -21,9 +21,9 @@ export class FlowCounters {
     'time-out': 0,
     cancelled: 0,
   };
-  readonly waits = new BucketCounts(timeBuckets);
-  readonly rejectedWaits = new BucketCounts(timeBuckets);
-  readonly runs = new BucketCounts(timeBuckets);
+  readonly waitSeconds = new BucketCounts(timeBuckets);
+  readonly rejectedWaitSeconds = new BucketCounts(timeBuckets);
+  readonly executionSeconds = new BucketCounts(timeBuckets);
 
   constructor(schema: string, level: string) {
     this.schema = schema;
@@ -34,17 +34,17 @@ export class FlowCounters {
     this.dispatched++;
     this.running++;
     this.seatsUsed += seats;
-    this.waits.observe(waitedMs / 1000);
+    this.waitSeconds.observe(waitedMs / 1000);
   }
 
   end(seats: number, durationMs: number): void {
     this.running--;
     this.seatsUsed -= seats;
-    this.runs.observe(durationMs / 1000);
+    this.executionSeconds.observe(durationMs / 1000);
   }
 
   reject(reason: RejectReason, waitedMs: number): void {
     this.rejected[reason]++;
-    this.rejectedWaits.observe(waitedMs / 1000);
+    this.rejectedWaitSeconds.observe(waitedMs / 1000);
   }
 }

@@ -14,7 +14,7 @@ const countRejected = (
   reasons: readonly string[],
 ): number =>
   counts
-    .filter((one) => one.level === level.name)
+    .filter((counters) => counters.level === level.name)
     .flatMap(({ rejected }) => Object.entries(rejected))
     .reduce((sum, [reason, count]) => sum + (reasons.includes(reason) ? count : 0), 0);
 
@@ -70,19 +70,19 @@ export function dumpReply(context: RequestContext, flowControl: FlowController):
   const formatAt = (ms: number): string => formatTime(clock.now() - (clock.monotonic() - ms));
   switch (info.path.split('/').at(-1)) {
     case 'dump_priority_levels':
-      return textReply(200, table(levelColumns(flowControl), flowControl.levels));
+      return textReply(200, formatTable(levelColumns(flowControl), flowControl.levels));
     case 'dump_queues': {
       // Queues that have never been used are omitted, because they are all identical.
       const queues = flowControl.levels.flatMap((level) =>
         level.queues.map((queue) => [level, queue] as const),
       );
-      return textReply(200, table(queueColumns, queues));
+      return textReply(200, formatTable(queueColumns, queues));
     }
     case 'dump_requests': {
       const details = query.has('includeRequestDetails') ? detailColumns : {};
       return textReply(
         200,
-        table({ ...requestColumns(formatAt), ...details }, flowControl.tickets),
+        formatTable({ ...requestColumns(formatAt), ...details }, flowControl.tickets),
       );
     }
     default:
@@ -91,7 +91,7 @@ export function dumpReply(context: RequestContext, flowControl: FlowController):
 }
 
 /** Formats a table, padding each column to its widest cell. */
-function table<T>(columns: Columns<T>, rows: readonly T[]): string {
+function formatTable<T>(columns: Columns<T>, rows: readonly T[]): string {
   const names = Object.keys(columns);
   const cells = [
     names,

@@ -92,27 +92,29 @@ function readSubject(subject: JsonObject): Predicate<UserInfo> {
 }
 
 function readResourceRule(rule: JsonObject): Predicate<ResourceInfo> {
-  const verb = oneOf(getStrings(rule, 'verbs'));
-  const group = oneOf(getStrings(rule, 'apiGroups'));
-  const resource = oneOf(getStrings(rule, 'resources'));
-  const namespace = oneOf(getStrings(rule, 'namespaces'));
+  const matchesVerb = oneOf(getStrings(rule, 'verbs'));
+  const matchesGroup = oneOf(getStrings(rule, 'apiGroups'));
+  const matchesResource = oneOf(getStrings(rule, 'resources'));
+  const matchesNamespace = oneOf(getStrings(rule, 'namespaces'));
   const clusterScope = getBool(rule, 'clusterScope');
   return (info) =>
-    verb(info.verb) &&
-    resource(info.subresource === '' ? info.plural : `${info.plural}/${info.subresource}`) &&
-    group(info.group) &&
-    (info.namespace === '' ? clusterScope : namespace(info.namespace));
+    matchesVerb(info.verb) &&
+    matchesResource(info.subresource === '' ? info.plural : `${info.plural}/${info.subresource}`) &&
+    matchesGroup(info.group) &&
+    (info.namespace === '' ? clusterScope : matchesNamespace(info.namespace));
 }
 
 function readPathRule(rule: JsonObject): Predicate<PathInfo> {
-  const verb = oneOf(getStrings(rule, 'verbs'));
+  const matchesVerb = oneOf(getStrings(rule, 'verbs'));
   const urls = getStrings(rule, 'nonResourceURLs');
-  const isAll = urls.includes('*');
+  const matchesAllUrls = urls.includes('*');
   // A URL also matches the paths below it, with or without a trailing `*`.
   const prefixes = urls.map((url) => `${url.replace(/\*$/, '').replace(/\/$/, '')}/`);
   return (info) =>
-    verb(info.verb) &&
-    (isAll || urls.includes(info.path) || prefixes.some((prefix) => info.path.startsWith(prefix)));
+    matchesVerb(info.verb) &&
+    (matchesAllUrls ||
+      urls.includes(info.path) ||
+      prefixes.some((prefix) => info.path.startsWith(prefix)));
 }
 
 const oneOf = (expected: readonly string[]): Predicate<string> =>

@@ -12,7 +12,11 @@ import type { PriorityLevel } from './priority-level.js';
 
 const prefix = 'apiserver_flowcontrol_';
 
-type GaugeSpecs<T> = readonly (readonly [name: string, help: string, read: (of: T) => number])[];
+type GaugeSpecs<T> = readonly (readonly [
+  name: string,
+  help: string,
+  read: (source: T) => number,
+])[];
 
 const levelGauges: GaugeSpecs<PriorityLevel> = [
   [
@@ -90,16 +94,16 @@ export function flowControlMetrics({ levels, counts }: FlowController): MetricFa
       'histogram',
       'request_wait_duration_seconds',
       'Time that requests spent queued, in seconds.',
-      ({ waits, rejectedWaits }, labels) => [
-        ...linesIfUsed(waits, { execute: 'true', ...labels }),
-        ...linesIfUsed(rejectedWaits, { execute: 'false', ...labels }),
+      ({ waitSeconds, rejectedWaitSeconds }, labels) => [
+        ...linesIfUsed(waitSeconds, { execute: 'true', ...labels }),
+        ...linesIfUsed(rejectedWaitSeconds, { execute: 'false', ...labels }),
       ],
     ),
     bySchema(
       'histogram',
       'request_execution_seconds',
       'Time that requests spent executing, in seconds.',
-      ({ runs }, labels) => linesIfUsed(runs, labels),
+      ({ executionSeconds }, labels) => linesIfUsed(executionSeconds, labels),
     ),
   ];
 }

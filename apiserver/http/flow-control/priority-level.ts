@@ -36,6 +36,7 @@ export interface Ticket {
   readonly queue: Queue | undefined;
   /** The arrival time. All times in this file are monotonic. */
   readonly arrivedMs: number;
+  /** 'over' means that the request has finished, left its queue or been rejected. */
   state: 'waiting' | 'running' | 'over';
   startedMs: number;
   /** True if the request executes without taking a seat from the pool. */
@@ -47,7 +48,7 @@ export interface Ticket {
 }
 
 /** The execution time that is assumed for a request until it finishes. */
-const expectedMs = 3;
+const assumedDurationMs = 3;
 
 export class PriorityLevel implements SeatHolder {
   readonly name: string;
@@ -66,6 +67,7 @@ export class PriorityLevel implements SeatHolder {
   #virtualTimeMs = 0;
   /** Queues by index. They are created lazily, because a level may be configured with millions. */
   #queues = new Map<number, Queue>();
+  /** Unused queues are deleted when there are this many queues. */
   #pruneThreshold = 1000;
   readonly #nonEmptyQueues = new Set<Queue>();
 
@@ -118,7 +120,7 @@ export class PriorityLevel implements SeatHolder {
       slot: 0,
       wake: undefined,
     };
-    if (this.#tryStart(ticket)) this.#run(ticket, nowMs);
+    if (this.#tryStart(ticket)) this.#start(ticket, nowMs);
     else if (queue === undefined) this.#reject(ticket, 'concurrency-limit');
     else if (queue.waiting.length >= this.shape.maxQueueLength) this.#reject(ticket, 'queue-full');
     else {
@@ -147,7 +149,7 @@ export class PriorityLevel implements SeatHolder {
       queue.running--;
       queue.seatsUsed -= seats;
       queue.weightedStartMs -= ticket.startedMs * seats;
-      queue.virtualTimeMs += (nowMs - ticket.startedMs - expectedMs) * seats + extraMs;
+      queue.virtualTimeMs += (nowMs - ticket.startedMs - assumedDurationMs) * seats + extraMs;
       const [next] = queue.waiting;
       if (next !== undefined && this.#tryBypass(next)) this.#startQueued(next, nowMs);
     } else if (state === 'waiting') {
@@ -159,7 +161,7 @@ export class PriorityLevel implements SeatHolder {
   /** Starts queued requests for as long as seats are available. */
   dispatch(nowMs: number): void {
     while (this.waiting > 0) {
-      const next = this.#next(nowMs);
+      const next = this.#nextTicket(nowMs);
       if (next === undefined || !this.#pool.take(this, next.seats)) return;
       this.#startQueued(next, nowMs);
     }
@@ -168,7 +170,7 @@ export class PriorityLevel implements SeatHolder {
   /** Dequeues a request, starts it and wakes its caller. */
   #startQueued(ticket: Ticket, nowMs: number): void {
     this.#dequeue(ticket);
-    this.#run(ticket, nowMs);
+    this.#start(ticket, nowMs);
     ticket.wake?.();
   }
 
@@ -187,7 +189,7 @@ export class PriorityLevel implements SeatHolder {
     return true;
   }
 
-  #run(ticket: Ticket, nowMs: number): void {
+  #start(ticket: Ticket, nowMs: number): void {
     const { queue, seats, flow } = ticket;
     ticket.state = 'running';
     ticket.startedMs = nowMs;
@@ -195,7 +197,7 @@ export class PriorityLevel implements SeatHolder {
     flow.counts.begin(seats, nowMs - ticket.arrivedMs);
     if (queue === undefined) return;
     this.#virtualTimeMs = Math.max(this.#virtualTimeMs, queue.virtualTimeMs);
-    queue.virtualTimeMs = this.#virtualTimeMs + expectedMs * seats;
+    queue.virtualTimeMs = this.#virtualTimeMs + assumedDurationMs * seats;
     queue.running++;
     queue.seatsUsed += seats;
     queue.weightedStartMs += nowMs * seats;
@@ -216,17 +218,18 @@ export class PriorityLevel implements SeatHolder {
     flow.counts.seatsWaiting -= seats;
   }
 
-  #next(nowMs: number): Ticket | undefined {
-    let first: Queue | undefined;
+  #nextTicket(nowMs: number): Ticket | undefined {
+    let earliest: Queue | undefined;
     for (const queue of this.#nonEmptyQueues)
-      if (first === undefined || virtualTimeAt(queue, nowMs) < virtualTimeAt(first, nowMs))
-        first = queue;
-    return first?.waiting[0];
+      if (earliest === undefined || virtualTimeAt(queue, nowMs) < virtualTimeAt(earliest, nowMs))
+        earliest = queue;
+    return earliest?.waiting[0];
   }
 
   #createQueue(index: number): Queue {
     if (this.#queues.size >= this.#pruneThreshold) {
-      for (const [other, queue] of this.#queues) if (isUnused(queue)) this.#queues.delete(other);
+      for (const [queueIndex, queue] of this.#queues)
+        if (isUnused(queue)) this.#queues.delete(queueIndex);
       this.#pruneThreshold = Math.max(1000, this.#queues.size * 2);
     }
     const queue = {
@@ -243,13 +246,13 @@ export class PriorityLevel implements SeatHolder {
 
   /** Returns the least loaded queue in the flow's hand. */
   #chooseQueue({ hand }: Flow): Queue | undefined {
-    let found: Queue | undefined;
+    let emptiest: Queue | undefined;
     for (const index of hand) {
       const queue = this.#queues.get(index) ?? this.#createQueue(index);
       if (isUnused(queue)) return queue;
-      if (found === undefined || isEmptier(queue, found)) found = queue;
+      if (emptiest === undefined || isEmptier(queue, emptiest)) emptiest = queue;
     }
-    return found;
+    return emptiest;
   }
 }
 
@@ -260,7 +263,7 @@ export class PriorityLevel implements SeatHolder {
 const virtualTimeAt = (
   { virtualTimeMs, seatsUsed, weightedStartMs }: Queue,
   nowMs: number,
-): number => virtualTimeMs + Math.max(0, (nowMs - expectedMs) * seatsUsed - weightedStartMs);
+): number => virtualTimeMs + Math.max(0, (nowMs - assumedDurationMs) * seatsUsed - weightedStartMs);
 
 const isUnused = ({ running, waiting }: Queue): boolean => running + waiting.length === 0;
 

@@ -45,12 +45,12 @@ export class SeatPool {
   /** Takes seats for a level. Returns false if they are not available now. */
   take(holder: SeatHolder, seats: number): boolean {
     if (!this.#mayTake(holder, seats)) return false;
-    this.#change(holder, seats);
+    this.#addSeatsUsed(holder, seats);
     return true;
   }
 
   release(holder: SeatHolder, seats: number): void {
-    this.#change(holder, -seats);
+    this.#addSeatsUsed(holder, -seats);
   }
 
   #mayTake(holder: SeatHolder, seats: number): boolean {
@@ -66,7 +66,7 @@ export class SeatPool {
     );
   }
 
-  #change(holder: SeatHolder, seats: number): void {
+  #addSeatsUsed(holder: SeatHolder, seats: number): void {
     this.#reserved -= reservedBy(holder);
     holder.seatsUsed += seats;
     this.#reserved += reservedBy(holder);

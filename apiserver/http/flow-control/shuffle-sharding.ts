@@ -4,16 +4,16 @@
 /** Returns up to `size` distinct queue indexes, which are always the same for a given flow. */
 export function dealHand(flow: string, queues: number, size: number): readonly number[] {
   const hand: number[] = [];
-  const taken: number[] = [];
+  const sortedHand: number[] = [];
   let state = fnv1a(flow);
   for (let remaining = queues; hand.length < Math.min(size, queues); remaining--) {
     state = mix(state + 0x9e3779b9);
     // Pick the n-th of the remaining queues.
     let card = state % remaining;
-    for (const earlier of taken) if (card >= earlier) card++;
+    for (const earlier of sortedHand) if (card >= earlier) card++;
     hand.push(card);
-    taken.push(card);
-    taken.sort((a, b) => a - b);
+    sortedHand.push(card);
+    sortedHand.sort((a, b) => a - b);
   }
   return hand;
 }

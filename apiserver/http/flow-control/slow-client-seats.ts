@@ -48,12 +48,12 @@ export class SlowClientSeats {
     if (waiting.state !== 'waiting' || waiting.queue?.waiting[0] !== waiting) return;
     const stalled = this.#stalledByClient(waiting, nowMs);
     if (stalled.size === 0) return;
-    const ownKey = fairnessKey(waiting.request.user);
-    let maxSeats = waiting.seats + totalSeats(stalled.get(ownKey) ?? []);
+    const waitingClientKey = fairnessKey(waiting.request.user);
+    let maxSeats = waiting.seats + totalSeats(stalled.get(waitingClientKey) ?? []);
     let victims: readonly ClientWait[] = [];
     for (const [clientKey, waits] of stalled) {
       const seats = totalSeats(waits);
-      if (clientKey === ownKey || seats <= maxSeats) continue;
+      if (clientKey === waitingClientKey || seats <= maxSeats) continue;
       maxSeats = seats;
       victims = waits;
     }
@@ -72,18 +72,18 @@ export class SlowClientSeats {
    */
   #stalledByClient(waiting: Ticket, nowMs: number): ReadonlyMap<string, readonly ClientWait[]> {
     const stalled = new Map<string, ClientWait[]>();
-    const found = this.#waits
+    const stalledWaits = this.#waits
       .items()
       .filter(
         ({ ticket, sinceMs }) =>
           nowMs - sinceMs >= slowClientThresholdMs && holdsUsableSeats(ticket, waiting),
       )
       .sort((a, b) => a.sinceMs - b.sinceMs);
-    for (const wait of found) {
+    for (const wait of stalledWaits) {
       const clientKey = fairnessKey(wait.ticket.request.user);
-      const others = stalled.get(clientKey);
-      if (others === undefined) stalled.set(clientKey, []);
-      else others.push(wait);
+      const clientWaits = stalled.get(clientKey);
+      if (clientWaits === undefined) stalled.set(clientKey, []);
+      else clientWaits.push(wait);
     }
     return stalled;
   }

@@ -45,7 +45,7 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
       await objectsFamily(deps),
       ...deps.access(),
     ]);
-    const chunks = pageChunks(text, [...deps.requests.series]);
+    const chunks = metricsChunks(text, [...deps.requests.series]);
     return { type: 'chunks', code: 200, contentType: metricsContentType, chunks };
   };
 }
@@ -55,14 +55,17 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
  * reach 4 MB once every resource and verb has been used, and formatting that at once would block
  * the event loop.
  */
-async function* pageChunks(text: string, series: readonly RequestSeries[]): AsyncGenerator<Buffer> {
+async function* metricsChunks(
+  text: string,
+  series: readonly RequestSeries[],
+): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
   for (const familyOf of [requestTotals, requestDurations]) {
     yield Buffer.from(`\n${await formatMetrics([familyOf(series.slice(0, seriesPerChunk))])}`);
     for (let start = seriesPerChunk; start < series.length; start += seriesPerChunk) {
-      const more = await formatMetrics([familyOf(series.slice(start, start + seriesPerChunk))]);
+      const moreText = await formatMetrics([familyOf(series.slice(start, start + seriesPerChunk))]);
       // The HELP and TYPE lines may appear only once.
-      yield Buffer.from(more.replace(/^#.*\n#.*\n/, ''));
+      yield Buffer.from(moreText.replace(/^#.*\n#.*\n/, ''));
     }
   }
 }
@@ -153,20 +156,20 @@ const storeGauges: readonly [name: string, help: string, read: (status: StoreSta
     [
       'etcd_server_has_leader',
       'Whether a leader exists (1) or not (0).',
-      (s) => Number(s.hasLeader),
+      (status) => Number(status.hasLeader),
     ],
     [
       'etcd_server_is_leader',
       'Whether this member is the leader (1) or not (0).',
-      (s) => Number(s.isLeader),
+      (status) => Number(status.isLeader),
     ],
-    ['etcd_mvcc_db_total_size_in_bytes', 'Size of the store.', (s) => s.sizeBytes],
-    ['etcd_server_quota_backend_bytes', 'Storage quota in bytes.', (s) => s.quotaBytes],
-    ['etcd_debugging_mvcc_current_revision', 'Revision of the store.', (s) => s.revision],
+    ['etcd_mvcc_db_total_size_in_bytes', 'Size of the store.', (status) => status.sizeBytes],
+    ['etcd_server_quota_backend_bytes', 'Storage quota in bytes.', (status) => status.quotaBytes],
+    ['etcd_debugging_mvcc_current_revision', 'Revision of the store.', (status) => status.revision],
     [
       'etcd_debugging_mvcc_compact_revision',
       'Revision of the last compaction.',
-      (s) => s.compactRevision,
+      (status) => status.compactRevision,
     ],
   ];
 

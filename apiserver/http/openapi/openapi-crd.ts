@@ -7,9 +7,9 @@ const objectMeta = refTo('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
 
 /** Returns the schema to publish. The result keeps its identity for as long as the type does. */
 export const publishedType = (name: SchemaName, types: TypeRegistry): SchemaNode =>
-  types.isBuiltIn(name) ? types.get(name) : types.derived(published, name);
+  types.isBuiltIn(name) ? types.get(name) : types.derived(buildPublishedType, name);
 
-const published = (name: SchemaName, types: TypeRegistry): SchemaNode =>
+const buildPublishedType = (name: SchemaName, types: TypeRegistry): SchemaNode =>
   withTypeAndObjectMeta(expandEmbeddedResources(types.get(name)));
 
 /** Overrides whatever the CRD declares for these three properties, as upstream does. */
@@ -28,11 +28,11 @@ function expandEmbeddedResources(node: SchemaNode): SchemaNode {
   const { additionalProperties, items, properties } = node;
   let result = node;
   if (properties !== undefined) {
-    const inner = Object.entries(properties).map(
+    const expanded = Object.entries(properties).map(
       ([name, child]) => [name, expandChild(child)] as const,
     );
-    if (inner.some(([name, child]) => child !== properties[name]))
-      result = { ...result, properties: Object.fromEntries(inner) };
+    if (expanded.some(([name, child]) => child !== properties[name]))
+      result = { ...result, properties: Object.fromEntries(expanded) };
   }
   if (items !== undefined) {
     const child = expandChild(items);

@@ -38,8 +38,8 @@ export interface ApiPath {
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const patchSchema: SchemaName = `${meta}.Patch`;
-const deleteOptions: SchemaName = `${meta}.DeleteOptions`;
-const status: SchemaName = `${meta}.Status`;
+const deleteOptionsSchema: SchemaName = `${meta}.DeleteOptions`;
+const statusSchema: SchemaName = `${meta}.Status`;
 
 /** Returns the schema name of a resource's list kind. */
 export const listSchema = (resource: Resource): SchemaName => `${resource.schema}List`;
@@ -49,7 +49,9 @@ export function buildApiPaths(resources: readonly Resource[]): ApiPath[] {
   return resources.flatMap((resource) => [
     ...collectionPaths(resource),
     ...objectPaths(resource),
-    ...Object.values(resource.subresources).flatMap((it) => subresourcePaths(resource, it)),
+    ...Object.values(resource.subresources).flatMap((subresource) =>
+      subresourcePaths(resource, subresource),
+    ),
   ]);
 }
 
@@ -62,7 +64,7 @@ function collectionPaths(resource: Resource): ApiPath[] {
   const base = isNamespaced ? `${root}/namespaces/{namespace}` : root;
   const operations = (['list', 'create', 'deletecollection'] as const)
     .filter((verb) => resource.verbs.includes(verb))
-    .map((verb) => operation(resource, verb, isNamespaced ? 'Namespaced' : ''));
+    .map((verb) => buildOperation(resource, verb, isNamespaced ? 'Namespaced' : ''));
   const paths = [
     apiPath(`${base}/${resource.plural}`, isNamespaced ? ['namespace'] : [], operations),
   ];
@@ -71,19 +73,21 @@ function collectionPaths(resource: Resource): ApiPath[] {
       apiPath(
         `${root}/${resource.plural}`,
         [],
-        [{ ...operation(resource, 'list', ''), id: allNamespacesId(resource) }],
+        [{ ...buildOperation(resource, 'list', ''), id: allNamespacesId(resource) }],
       ),
     );
-  return paths.filter((it) => it.operations.length > 0);
+  return paths.filter((candidate) => candidate.operations.length > 0);
 }
 
 function objectPaths(resource: Resource): ApiPath[] {
   const operations = (['get', 'update', 'patch', 'delete'] as const)
     .filter((verb) => resource.verbs.includes(verb))
-    .map((verb) => operation(resource, verb, resource.scope === 'Namespaced' ? 'Namespaced' : ''));
+    .map((verb) =>
+      buildOperation(resource, verb, resource.scope === 'Namespaced' ? 'Namespaced' : ''),
+    );
   return operations.length === 0
     ? []
-    : [apiPath(objectPath(resource), objectNames(resource), operations)];
+    : [apiPath(objectPath(resource), objectPathParameters(resource), operations)];
 }
 
 const objectPath = (resource: Resource): string =>
@@ -91,15 +95,15 @@ const objectPath = (resource: Resource): string =>
     ? `${groupVersionPath(resource.group, resource.version)}/namespaces/{namespace}/${resource.plural}/{name}`
     : `${groupVersionPath(resource.group, resource.version)}/${resource.plural}/{name}`;
 
-const objectNames = (resource: Resource): string[] =>
+const objectPathParameters = (resource: Resource): string[] =>
   resource.scope === 'Namespaced' ? ['name', 'namespace'] : ['name'];
 
 function apiPath(
   path: string,
-  names: readonly string[],
+  pathParameters: readonly string[],
   operations: readonly Operation[],
 ): ApiPath {
-  return { path, parameters: parametersNamed([...names, 'pretty']), operations };
+  return { path, parameters: parametersNamed([...pathParameters, 'pretty']), operations };
 }
 
 interface VerbSpec {
@@ -163,14 +167,18 @@ const verbSpecs: Readonly<Record<Exclude<Verb, 'watch'>, VerbSpec>> = {
   },
 };
 
-function operation(resource: Resource, verb: Exclude<Verb, 'watch'>, scope: string): Operation {
+function buildOperation(
+  resource: Resource,
+  verb: Exclude<Verb, 'watch'>,
+  scope: string,
+): Operation {
   const { method, action, idPrefix, codes, describe } = verbSpecs[verb];
-  const middle = verb === 'deletecollection' ? 'Collection' : '';
+  const collectionPart = verb === 'deletecollection' ? 'Collection' : '';
   const { group, version, kind } = resource;
   return {
     method,
     action,
-    id: `${idPrefix}${groupIdPart(group)}${capitalize(version)}${middle}${scope}${kind}`,
+    id: `${idPrefix}${groupIdPart(group)}${capitalize(version)}${collectionPart}${scope}${kind}`,
     tag: tagOf(resource),
     description: describe(kind),
     kind: { group, version, kind },
@@ -184,7 +192,7 @@ function operation(resource: Resource, verb: Exclude<Verb, 'watch'>, scope: stri
 const allNamespacesId = (resource: Resource): string =>
   `list${groupIdPart(resource.group)}${capitalize(resource.version)}${resource.kind}ForAllNamespaces`;
 
-const anyType = ['*/*'];
+const anyMediaType = ['*/*'];
 
 /**
  * kubectl apply picks a patch type from this list. Custom resources have no merge keys, so they do
@@ -201,7 +209,7 @@ function bodyOf(verb: Verb, schema: SchemaName, resource: Resource): OperationBo
   switch (verb) {
     case 'create':
     case 'update':
-      return { schema, isRequired: true, mediaTypes: anyType };
+      return { schema, isRequired: true, mediaTypes: anyMediaType };
     case 'patch':
       return {
         schema: patchSchema,
@@ -210,7 +218,7 @@ function bodyOf(verb: Verb, schema: SchemaName, resource: Resource): OperationBo
       };
     case 'delete':
     case 'deletecollection':
-      return { schema: deleteOptions, isRequired: false, mediaTypes: anyType };
+      return { schema: deleteOptionsSchema, isRequired: false, mediaTypes: anyMediaType };
     default:
       return undefined;
   }
@@ -218,14 +226,17 @@ function bodyOf(verb: Verb, schema: SchemaName, resource: Resource): OperationBo
 
 function responseSchemaOf(verb: Verb, resource: Resource): SchemaName {
   if (verb === 'list') return listSchema(resource);
-  if (verb === 'deletecollection') return status;
-  return verb === 'delete' && resource.returnsDeletedObject !== true ? status : resource.schema;
+  if (verb === 'deletecollection') return statusSchema;
+  return verb === 'delete' && resource.returnsDeletedObject !== true
+    ? statusSchema
+    : resource.schema;
 }
 
 function subresourcePaths(resource: Resource, subresource: Subresource): ApiPath[] {
   const path = `${objectPath(resource)}/${subresource.name}`;
-  const names = objectNames(resource);
-  if (subresource.verbs[0] === 'connect') return connectPaths(resource, subresource, path, names);
+  const pathParameters = objectPathParameters(resource);
+  if (subresource.verbs[0] === 'connect')
+    return connectPaths(resource, subresource, path, pathParameters);
   const { schema, kind } = subresource;
   const scope = resource.scope === 'Namespaced' ? 'Namespaced' : '';
   const operations = subresource.verbs.flatMap((verb) => {
@@ -245,7 +256,7 @@ function subresourcePaths(resource: Resource, subresource: Subresource): ApiPath
     };
     return [result];
   });
-  return [apiPath(path, names, operations)];
+  return [apiPath(path, pathParameters, operations)];
 }
 
 const connectMethods: readonly Method[] = ['get', 'post'];
@@ -263,10 +274,10 @@ function connectPaths(
   resource: Resource,
   { name, kind }: Subresource,
   path: string,
-  names: readonly string[],
+  pathParameters: readonly string[],
 ): ApiPath[] {
   const methods = name === 'proxy' ? proxyMethods : connectMethods;
-  const make = (suffix: string): Operation[] =>
+  const buildOperations = (suffix: string): Operation[] =>
     methods.map((method) => ({
       method,
       action: 'connect',
@@ -279,8 +290,9 @@ function connectPaths(
       responseSchema: undefined,
       codes: [200],
     }));
-  const paths = [apiPath(path, names, make(''))];
-  if (name === 'proxy') paths.push(apiPath(`${path}/{path}`, [...names, 'path'], make('WithPath')));
+  const paths = [apiPath(path, pathParameters, buildOperations(''))];
+  if (name === 'proxy')
+    paths.push(apiPath(`${path}/{path}`, [...pathParameters, 'path'], buildOperations('WithPath')));
   return paths;
 }
 

@@ -19,7 +19,7 @@ const path = (name: string, description: string): readonly [string, Parameter] =
   { name, in: 'path', type: 'string', description },
 ];
 
-const table: ReadonlyMap<string, Parameter> = new Map([
+const parametersByName: ReadonlyMap<string, Parameter> = new Map([
   path('name', 'Name of the object.'),
   path('namespace', 'Namespace of the object or collection.'),
   path('path', 'Remainder of the URL path, forwarded unchanged.'),
@@ -96,7 +96,7 @@ const table: ReadonlyMap<string, Parameter> = new Map([
   ),
 ]);
 
-const select = [
+const listParameters = [
   'fieldSelector',
   'labelSelector',
   'limit',
@@ -106,8 +106,8 @@ const select = [
   'sendInitialEvents',
   'timeoutSeconds',
 ];
-const write = ['dryRun', 'fieldManager', 'fieldValidation'];
-const remove = [
+const writeParameters = ['dryRun', 'fieldManager', 'fieldValidation'];
+const deleteParameters = [
   'dryRun',
   'gracePeriodSeconds',
   'ignoreStoreReadErrorWithClusterBreakingPotential',
@@ -115,19 +115,19 @@ const remove = [
   'propagationPolicy',
 ];
 
-const byAction: Readonly<Record<string, readonly string[]>> = {
-  list: ['allowWatchBookmarks', ...select, 'watch'],
-  post: write,
-  put: write,
-  patch: [...write, 'force'],
-  delete: remove,
-  deletecollection: [...remove, ...select],
+const namesByAction: Readonly<Record<string, readonly string[]>> = {
+  list: ['allowWatchBookmarks', ...listParameters, 'watch'],
+  post: writeParameters,
+  put: writeParameters,
+  patch: [...writeParameters, 'force'],
+  delete: deleteParameters,
+  deletecollection: [...deleteParameters, ...listParameters],
 };
 
-const none: readonly Parameter[] = [];
+const noParameters: readonly Parameter[] = [];
 
-const actions: ReadonlyMap<string, readonly Parameter[]> = new Map(
-  Object.entries(byAction).map(([action, names]) => [
+const parametersByAction: ReadonlyMap<string, readonly Parameter[]> = new Map(
+  Object.entries(namesByAction).map(([action, names]) => [
     action,
     parametersNamed([...new Set(names)].sort()),
   ]),
@@ -138,12 +138,12 @@ const actions: ReadonlyMap<string, readonly Parameter[]> = new Map(
  * same array.
  */
 export const queryParameters = (action: string): readonly Parameter[] =>
-  actions.get(action) ?? none;
+  parametersByAction.get(action) ?? noParameters;
 
 /** Throws if a name is unknown. */
 export function parametersNamed(names: readonly string[]): readonly Parameter[] {
   return names.map((name) => {
-    const parameter = table.get(name);
+    const parameter = parametersByName.get(name);
     if (parameter === undefined) throw new Error(`unknown OpenAPI parameter ${name}`);
     return parameter;
   });

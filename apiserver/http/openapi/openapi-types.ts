@@ -34,12 +34,12 @@ export async function definitionsFor(
   types: TypeRegistry,
   budget: ByteBudget,
 ): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
-  const found = new Map<SchemaName, SchemaNode>();
+  const definitions = new Map<SchemaName, SchemaNode>();
   let visited = 0;
   const visitName = (name: SchemaName): void => {
-    if (found.has(name) || !types.has(name)) return;
+    if (definitions.has(name) || !types.has(name)) return;
     const node = publishedType(name, types);
-    found.set(name, node);
+    definitions.set(name, node);
     visit(node);
   };
   const visit = (node: SchemaNode): void => {
@@ -56,12 +56,12 @@ export async function definitionsFor(
     const list = listSchema(resource);
     if (resource.verbs.includes('list')) {
       if (types.has(list)) visitName(list);
-      else found.set(list, listNode(resource, found.get(resource.schema)));
+      else definitions.set(list, buildListSchema(resource, definitions.get(resource.schema)));
     }
     await budget.spend(visited * nodeBytes);
     visited = 0;
   }
-  return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return new Map([...definitions].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 /** The budget charged for visiting one node, in bytes. */
@@ -74,7 +74,7 @@ function* childrenOf(node: SchemaNode): Iterable<SchemaNode> {
 }
 
 /** Builds the list schema of a custom resource, which a CRD does not define. */
-function listNode(resource: Resource, type: SchemaNode | undefined): SchemaNode {
+function buildListSchema(resource: Resource, type: SchemaNode | undefined): SchemaNode {
   const { group, version, kind, listKind, plural, schema } = resource;
   const selectable = type?.[selectableFields];
   return {
@@ -109,7 +109,7 @@ const intOrString: readonly Node[] = [{ type: 'integer' }, { type: 'string' }];
 const isBareIntOrString = (node: SchemaNode): boolean =>
   node['x-kubernetes-int-or-string'] === true &&
   !('anyOf' in node) &&
-  !(Array.isArray(node['allOf']) && node['allOf'].some((it: SchemaNode) => 'anyOf' in it));
+  !(Array.isArray(node['allOf']) && node['allOf'].some((branch: SchemaNode) => 'anyOf' in branch));
 
 /** Returns the description for a field whose schema has none. */
 type FieldDescriber = (field: string) => string | undefined;
@@ -135,11 +135,11 @@ export class TypeWriter {
 
   definition(name: SchemaName, node: SchemaNode): Node {
     if (!this.#types.isBuiltIn(name)) return this.#customDefinition(node);
-    const text = this.#descriptions.ofType(name);
+    const description = this.#descriptions.ofType(name);
     const union = this.#openApiVersion === 'v3' ? unions[name] : undefined;
     return {
-      ...(text === undefined ? {} : { description: text }),
-      ...(union ?? this.#node(node, (field) => this.#descriptions.ofField(name, field))),
+      ...(description === undefined ? {} : { description }),
+      ...(union ?? this.#convertNode(node, (field) => this.#descriptions.ofField(name, field))),
     };
   }
 
@@ -148,45 +148,51 @@ export class TypeWriter {
    */
   #customDefinition(node: SchemaNode): Node {
     if (this.#openApiVersion === 'v3' || !isOpen(node))
-      return this.#node(node, this.#describeCustomField);
+      return this.#convertNode(node, this.#describeCustomField);
     const retained = [groupVersionKind, selectableFields].filter((keyword) => keyword in node);
-    return { type: 'object', ...Object.fromEntries(retained.map((it) => [it, node[it]])) };
+    return {
+      type: 'object',
+      ...Object.fromEntries(retained.map((keyword) => [keyword, node[keyword]])),
+    };
   }
 
-  #node(node: SchemaNode, describeField?: FieldDescriber): Node {
+  #convertNode(node: SchemaNode, describeField?: FieldDescriber): Node {
     const name = refName(node);
     const result: MutableNode = {};
     for (const [keyword, value] of Object.entries(node))
-      if (this.#keeps(keyword, node)) result[keyword] = value;
+      if (this.#keepsKeyword(keyword, node)) result[keyword] = value;
     if (name !== undefined) return this.#reference(name, result);
     const { properties, items, additionalProperties } = node;
     if (properties !== undefined && 'properties' in result) {
       const isResource = node['x-kubernetes-embedded-resource'] === true;
-      const text = isResource ? this.#describeCustomField : describeField;
-      result['properties'] = this.#properties(properties, text);
-      if (this.#openApiVersion === 'v2') withoutNullable(result, properties);
+      const describe = isResource ? this.#describeCustomField : describeField;
+      result['properties'] = this.#convertProperties(properties, describe);
+      if (this.#openApiVersion === 'v2') unrequireNullable(result, properties);
     }
-    if (items !== undefined && 'items' in result) result['items'] = this.#node(items);
+    if (items !== undefined && 'items' in result) result['items'] = this.#convertNode(items);
     if (typeof additionalProperties === 'object' && 'additionalProperties' in result)
-      result['additionalProperties'] = this.#node(additionalProperties);
+      result['additionalProperties'] = this.#convertNode(additionalProperties);
     if (this.#openApiVersion === 'v3' && isBareIntOrString(node)) result['anyOf'] = intOrString;
     return result;
   }
 
-  #properties(
+  #convertProperties(
     properties: NonNullable<SchemaNode['properties']>,
     describeField: FieldDescriber = () => undefined,
   ): Node {
     const entries = Object.entries(properties).map(([field, child]) => {
-      const node = this.#node(child);
-      const text = 'description' in node ? undefined : describeField(field);
-      return [field, text === undefined ? node : this.#described(node, text)] as const;
+      const node = this.#convertNode(child);
+      const description = 'description' in node ? undefined : describeField(field);
+      return [
+        field,
+        description === undefined ? node : this.#withDescription(node, description),
+      ] as const;
     });
     return Object.fromEntries(entries);
   }
 
   /** OpenAPI v3 ignores siblings of `$ref`, so the reference moves into allOf. */
-  #described(node: Node, description: string): Node {
+  #withDescription(node: Node, description: string): Node {
     if (this.#openApiVersion === 'v2' || !('$ref' in node)) return { description, ...node };
     return { description, allOf: [node] };
   }
@@ -198,7 +204,7 @@ export class TypeWriter {
     return this.#openApiVersion === 'v2' ? { ...siblings, ...ref } : { ...siblings, allOf: [ref] };
   }
 
-  #keeps(keyword: string, node: SchemaNode): boolean {
+  #keepsKeyword(keyword: string, node: SchemaNode): boolean {
     if (keyword === 'x-markers') return false;
     if (this.#openApiVersion === 'v3') return true;
     if (onlyInV3.has(keyword)) return false;
@@ -211,7 +217,7 @@ export class TypeWriter {
  * Removes nullable fields from `required`. OpenAPI v2 has no null, so its clients treat a null as
  * missing.
  */
-function withoutNullable(
+function unrequireNullable(
   result: MutableNode,
   properties: NonNullable<SchemaNode['properties']>,
 ): void {

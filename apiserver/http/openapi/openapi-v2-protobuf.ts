@@ -1,5 +1,6 @@
 // Encodes the Swagger document as gnostic's openapiv2 `Document` message, with field numbers from
 // OpenAPIv2.proto. Only the features that this server's documents use are supported.
+// BackwardsWriter fills its buffer from the end, so fields and list items are written in reverse.
 import { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
 import type {
   SwaggerHead,
@@ -77,40 +78,40 @@ class OperationWriter {
   path(path: SwaggerPath): void {
     for (const parameter of path.parameters.toReversed())
       this.#writer.nested(9, () => {
-        this.#parameter(parameter);
+        this.#writeParameter(parameter);
       });
     for (const [method, field] of methods.toReversed()) {
       const operation = path[method];
       if (operation !== undefined)
         this.#writer.nested(field, () => {
-          this.#operation(operation);
+          this.#writeOperation(operation);
         });
     }
   }
 
-  #operation(it: SwaggerOperation): void {
+  #writeOperation(operation: SwaggerOperation): void {
     const writer = this.#writer;
     for (const name of ['x-kubernetes-group-version-kind', 'x-kubernetes-action'] as const)
-      this.#schemas.extension(13, name, it[name]);
+      this.#schemas.extension(13, name, operation[name]);
     writer.nested(9, () => {
-      this.#schemas.named(1, it.responses, (response) => {
+      this.#schemas.named(1, operation.responses, (response) => {
         writer.nested(1, () => {
-          this.#response(response);
+          this.#writeResponse(response);
         });
       });
     });
-    for (const parameter of it.parameters.toReversed())
+    for (const parameter of operation.parameters.toReversed())
       writer.nested(8, () => {
-        this.#parameter(parameter);
+        this.#writeParameter(parameter);
       });
-    this.#schemas.strings(7, it.consumes);
-    this.#schemas.strings(6, it.produces);
-    writer.text(5, it.operationId);
-    writer.text(3, it.description);
-    this.#schemas.strings(1, it.tags);
+    this.#schemas.strings(7, operation.consumes);
+    this.#schemas.strings(6, operation.produces);
+    writer.text(5, operation.operationId);
+    writer.text(3, operation.description);
+    this.#schemas.strings(1, operation.tags);
   }
 
-  #response({ description, schema }: { description: string; schema?: SwaggerNode }): void {
+  #writeResponse({ description, schema }: { description: string; schema?: SwaggerNode }): void {
     if (schema !== undefined)
       this.#writer.nested(2, () => {
         this.#writer.nested(1, () => {
@@ -120,51 +121,54 @@ class OperationWriter {
     this.#writer.text(1, description);
   }
 
-  #parameter(parameter: SwaggerParameter): void {
+  #writeParameter(parameter: SwaggerParameter): void {
     const writer = this.#writer;
     const cached = this.#parameters.get(parameter);
     if (cached !== undefined) {
       writer.raw(cached);
       return;
     }
-    const before = writer.bytes().length;
+    const lengthBefore = writer.bytes().length;
     writer.nested(1, () => {
-      if (parameter.in === 'body') this.#bodyParameter(parameter);
-      else this.#plainParameter(parameter);
+      if (parameter.in === 'body') this.#writeBodyParameter(parameter);
+      else this.#writeNonBodyParameter(parameter);
     });
     const bytes = writer.bytes();
-    this.#parameters.set(parameter, Uint8Array.from(bytes.subarray(0, bytes.length - before)));
+    this.#parameters.set(
+      parameter,
+      Uint8Array.from(bytes.subarray(0, bytes.length - lengthBefore)),
+    );
   }
 
-  #bodyParameter(it: SwaggerParameter): void {
+  #writeBodyParameter(parameter: SwaggerParameter): void {
     const writer = this.#writer;
     writer.nested(1, () => {
-      const { schema } = it;
+      const { schema } = parameter;
       if (schema !== undefined)
         writer.nested(5, () => {
           this.#schemas.schema(schema);
         });
-      writer.flag(4, it.required === true);
-      writer.text(3, it.in);
-      writer.text(2, it.name);
-      writer.text(1, it.description);
+      writer.flag(4, parameter.required === true);
+      writer.text(3, parameter.in);
+      writer.text(2, parameter.name);
+      writer.text(1, parameter.description);
     });
   }
 
-  #plainParameter(it: SwaggerParameter): void {
+  #writeNonBodyParameter(parameter: SwaggerParameter): void {
     const writer = this.#writer;
-    const isQuery = it.in === 'query';
+    const isQuery = parameter.in === 'query';
     writer.nested(2, () => {
       writer.nested(isQuery ? 3 : 4, () => {
         // The query message has an extra field (allow_empty_value = 5), which shifts the later
         // numbers.
         const shift = isQuery ? 1 : 0;
-        writer.flag(19 + shift, it.uniqueItems === true);
-        writer.text(5 + shift, it.type);
-        writer.text(4, it.name);
-        writer.text(3, it.description);
-        writer.text(2, it.in);
-        writer.flag(1, it.required === true);
+        writer.flag(19 + shift, parameter.uniqueItems === true);
+        writer.text(5 + shift, parameter.type);
+        writer.text(4, parameter.name);
+        writer.text(3, parameter.description);
+        writer.text(2, parameter.in);
+        writer.flag(1, parameter.required === true);
       });
     });
   }

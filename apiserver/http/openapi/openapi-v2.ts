@@ -76,29 +76,30 @@ export class OpenApiV2 {
     }
     let document = this.#documents.get(mediaType);
     if (document === undefined) {
-      const built = mediaType === json ? this.#makeJson() : this.#makeProtobuf();
+      const built = mediaType === json ? this.#buildJson() : this.#buildProtobuf();
       document = evictOnFailure(built, () => {
         if (this.#documents.get(mediaType) === built) this.#documents.delete(mediaType);
       });
       this.#documents.set(mediaType, document);
     }
-    return (await (await document).prepare(request)).replyTagged(request);
+    const prepared = await (await document).prepare(request);
+    return prepared.replyTagged(request);
   }
 
-  async #makeJson(): Promise<CachedDocument> {
+  async #buildJson(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
     const definitions = await definitionsFor(resources, this.#types, budget);
-    const out = new DocumentBuilder(budget);
-    await out.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
-    await out.addProperties(this.#paths(resources));
-    await out.add('},"definitions":{');
-    await out.addProperties(this.#definitions(definitions));
-    await out.add('}}');
-    return out.finish(json);
+    const builder = new DocumentBuilder(budget);
+    await builder.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
+    await builder.addProperties(this.#paths(resources));
+    await builder.add('},"definitions":{');
+    await builder.addProperties(this.#definitions(definitions));
+    await builder.add('}}');
+    return builder.finish(json);
   }
 
-  async #makeProtobuf(): Promise<CachedDocument> {
+  async #buildProtobuf(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
     const definitions = await definitionsFor(resources, this.#types, budget);
@@ -115,13 +116,13 @@ export class OpenApiV2 {
         budget,
       ),
     };
-    const out = new DocumentBuilder(budget);
-    await out.add(encoder.head(this.#head));
+    const builder = new DocumentBuilder(budget);
+    await builder.add(encoder.head(this.#head));
     for (const part of ['paths', 'definitions'] as const) {
-      await out.add(encoder.opening(part, parts[part]));
-      for (const entry of parts[part]) await out.add(entry);
+      await builder.add(encoder.opening(part, parts[part]));
+      for (const entry of parts[part]) await builder.add(entry);
     }
-    return out.finish(protobuf);
+    return builder.finish(protobuf);
   }
 
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
@@ -143,8 +144,10 @@ export class OpenApiV2 {
 
   #path({ parameters, operations }: ApiPath): SwaggerPath {
     return {
-      ...Object.fromEntries(operations.map((it) => [it.method, this.#operation(it)])),
-      parameters: parameters.map((it) => this.#parameter(it)),
+      ...Object.fromEntries(
+        operations.map((operation) => [operation.method, this.#operation(operation)]),
+      ),
+      parameters: parameters.map((parameter) => this.#parameter(parameter)),
     };
   }
 
@@ -153,12 +156,12 @@ export class OpenApiV2 {
    * identity.
    */
   #parameter(parameter: Parameter): SwaggerParameter {
-    let built = this.#parameters.get(parameter);
-    if (built === undefined) {
-      built = parameterFrom(parameter);
-      this.#parameters.set(parameter, built);
+    let converted = this.#parameters.get(parameter);
+    if (converted === undefined) {
+      converted = parameterFrom(parameter);
+      this.#parameters.set(parameter, converted);
     }
-    return built;
+    return converted;
   }
 
   #operation(operation: Operation): SwaggerOperation {
@@ -187,7 +190,7 @@ export class OpenApiV2 {
         action === 'list' ? [...responseMediaTypes, `${json};stream=watch`] : responseMediaTypes,
       tags: [tag],
       operationId: id,
-      parameters: [...bodyParameter, ...parameters.map((it) => this.#parameter(it))],
+      parameters: [...bodyParameter, ...parameters.map((parameter) => this.#parameter(parameter))],
       responses: { ...Object.fromEntries(responses), '401': { description: 'Unauthorized' } },
       'x-kubernetes-action': action,
       'x-kubernetes-group-version-kind': { ...kind },
@@ -212,22 +215,22 @@ async function encodeEntries<T>(
   encode: (name: string, value: T) => Uint8Array,
   budget: ByteBudget,
 ): Promise<readonly Uint8Array[]> {
-  const built: Uint8Array[] = [];
+  const encoded: Uint8Array[] = [];
   for (const [name, value] of entries) {
     const bytes = encode(name, value);
-    built.push(bytes);
+    encoded.push(bytes);
     await budget.spend(bytes.length);
   }
-  return built;
+  return encoded;
 }
 
 const responseMediaTypes = [json, 'application/yaml'];
 
-const parameterFrom = ({ name, in: where, type, description }: Parameter): SwaggerParameter => ({
+const parameterFrom = ({ name, in: location, type, description }: Parameter): SwaggerParameter => ({
   uniqueItems: true,
   type,
   description,
   name,
-  in: where,
-  ...(where === 'path' ? { required: true } : {}),
+  in: location,
+  ...(location === 'path' ? { required: true } : {}),
 });

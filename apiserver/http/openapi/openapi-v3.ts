@@ -34,7 +34,7 @@ const documentUrl = (root: string, { hash }: CachedDocument): string =>
   `/openapi/v3${root}?hash=${hash}`;
 
 interface VersionDocument {
-  readonly rows: readonly Resource[];
+  readonly resources: readonly Resource[];
   readonly definitions: ReadonlyMap<SchemaName, SchemaNode>;
   readonly document: CachedDocument;
 }
@@ -83,19 +83,23 @@ export class OpenApiV3 {
     request: DocumentRequest,
   ): Promise<DocumentReply | undefined> {
     this.#refresh();
-    const page = path.replace(/\/$/, '').slice('/openapi/v3'.length);
-    if (page === '') return (await this.#currentIndex()).replyTagged(request);
-    const version = this.#resources
+    const documentPath = path.replace(/\/$/, '').slice('/openapi/v3'.length);
+    if (documentPath === '') return (await this.#currentIndex()).replyTagged(request);
+    const groupVersion = this.#resources
       .groups()
-      .flatMap(({ name, versions }) => versions.map((it) => ({ group: name, version: it })))
-      .find(({ group, version: it }) => groupVersionPath(group, it) === page);
-    if (version === undefined) return undefined;
-    const document = await this.#documentOf(version.group, version.version);
+      .flatMap(({ name, versions }) =>
+        versions.map((versionName) => ({ group: name, version: versionName })),
+      )
+      .find(
+        ({ group, version: versionName }) => groupVersionPath(group, versionName) === documentPath,
+      );
+    if (groupVersion === undefined) return undefined;
+    const document = await this.#documentOf(groupVersion.group, groupVersion.version);
     if (hash === null || hash === '') {
       await document.prepare(request);
       return document.replyTagged(request, { 'Cache-Control': 'no-cache, private' });
     }
-    if (hash !== document.hash) return document.movedTo(documentUrl(page, document));
+    if (hash !== document.hash) return document.movedTo(documentUrl(documentPath, document));
     // A URL with the current hash always has this content, so clients may cache it indefinitely.
     await document.prepare(request);
     const headers = { 'Cache-Control': 'public, immutable', Expires: farFutureExpiry };
@@ -111,21 +115,23 @@ export class OpenApiV3 {
     const served = new Set(
       this.#resources
         .groups()
-        .flatMap(({ name, versions }) => versions.map((it) => groupVersionPath(name, it))),
+        .flatMap(({ name, versions }) =>
+          versions.map((versionName) => groupVersionPath(name, versionName)),
+        ),
     );
     for (const root of this.#documents.keys()) if (!served.has(root)) this.#documents.delete(root);
   }
 
   #currentIndex(): Promise<CachedDocument> {
     if (this.#index !== undefined) return this.#index;
-    const built = this.#makeIndex();
+    const built = this.#buildIndex();
     this.#index = built;
     return evictOnFailure(built, () => {
       if (this.#index === built) this.#index = undefined;
     });
   }
 
-  async #makeIndex(): Promise<CachedDocument> {
+  async #buildIndex(): Promise<CachedDocument> {
     const paths: Record<string, unknown> = {};
     for (const { name, versions } of this.#resources.groups())
       for (const version of versions) {
@@ -144,7 +150,7 @@ export class OpenApiV3 {
     const root = groupVersionPath(group, version);
     let cached = this.#documents.get(root);
     if (cached?.generation !== this.#generation) {
-      const built = this.#make(this.#resources.version(group, version), cached?.built);
+      const built = this.#buildIfChanged(this.#resources.version(group, version), cached?.built);
       const fresh = { generation: this.#generation, built };
       this.#documents.set(root, fresh);
       cached = fresh;
@@ -156,36 +162,36 @@ export class OpenApiV3 {
   }
 
   /** Rebuilds the document only if a resource or type of this group version has changed. */
-  async #make(
+  async #buildIfChanged(
     resources: readonly Resource[],
-    before: Promise<VersionDocument> | undefined,
+    previous: Promise<VersionDocument> | undefined,
   ): Promise<VersionDocument> {
     const budget = new ByteBudget();
-    const cached = await before?.catch(() => undefined);
+    const cached = await previous?.catch(() => undefined);
     const definitions = await definitionsFor(resources, this.#types, budget);
-    const isUnchanged = cached !== undefined && isSame(cached, resources, definitions);
+    const isUnchanged = cached !== undefined && hasSameInputs(cached, resources, definitions);
     const document = isUnchanged
       ? cached.document
-      : await this.#write(resources, definitions, budget);
-    return { rows: resources, definitions, document };
+      : await this.#assemble(resources, definitions, budget);
+    return { resources, definitions, document };
   }
 
   /**
    * Assembles the document from cached JSON, because types and parameters recur in many documents.
    */
-  async #write(
+  async #assemble(
     resources: readonly Resource[],
     definitions: ReadonlyMap<SchemaName, SchemaNode>,
     budget: ByteBudget,
   ): Promise<CachedDocument> {
-    const out = new DocumentBuilder(budget);
+    const builder = new DocumentBuilder(budget);
     const info = JSON.stringify({ title: 'Kubernetes', version: this.#version });
-    await out.add(`{"openapi":"3.0.0","info":${info},"paths":{`);
-    await out.addProperties(this.#paths(resources));
-    await out.add('},"components":{"schemas":{');
-    await out.addProperties(this.#schemas(definitions));
-    await out.add(`},"securitySchemes":${security}}}`);
-    return out.finish(json);
+    await builder.add(`{"openapi":"3.0.0","info":${info},"paths":{`);
+    await builder.addProperties(this.#paths(resources));
+    await builder.add('},"components":{"schemas":{');
+    await builder.addProperties(this.#schemas(definitions));
+    await builder.add(`},"securitySchemes":${security}}}`);
+    return builder.finish(json);
   }
 
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, string]> {
@@ -207,7 +213,9 @@ export class OpenApiV3 {
   }
 
   #pathJson({ parameters, operations }: ApiPath): string {
-    const properties = operations.map((it) => `"${it.method}":${this.#operationJson(it)}`);
+    const properties = operations.map(
+      (operation) => `"${operation.method}":${this.#operationJson(operation)}`,
+    );
     return `{${properties.join(',')},"parameters":${this.#parametersJson(parameters)}}`;
   }
 
@@ -223,7 +231,7 @@ export class OpenApiV3 {
   #operationJson(operation: Operation): string {
     const { tag, description, id, parameters, body, codes, action, kind } = operation;
     const responses = codes.map((code) => [code, this.#response(operation, code)] as const);
-    const rest = JSON.stringify({
+    const withoutParameters = JSON.stringify({
       tags: [tag],
       description,
       operationId: id,
@@ -235,8 +243,8 @@ export class OpenApiV3 {
       'x-kubernetes-action': action,
       'x-kubernetes-group-version-kind': kind,
     });
-    if (parameters.length === 0) return rest;
-    return `${rest.slice(0, -1)},"parameters":${this.#parametersJson(parameters)}}`;
+    if (parameters.length === 0) return withoutParameters;
+    return `${withoutParameters.slice(0, -1)},"parameters":${this.#parametersJson(parameters)}}`;
   }
 
   #body({ schema, isRequired, mediaTypes }: OperationBody): object {
@@ -275,22 +283,22 @@ const codeNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created',
 
 export const describeCode = (code: number): string => codeNames[code] ?? '';
 
-const parameterOf = ({ name, in: where, type, description }: Parameter): object => ({
+const parameterOf = ({ name, in: location, type, description }: Parameter): object => ({
   name,
-  in: where,
+  in: location,
   description,
-  ...(where === 'path' ? { required: true } : {}),
+  ...(location === 'path' ? { required: true } : {}),
   schema: { type, uniqueItems: true },
 });
 
-function isSame(
+function hasSameInputs(
   cached: VersionDocument,
   resources: readonly Resource[],
   definitions: ReadonlyMap<SchemaName, SchemaNode>,
 ): boolean {
-  if (cached.rows.length !== resources.length || cached.definitions.size !== definitions.size)
+  if (cached.resources.length !== resources.length || cached.definitions.size !== definitions.size)
     return false;
-  if (resources.some((resource, index) => resource !== cached.rows[index])) return false;
+  if (resources.some((resource, index) => resource !== cached.resources[index])) return false;
   // A custom resource's list schema is a new object each time, and its resource was compared above.
   return [...definitions].every(
     ([name, node]) => cached.definitions.get(name) === node || name.endsWith('List'),

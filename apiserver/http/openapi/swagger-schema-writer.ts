@@ -1,5 +1,6 @@
 // Encodes Swagger schemas as gnostic's openapiv2 `Schema` message, along with the maps, extensions
 // and untyped values that other messages share. `x-` keywords become vendor extensions in YAML.
+// BackwardsWriter fills its buffer from the end, so fields and list items are written in reverse.
 import type { Json } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 import type { BackwardsWriter } from '../../../runtime/protobuf/wire-writer.js';
@@ -142,8 +143,8 @@ const schemaKeywords: Readonly<Record<string, KeywordWriter>> = {
   },
   properties: (out, value) => {
     out.writer.nested(25, () => {
-      out.named(1, asNode(value), (it) => {
-        out.schema(asNode(it));
+      out.named(1, asNode(value), (property) => {
+        out.schema(asNode(property));
       });
     });
   },

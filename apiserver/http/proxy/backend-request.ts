@@ -14,7 +14,7 @@ export interface Backend {
   readonly tls?: ConnectionOptions | undefined;
   /** Keeps connections open, and has its own TLS settings. */
   readonly agent?: Agent;
-  /** It includes the TLS handshake. */
+  /** The timeout for connecting, including the TLS handshake. */
   readonly connectTimeoutMs: number;
 }
 
@@ -22,10 +22,10 @@ export type BackendHeaders = Record<string, string | string[]>;
 
 export interface BackendRequest {
   readonly method: string;
-  /** It includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly headers: BackendHeaders;
-  /** It also ends a response that is still being read. */
+  /** Aborts the request, or a response that is still being read. */
   readonly signal: AbortSignal;
   /** Writes the body and ends the request. */
   readonly writeBody?: ((request: ClientRequest) => void) | undefined;
@@ -91,9 +91,9 @@ const exchange = (
       else request.destroy(new Error(`malformed HTTP status code ${code}`));
     });
     if ('upgrade' in headers)
-      request.once('upgrade', (message, tunnel, early) => {
+      request.once('upgrade', (message, tunnel, head) => {
         tunnel.on('error', ignore); // A 'close' event follows.
-        tunnel.setNoDelay().unshift(early);
+        tunnel.setNoDelay().unshift(head);
         resolve({ code: 101, message, tunnel });
       });
     if (writeBody === undefined) request.end();

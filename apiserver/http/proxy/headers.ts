@@ -8,17 +8,17 @@ import type { RequestContext } from '../request-context.js';
 import type { BackendHeaders } from './backend-request.js';
 
 /** These describe one connection (RFC 9110 §7.6.1). HTTP/2 forbids most of them. */
-const hopByHop =
+const hopByHopHeaders =
   /^(?::|proxy-|(?:connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings)$)/;
-const identity = /^(?:authorization$|impersonate-|x-remote-)/;
-/** The proxy sets or has answered these. */
-const replaced = /^(?:host|expect|content-length|audit-id|cookie|sec-websocket-protocol)$/;
+const credentialHeaders = /^(?:authorization$|impersonate-|x-remote-)/;
+/** The proxy sets these headers itself or, for Expect, has already responded to it. */
+const replacedHeaders = /^(?:host|expect|content-length|audit-id|cookie|sec-websocket-protocol)$/;
 /** A browser sends the console's session cookie to every port of the host. */
 const consoleCookie = /^frontdesk-console-\d+=/;
 
 function isEndToEnd(name: string, { connection = '' }: IncomingHttpHeaders): boolean {
-  const named = connection.toLowerCase().split(',');
-  return !hopByHop.test(name) && !named.some((each) => each.trim() === name);
+  const connectionOptions = connection.toLowerCase().split(',');
+  return !hopByHopHeaders.test(name) && !connectionOptions.some((option) => option.trim() === name);
 }
 
 /** `frontProxy` names further headers that a backend may trust. */
@@ -30,8 +30,8 @@ export function requestHeaders(
   const configured = [...userHeaders, ...uidHeaders, ...groupHeaders];
   const isForwarded = (name: string): boolean =>
     isEndToEnd(name, headers) &&
-    !identity.test(name) &&
-    !replaced.test(name) &&
+    !credentialHeaders.test(name) &&
+    !replacedHeaders.test(name) &&
     !configured.includes(name) &&
     !extraPrefixes.some((prefix) => name.startsWith(prefix));
   const result: BackendHeaders = Object.fromEntries(
@@ -42,7 +42,9 @@ export function requestHeaders(
   result['audit-id'] = context.auditId;
   const hops = [result['x-forwarded-for'] ?? [], socket.remoteAddress ?? []];
   result['x-forwarded-for'] = hops.flat().join(', ');
-  const cookies = (headers.cookie ?? '').split(/; */).filter((each) => !consoleCookie.test(each));
+  const cookies = (headers.cookie ?? '')
+    .split(/; */)
+    .filter((cookie) => !consoleCookie.test(cookie));
   if (cookies.join('') !== '') result['cookie'] = cookies.join('; ');
   // A WebSocket subprotocol can hold a bearer token.
   const protocols = offeredProtocols(headers['sec-websocket-protocol']).others;

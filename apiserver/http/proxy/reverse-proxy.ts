@@ -18,7 +18,7 @@ export interface ForwardOptions {
   readonly path: string;
   /** The query string without the leading '?'. */
   readonly search: string;
-  /** They are added to the caller's headers. */
+  /** Headers to add to those of the client. */
   readonly headers?: BackendHeaders;
   readonly frontProxy: FrontProxyOptions;
 }
@@ -73,20 +73,20 @@ export function toReply(
 ): Reply {
   const { upgrade } = context.response;
   if (tunnel === undefined || upgrade === undefined) {
-    const all = { ...responseHeaders(message.headers), ...headers };
-    return { type: 'relay', code, headers: all, body: message };
+    const mergedHeaders = { ...responseHeaders(message.headers), ...headers };
+    return { type: 'relay', code, headers: mergedHeaders, body: message };
   }
   const start = (): void => {
     const { socket } = upgrade.request;
-    const lines = message.rawHeaders.map((text, at) => text + (at % 2 === 0 ? ': ' : '\r\n'));
+    const lines = message.rawHeaders.map((text, index) => text + (index % 2 === 0 ? ': ' : '\r\n'));
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');
-    socket.unshift(upgrade.early);
-    join(socket, tunnel);
+    socket.unshift(upgrade.head);
+    pipeBothWays(socket, tunnel);
   };
   return { type: 'upgrade', code: 101, start };
 }
 
-function join(client: Socket, backend: Socket): void {
+function pipeBothWays(client: Socket, backend: Socket): void {
   client.pipe(backend).pipe(client);
   // A pipe does not end its destination if the source is reset.
   if (backend.destroyed) client.end();

@@ -36,7 +36,7 @@ export async function proxySubresource(
   const backend = await toBackend(target, deps);
   try {
     if (type === 'log') return await streamLog(context, backend, target);
-    if (type === 'proxy') return await proxy(context, backend, target, deps);
+    if (type === 'proxy') return await proxyToWorkload(context, backend, target, deps);
     const { frontProxy } = deps;
     return toReply(context, await forward(context, backend, { path, search, frontProxy }));
   } catch (error) {
@@ -83,7 +83,7 @@ async function streamLog(
   throw internalError(code === 500 ? text : `the kubelet responded with ${code}: ${text}`);
 }
 
-async function proxy(
+async function proxyToWorkload(
   context: RequestContext,
   backend: Backend,
   { path, search }: ProxyTarget,
@@ -104,11 +104,13 @@ async function proxy(
     'x-forwarded-proto': 'https',
   };
   const options = { path: path || '/', search, headers, frontProxy };
-  const answer = await forward(context, backend, options);
+  const backendResponse = await forward(context, backend, options);
   // A redirect within the backend must lead through the proxy again.
-  const [, authority, rest] =
-    /^(?:(?:https?:)?\/\/([^/]*))?(\/.*)$/.exec(answer.message.headers.location ?? '') ?? [];
-  const isOwn = authority === undefined || [host, authorityOf(backend)].includes(authority);
-  const needsPrefix = rest !== undefined && isOwn && !rest.startsWith(prefix);
-  return toReply(context, answer, needsPrefix ? { Location: prefix + rest } : {});
+  const [, authority, redirectPath] =
+    /^(?:(?:https?:)?\/\/([^/]*))?(\/.*)$/.exec(backendResponse.message.headers.location ?? '') ??
+    [];
+  const isSameBackend = authority === undefined || [host, authorityOf(backend)].includes(authority);
+  const needsPrefix =
+    redirectPath !== undefined && isSameBackend && !redirectPath.startsWith(prefix);
+  return toReply(context, backendResponse, needsPrefix ? { Location: prefix + redirectPath } : {});
 }

@@ -19,13 +19,13 @@ export const maxHeaderCount = 2_000;
  * excess. A proxy's identity headers follow its client's headers, and without them the request
  * would run as the proxy itself.
  */
-export function withHeaderLimit<Rest extends readonly unknown[]>(
+export function withHeaderLimit<Args extends readonly unknown[]>(
   server: Server,
-  handler: (request: IncomingMessage, ...rest: Rest) => void,
-): (request: IncomingMessage, ...rest: Rest) => void {
+  handler: (request: IncomingMessage, ...args: Args) => void,
+): (request: IncomingMessage, ...args: Args) => void {
   server.maxHeadersCount = maxHeaderCount + 1;
-  return (request, ...rest) => {
-    if (request.rawHeaders.length <= 2 * maxHeaderCount) handler(request, ...rest);
+  return (request, ...args) => {
+    if (request.rawHeaders.length <= 2 * maxHeaderCount) handler(request, ...args);
     else server.emit('clientError', tooManyHeaders(), request.socket);
   };
 }
@@ -60,10 +60,10 @@ export function handleClientError(
   response: Pick<HttpResponse, 'headersSent' | 'req' | 'shouldKeepAlive'> | undefined,
 ): void {
   const { code = '' } = error;
-  const plain = tcpSocketOf(socket);
-  if (code === plainHttpErrorCode && plain?.writable === true) {
+  const tcpSocket = tcpSocketOf(socket);
+  if (code === plainHttpErrorCode && tcpSocket?.writable === true) {
     respondAndClose(
-      plain,
+      tcpSocket,
       clock,
       '400 Bad Request',
       'Client sent an HTTP request to an HTTPS server.\n',

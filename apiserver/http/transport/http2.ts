@@ -65,24 +65,24 @@ export class Http2Connections {
   readonly #clock: Clock;
   readonly #onRequest: RequestListener;
   readonly #connections = new Set<Connection>();
-  readonly #idle: DeadlineQueue;
-  readonly #pings = new DeadlineQueue(pingIntervalMs);
+  readonly #idleTimers: DeadlineQueue;
+  readonly #pingTimers = new DeadlineQueue(pingIntervalMs);
   #openStreams = 0;
 
   constructor(limits: Http2Limits, clock: Clock, onRequest: RequestListener) {
     this.#limits = limits;
     this.#clock = clock;
     this.#onRequest = onRequest;
-    this.#idle = new DeadlineQueue(limits.idleTimeoutMs);
+    this.#idleTimers = new DeadlineQueue(limits.idleTimeoutMs);
   }
 
   /** Takes over the server's new connections that negotiate HTTP/2. */
   attach(server: Server): void {
-    const others = server.listeners('secureConnection');
+    const http1Listeners = server.listeners('secureConnection');
     server.removeAllListeners('secureConnection');
     server.on('secureConnection', (socket) => {
       if (socket.alpnProtocol === 'h2') this.#accept(socket);
-      else for (const listener of others) listener.call(server, socket);
+      else for (const listener of http1Listeners) listener.call(server, socket);
     });
   }
 
@@ -119,7 +119,7 @@ export class Http2Connections {
     this.#limitControlFrames(connection);
     // A protocol error has already closed the connection.
     session.on('error', () => undefined);
-    const serve = (
+    const onStream = (
       stream: ServerHttp2Stream,
       headers: IncomingHttpHeaders,
       _flags: number,
@@ -127,7 +127,7 @@ export class Http2Connections {
     ): void => {
       this.#serve(connection, stream, headers, rawHeaders);
     };
-    session.on('stream', serve);
+    session.on('stream', onStream);
     socket.once('close', () => {
       connection.cancelIdleTimer();
       this.#connections.delete(connection);
@@ -173,50 +173,47 @@ export class Http2Connections {
   #limitControlFrames({ session, socket }: Connection): void {
     let tokens = maxControlFrameBurst;
     let sinceMs = this.#clock.monotonic();
-    const count = (): void => {
+    const onControlFrame = (): void => {
       const nowMs = this.#clock.monotonic();
-      tokens =
-        Math.min(
-          maxControlFrameBurst,
-          tokens + ((nowMs - sinceMs) * maxControlFramesPerSecond) / 1000,
-        ) - 1;
+      const refill = ((nowMs - sinceMs) * maxControlFramesPerSecond) / 1000;
+      tokens = Math.min(maxControlFrameBurst, tokens + refill) - 1;
       sinceMs = nowMs;
       // Defer, because Node.js 20 loops forever if a session is destroyed while it is dispatching
       // frames.
       if (tokens < 0) setImmediate(() => socket.destroy());
     };
-    session.on('ping', count);
-    session.on('remoteSettings', count);
+    session.on('ping', onControlFrame);
+    session.on('remoteSettings', onControlFrame);
   }
 
   #schedulePing(connection: Connection): void {
     const { session, socket } = connection;
-    const stop = this.#pings.add(this.#clock, () => {
-      socket.off('close', stop);
+    const cancelTimer = this.#pingTimers.add(this.#clock, () => {
+      socket.off('close', cancelTimer);
       this.#ping(session, socket, () => {
         this.#schedulePing(connection);
       });
     });
-    socket.once('close', stop);
+    socket.once('close', cancelTimer);
   }
 
   #ping(session: ServerHttp2Session, socket: TLSSocket, onAck: () => void): void {
-    const stop = this.#pings.add(this.#clock, () => {
+    const cancelTimer = this.#pingTimers.add(this.#clock, () => {
       socket.destroy();
     });
-    socket.once('close', stop);
+    socket.once('close', cancelTimer);
     if (session.destroyed) return;
     session.ping((error) => {
       if (error !== null) return;
-      stop();
-      socket.off('close', stop);
+      cancelTimer();
+      socket.off('close', cancelTimer);
       onAck();
     });
   }
 
   #startIdleTimer(connection: Connection): void {
     if (connection.socket.destroyed) return;
-    connection.cancelIdleTimer = this.#idle.add(this.#clock, () => {
+    connection.cancelIdleTimer = this.#idleTimers.add(this.#clock, () => {
       const { session, socket } = connection;
       session.close();
       const cancel = this.#clock.after(goAwayGraceMs, () => {

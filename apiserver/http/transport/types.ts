@@ -23,8 +23,8 @@ export interface HttpRequest {
 
 export interface UpgradeRequest {
   readonly request: IncomingMessage;
-  /** Any bytes that were received after the request. */
-  readonly early: Buffer;
+  /** Any bytes that were received after the request, as in Node's 'upgrade' event. */
+  readonly head: Buffer;
 }
 
 export interface HttpResponse extends Writable {

@@ -10,10 +10,10 @@ import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
 export function handleUpgrades(
   server: Server,
-  begin: (request: HttpRequest, response: HttpResponse) => void,
+  onRequest: (request: HttpRequest, response: HttpResponse) => void,
   isAggregated: (url: string) => boolean = () => false,
 ): void {
-  const onUpgrade = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
+  const onUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     const { url = '', headers } = request;
     const isConnect = (connectPath.test(url) || isAggregated(url)) && canSwitch(headers);
     // Do not upgrade while earlier pipelined responses are pending, because the output would
@@ -22,7 +22,7 @@ export function handleUpgrades(
       socket.on('error', () => undefined); // A 'close' event follows.
       loadWebSocket().then(
         ({ WebSocketResponse }) => {
-          begin(request, new WebSocketResponse(request, early));
+          onRequest(request, new WebSocketResponse(request, head));
         },
         () => socket.destroy(),
       );
@@ -30,7 +30,7 @@ export function handleUpgrades(
     }
     // For any other protocol, parse the request again without its Upgrade header. Close the
     // connection afterwards, because each reparse leaves listeners on the socket.
-    socket.unshift(Buffer.concat([headersWithoutUpgrade(request), early]));
+    socket.unshift(Buffer.concat([headersWithoutUpgrade(request), head]));
     server.emit('secureConnection', socket);
   };
   server.on('upgrade', withHeaderLimit(server, onUpgrade));

@@ -31,11 +31,11 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   headersSent = false;
   #webSocket: WebSocket | undefined;
 
-  /** `early` holds any bytes received after the request. */
-  constructor(request: IncomingMessage, early: Buffer) {
+  /** `head` holds any bytes received after the request. */
+  constructor(request: IncomingMessage, head: Buffer) {
     super();
     this.socket = request.socket;
-    this.upgrade = { request, early };
+    this.upgrade = { request, head };
     // A write fails if the client has just disconnected, which only ends this response.
     this.on('error', () => undefined);
     this.socket.on('end', () => this.end());
@@ -51,14 +51,14 @@ export class WebSocketResponse extends Writable implements HttpResponse {
       return;
     }
     const lines = Object.entries({ ...headers, Connection: 'close' }).flatMap(([name, value]) =>
-      [value].flat().map((each) => `${name}: ${each}\r\n`),
+      [value].flat().map((item) => `${name}: ${item}\r\n`),
     );
     this.socket.resume();
     this.socket.write(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\n${lines.join('')}\r\n`);
   }
 
   #upgrade(): void {
-    handshakes.handleUpgrade(this.upgrade.request, this.socket, this.upgrade.early, (webSocket) => {
+    handshakes.handleUpgrade(this.upgrade.request, this.socket, this.upgrade.head, (webSocket) => {
       this.#webSocket = webSocket;
       webSocket.on('error', () => undefined); // ws closes the connection itself.
       webSocket.on('ping', (payload) => {

@@ -131,11 +131,11 @@ describe('exec, attach and portforward', () => {
     ['SPDY', 'false', openSpdy, 'v4.channel.k8s.io'],
   ])('carry the input and output of kubectl over %s', async (_, isWebSocket, open, protocol) => {
     const { kubelet, kubectl } = await setUp();
-    kubelet.handleUpgrade = (request, _socket, early) => {
+    kubelet.handleUpgrade = (request, _socket, head) => {
       const chunks: Uint8Array[] = [];
       let connection;
       open(
-        { request, early },
+        { request, head },
         {
           protocol,
           channels: ['error', 'stdin', 'stdout', 'stderr'],
