@@ -53,9 +53,9 @@ export function asClusterError(error: unknown): unknown {
 }
 
 function fromListenError(error: ListenError): Error {
-  const found = listenFailures[error.code ?? ''];
-  if (found === undefined) return error;
-  const [field, description] = found;
+  const failure = listenFailures[error.code ?? ''];
+  if (failure === undefined) return error;
+  const [field, description] = failure;
   const flag = error[field];
   const option = flag === undefined ? undefined : inWordsOfOptions(`--${flag}`, () => undefined);
   const prefix = option === undefined ? '' : `${option}: `;

@@ -16,7 +16,7 @@ export interface FileWatchOptions<T> {
   readonly signal: AbortSignal;
   /** Parses the new contents. If it throws, the previous value stays in use. */
   readonly read: (contents: readonly string[]) => Promise<T> | T;
-  readonly changed: (value: T) => void;
+  readonly onChange: (value: T) => void;
 }
 
 /**
@@ -26,28 +26,29 @@ export class RetryableReloadError extends Error {}
 
 /**
  * Polls until the signal aborts.
- * @param known The contents that are currently in use.
+ * @param contentsInUse The contents that are currently in use.
  */
 export async function watchFiles<T>(
   options: FileWatchOptions<T>,
-  known: readonly string[],
+  contentsInUse: readonly string[],
 ): Promise<void> {
-  const { paths, flag, clock, signal, log, read, changed } = options;
+  const { paths, flag, clock, signal, log, read, onChange } = options;
   const fields = { flag, file: paths.join(', ') };
-  let last: readonly string[] | undefined = known;
+  let lastContents: readonly string[] | undefined = contentsInUse;
   for (;;) {
     await sleep(clock, pollIntervalMs, signal);
     if (signal.aborted) return;
     const contents = await readFiles(paths).catch(() => undefined);
     // A file that is missing or being replaced does not affect the value in use.
-    if (contents === undefined || contents.every((text, at) => text === last?.[at])) continue;
-    last = contents;
+    if (contents === undefined || contents.every((text, index) => text === lastContents?.[index]))
+      continue;
+    lastContents = contents;
     try {
-      changed(await read(contents));
+      onChange(await read(contents));
       log('file reloaded', fields);
     } catch (error) {
       log('failed to reload file', fields, error);
-      if (error instanceof RetryableReloadError) last = undefined;
+      if (error instanceof RetryableReloadError) lastContents = undefined;
     }
   }
 }

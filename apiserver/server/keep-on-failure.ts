@@ -5,7 +5,7 @@ import { shellQuote } from '../apimachinery/shell-quote.js';
 import { UsageError } from '../flags/parser/parse.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
 
-const variable = 'FRONTDESK_KEEP_ON_FAILURE';
+const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
 const maxMs = 24 * 3600_000;
 
 /**
@@ -14,11 +14,11 @@ const maxMs = 24 * 3600_000;
  * @throws UsageError if the value is not a duration.
  */
 export function readKeepOnFailureMs(env = process.env): number {
-  const text = env[variable] ?? '';
+  const text = env[variableName] ?? '';
   try {
     return text === '' ? 0 : durationIn(0, maxMs)(text);
   } catch (error) {
-    throw new UsageError(`invalid ${variable} ${JSON.stringify(text)}: ${errorMessage(error)}`);
+    throw new UsageError(`invalid ${variableName} ${JSON.stringify(text)}: ${errorMessage(error)}`);
   }
 }
 

@@ -7,11 +7,11 @@ import { clearInterval, setInterval } from 'node:timers';
  * to etcd.
  */
 export async function keepProcessAlive<T>(work: Promise<T>): Promise<T> {
-  // eslint-disable-next-line no-restricted-syntax -- not for its time: our clocks never hold a process
-  const awake = setInterval(() => undefined, 60_000);
+  // eslint-disable-next-line no-restricted-syntax -- the timers of a Clock are unreferenced
+  const timer = setInterval(() => undefined, 60_000);
   try {
     return await work;
   } finally {
-    clearInterval(awake);
+    clearInterval(timer);
   }
 }

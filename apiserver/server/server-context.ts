@@ -26,9 +26,9 @@ export interface ServerDeps {
   /** The console's fault injector, if fault injection is enabled. */
   readonly faultInjector?: FaultInjector | undefined;
   readonly podBehavior?: PodBehaviorFunction | undefined;
-  /** They precede the rules of --pod-behavior-file. */
+  /** Rules that take precedence over those of --pod-behavior-file. */
   readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
-  /** They are created before the server is ready, and a reset restores them. */
+  /** Objects to create before the server is ready. A reset restores them. */
   readonly initialObjects?: InitialObjects | undefined;
   /** Starts the test controls, without their routes, even if no flag asks for them. */
   readonly alwaysHasTestControls?: boolean | undefined;

@@ -1,5 +1,5 @@
-// Waits until the cluster is at rest. The store's changes decide that, and the API's write requests
-// explain who made them if it times out.
+// Waits until the cluster has settled, meaning that the store has not changed for a quiet period.
+// On timeout, the error lists the write requests that made the changes.
 import { sleep, systemClock } from '../../runtime/clock.js';
 import type { ApiDeps } from '../api-deps.js';
 import type { WriteObserver } from '../rest/rest-deps.js';
@@ -30,7 +30,7 @@ export interface SettleOptions extends WaitOptions {
  * The quiet period is counted in steps, so that a blocked event loop, during which no client can
  * write, does not pass for one.
  */
-const quietSteps = 10;
+const requiredQuietSteps = 10;
 const maxReportLines = 10;
 const maxNames = 3;
 /** For how long writes are recorded to explain why the controllers are still busy. */
@@ -42,18 +42,19 @@ export async function settle(
   simulation: Simulation | undefined,
   { quietMs, timeoutMs, signal, clients }: SettleOptions,
 ): Promise<void> {
-  const activity = new Activity(deps);
+  const activity = new ActivityRecorder(deps);
   const startMs = systemClock.monotonic();
   const countActivity = (): number => activity.changeCount + (clients?.retryCount() ?? 0);
   try {
-    for (let steps = 0; steps < quietSteps;) {
-      const before = countActivity();
-      await keepProcessAlive(sleep(systemClock, quietMs / quietSteps));
+    for (let quietStepCount = 0; quietStepCount < requiredQuietSteps;) {
+      const countBefore = countActivity();
+      await keepProcessAlive(sleep(systemClock, quietMs / requiredQuietSteps));
       signal?.throwIfAborted();
       const pending = describePendingWork(activity, simulation, quietMs);
       pending.push(...(clients?.pendingWork() ?? []));
-      steps = countActivity() === before && pending.length === 0 ? steps + 1 : 0;
-      if (steps === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
+      quietStepCount =
+        countActivity() === countBefore && pending.length === 0 ? quietStepCount + 1 : 0;
+      if (quietStepCount === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
         const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
         lines.push(...((await clients?.diagnose()) ?? []));
         const heading = `the cluster did not settle within ${timeoutMs / 1000} s`;
@@ -89,7 +90,7 @@ export async function waitUntilIdle(
   });
   signal?.throwIfAborted();
   if (isIdle) return;
-  const activity = new Activity(deps);
+  const activity = new ActivityRecorder(deps);
   await keepProcessAlive(sleep(systemClock, sampleMs, signal));
   activity.stop();
   const pending = describePendingWork(activity, simulation, 0).slice(0, maxReportLines);
@@ -98,7 +99,7 @@ export async function waitUntilIdle(
 }
 
 function describePendingWork(
-  { inFlight }: Activity,
+  { inFlight }: ActivityRecorder,
   simulation: Simulation | undefined,
   withinMs: number,
 ): string[] {
@@ -116,29 +117,32 @@ function describeWrite({ verb, resource, subresource, user, query, userAgent }: 
   return `${verb} ${target} by ${user.name}${manager === '' ? '' : ` (${manager})`}`;
 }
 
-interface Requests {
+interface WriteCounts {
   readonly storagePath: string;
   /** The number of successful requests for each `namespace/name`. A create has no name. */
   readonly counts: Map<string, number>;
 }
 
 /** Records writes until it is stopped. Leases are ignored, because their renewals never end. */
-class Activity {
+class ActivityRecorder {
   changeCount = 0;
   readonly inFlight = new Set<RestRequest>();
   readonly stop: () => void;
   readonly #deps: SettleDeps;
   /** The changed objects under each storage path. */
-  readonly #changed = new Map<string, Set<string>>();
+  readonly #changedPaths = new Map<string, Set<string>>();
   /** Keyed by the result of `describeWrite`. */
-  readonly #requests = new Map<string, Requests>();
+  readonly #requests = new Map<string, WriteCounts>();
 
   constructor(deps: SettleDeps) {
     this.#deps = deps;
     const stopObserving = deps.caches.observe((storagePath, path) => {
       if (storagePath === 'leases' || storagePath === 'masterleases') return;
       this.changeCount += 1;
-      this.#changed.set(storagePath, (this.#changed.get(storagePath) ?? new Set()).add(path));
+      this.#changedPaths.set(
+        storagePath,
+        (this.#changedPaths.get(storagePath) ?? new Set()).add(path),
+      );
     });
     deps.writeObservers?.add(this.#onWrite);
     this.stop = () => {
@@ -149,18 +153,21 @@ class Activity {
 
   /** Returns a line for each kind of write, the most frequent first. */
   summarize(): string[] {
-    const rows = [...this.#requests].map(([description, { storagePath, counts }]) => {
+    const summaries = [...this.#requests].map(([description, { storagePath, counts }]) => {
       // A request that changed nothing does not keep the cluster from settling.
-      const changed = this.#changed.get(storagePath);
+      const changed = this.#changedPaths.get(storagePath);
       const objects = [...counts]
         .filter(([path]) => changed !== undefined && (path === '' || changed.has(path)))
         .sort(([, a], [, b]) => b - a);
       const names = objects.map(([path]) => path).filter((path) => path !== '');
       const more = names.length > maxNames ? ` and ${names.length - maxNames} more` : '';
       const suffix = names.length === 0 ? '' : `: ${names.slice(0, maxNames).join(', ')}${more}`;
-      return { count: objects.reduce((sum, [, n]) => sum + n, 0), text: description + suffix };
+      return {
+        count: objects.reduce((sum, [, count]) => sum + count, 0),
+        text: description + suffix,
+      };
     });
-    return rows
+    return summaries
       .filter(({ count }) => count > 0)
       .sort((a, b) => b.count - a.count)
       .slice(0, maxReportLines)

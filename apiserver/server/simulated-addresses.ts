@@ -38,7 +38,7 @@ const reservedRanges = ['10.126.0.0/16', '10.127.0.0/16', '10.128.0.0/9'];
 const nodeHosts = memoizeByEntry((node) =>
   matchHosts([
     ...getStrings(node, 'spec', 'podCIDRs'),
-    ...getObjects(node, 'status', 'addresses').map((each) => getString(each, 'address')),
+    ...getObjects(node, 'status', 'addresses').map((entry) => getString(entry, 'address')),
   ]),
 );
 
@@ -49,7 +49,7 @@ const serviceHosts = memoizeByEntry((service) => {
     dnsName,
     `${dnsName}.cluster.local`,
     ...getStrings(service, 'spec', 'clusterIPs'),
-    ...ingress.flatMap((each) => [getString(each, 'ip'), getString(each, 'hostname')]),
+    ...ingress.flatMap((entry) => [getString(entry, 'ip'), getString(entry, 'hostname')]),
   ]);
 });
 

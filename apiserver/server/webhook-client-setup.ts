@@ -45,10 +45,10 @@ const serviceLookup = (
     if (slices === undefined) return [];
     const cache = caches.for(slices);
     await cache.ready({ type: 'any' });
-    const found = cache
+    const matchingSlices = cache
       .all(namespace)
       .filter(({ labels }) => labels['kubernetes.io/service-name'] === service);
-    if (found.length > 0) return found.map((entry) => entry.read());
+    if (matchingSlices.length > 0) return matchingSlices.map((entry) => entry.read());
     const manualEndpoints = await createEntryGetter(resources, caches)(
       endpoints,
       `${namespace}/${service}`,

@@ -25,7 +25,7 @@ const shape = struct('AdmissionConfiguration', {
  * The plugins that accept a configuration. One for any other plugin would be ignored, so it is
  * rejected.
  */
-const configurable = [
+const configurablePlugins = [
   'EventRateLimit',
   'ImagePolicyWebhook',
   'MutatingAdmissionWebhook',
@@ -47,7 +47,7 @@ export async function readPluginConfigurations(
   path: string,
 ): Promise<ReadonlyMap<string, JsonObject>> {
   try {
-    return await read(path);
+    return await readConfigurationFile(path);
   } catch (error) {
     throw new UsageError(`--admission-control-config-file ${path}: ${errorMessage(error)}`);
   }
@@ -58,30 +58,31 @@ export function invalidPluginConfiguration(plugin: string, error: unknown): Usag
   return new UsageError(`--admission-control-config-file: ${plugin}: ${errorMessage(error)}`);
 }
 
-async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {
+async function readConfigurationFile(path: string): Promise<ReadonlyMap<string, JsonObject>> {
   const file = await readYaml(path);
-  const old = Object.entries(legacyFields).filter(([field]) => file[field] !== undefined);
-  if (file['kind'] === undefined && old.length > 0)
-    return new Map(old.map(([, name]) => [name, file]));
+  const legacyEntries = Object.entries(legacyFields).filter(([field]) => file[field] !== undefined);
+  if (file['kind'] === undefined && legacyEntries.length > 0)
+    return new Map(legacyEntries.map(([, name]) => [name, file]));
   if (
     file['kind'] !== 'AdmissionConfiguration' ||
-    !versions.some((each) => each === file['apiVersion'])
+    !versions.some((version) => version === file['apiVersion'])
   )
     throw new Error(`expected an AdmissionConfiguration of ${versions.join(', ')}`);
   checkFields(file, shape);
-  const found = new Map<string, JsonObject>();
+  const configurations = new Map<string, JsonObject>();
   for (const plugin of getObjects(file, 'plugins')) {
     const name = getString(plugin, 'name');
     const { configuration } = plugin;
-    if (!configurable.includes(name))
+    if (!configurablePlugins.includes(name))
       throw new Error(
-        `a configuration of ${JSON.stringify(name)} is not implemented; configurable plugins: ${configurable.join(', ')}`,
+        `a configuration of ${JSON.stringify(name)} is not implemented; configurable plugins: ${configurablePlugins.join(', ')}`,
       );
     const configPath = getString(plugin, 'path');
-    if (isJsonObject(configuration)) found.set(name, configuration);
-    else if (configPath !== '') found.set(name, await readYaml(resolve(dirname(path), configPath)));
+    if (isJsonObject(configuration)) configurations.set(name, configuration);
+    else if (configPath !== '')
+      configurations.set(name, await readYaml(resolve(dirname(path), configPath)));
   }
-  return found;
+  return configurations;
 }
 
 async function readYaml(path: string): Promise<JsonObject> {

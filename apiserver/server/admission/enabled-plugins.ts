@@ -44,12 +44,12 @@ export const readPluginSettings = (
   setup: AdmissionSetup,
 ): PluginOptions => ({
   tolerationSeconds,
-  podSecurity: configured(
+  podSecurity: withPluginConfiguration(
     setup,
     'PodSecurity',
     (configuration) => configuration && parsePodSecurityConfiguration(configuration),
   ),
-  limited: configured(
+  limited: withPluginConfiguration(
     setup,
     'ResourceQuota',
     (configuration) => configuration && parseLimitedResources(configuration),
@@ -73,25 +73,27 @@ export function selectPlugins(
   setup: AdmissionSetup,
 ): PluginSelection {
   const requested = [...new Set(enabled)].flatMap((name) => {
-    const make = setup.optional?.[name];
-    return make ? [configured(setup, name, (configuration) => make(deps, configuration))] : [];
+    const createPlugin = setup.optional?.[name];
+    return createPlugin
+      ? [withPluginConfiguration(setup, name, (configuration) => createPlugin(deps, configuration))]
+      : [];
   });
-  const all = [...defaults, ...requested];
+  const plugins = [...defaults, ...requested];
   return {
-    plugins: all
+    plugins: plugins
       .filter(({ name }) => !disabled.includes(name))
       .sort((a, b) => pluginOrder.indexOf(a.name) - pluginOrder.indexOf(b.name)),
-    missing: enabled.filter((name) => all.every((plugin) => plugin.name !== name)),
+    missing: enabled.filter((name) => plugins.every((plugin) => plugin.name !== name)),
   };
 }
 
-function configured<T>(
+function withPluginConfiguration<T>(
   { configurations }: AdmissionSetup,
   name: string,
-  make: (configuration: JsonObject | undefined) => T,
+  create: (configuration: JsonObject | undefined) => T,
 ): T {
   try {
-    return make(configurations.get(name));
+    return create(configurations.get(name));
   } catch (error) {
     throw invalidPluginConfiguration(name, error);
   }

@@ -55,7 +55,7 @@ export interface AdmissionSetupDeps {
   readonly client: () => LocalClient;
 }
 
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
+const namespacesResource = { group: '', version: 'v1', plural: 'namespaces' };
 
 export function createAdmission(
   config: Config,
@@ -69,38 +69,38 @@ export function createAdmission(
   const { resources, caches, client, webhookClients } = deps;
   const { credentialsFor, imagePolicy } = setup.webhookConfig;
   const authorizer = withImpersonatorCheck(deps.authorizer);
-  const look = createEntryGetter(resources, caches);
-  const registered = <T>(
+  const getEntry = createEntryGetter(resources, caches);
+  const configurationCache = <T>(
     plural: string,
     read: (object: KubeObject) => Incremental<T>,
   ): ConfigurationCache<T> => new ConfigurationCache(resources, caches, plural, read);
-  const namespace = async (name: string) => (await look(namespaces, name))?.read();
+  const namespace = async (name: string) => (await getEntry(namespacesResource, name))?.read();
   const shared = { authorizer, equivalents: equivalentResourceMapper(resources) };
   const webhooks: WebhookPluginDeps = {
     ...shared,
-    mutating: registered('mutatingwebhookconfigurations', readWebhooks),
-    validating: registered('validatingwebhookconfigurations', readWebhooks),
+    mutating: configurationCache('mutatingwebhookconfigurations', readWebhooks),
+    validating: configurationCache('validatingwebhookconfigurations', readWebhooks),
     client: webhookClients.client,
     services: { ...webhookClients.services, credentialsFor },
-    namespaceLabels: async (name) => (await look(namespaces, name))?.labels,
+    namespaceLabels: async (name) => (await getEntry(namespacesResource, name))?.labels,
     pruneAndDefault: createMutationDecoder(deps),
     newUid: randomUUID,
   };
   const policyDeps = { ...shared, params: { resources, caches }, namespace };
   const validatingPolicies = {
-    policies: registered('validatingadmissionpolicies', readValidatingPolicy),
-    bindings: registered('validatingadmissionpolicybindings', readBinding),
+    policies: configurationCache('validatingadmissionpolicies', readValidatingPolicy),
+    bindings: configurationCache('validatingadmissionpolicybindings', readBinding),
     policyDeps,
   };
   const mutatingPolicies = {
-    policies: registered('mutatingadmissionpolicies', readMutatingPolicy),
-    bindings: registered('mutatingadmissionpolicybindings', readBinding),
+    policies: configurationCache('mutatingadmissionpolicies', readMutatingPolicy),
+    bindings: configurationCache('mutatingadmissionpolicybindings', readBinding),
     policyDeps,
     typeOf: (resource: Resource, kind: string) =>
-      typeOf(shapeOf(resource, kind).schema ?? resource.schema, deps.types),
+      typeOf(kindAndSchemaOf(resource, kind).schema ?? resource.schema, deps.types),
     pruneAndDefault: webhooks.pruneAndDefault,
   };
-  const lookups = { getEntry: look, ...lookupsOf(deps), authorizer };
+  const lookups = { getEntry, ...lookupsOf(deps), authorizer };
   const accounts = { clock, random, hasAccountController: hasServiceAccountController(config) };
   const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
 
@@ -111,7 +111,7 @@ export function createAdmission(
     setup,
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
-  const mandatory = mandatoryPlugins({ ...deps, authorizer }, look);
+  const mandatory = mandatoryPlugins({ ...deps, authorizer }, getEntry);
   const simulated = context.simulation?.admissionPlugins ?? [];
   const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
   return new AdmissionChain([...plugins, ...mandatory, ...simulated, ...hints], trace);
@@ -123,12 +123,12 @@ const hasServiceAccountController = ({ controllers }: Config): boolean =>
 /** Checks that are part of the API itself and cannot be disabled by a flag. */
 const mandatoryPlugins = (
   { authorizer, resources, rbac }: AdmissionSetupDeps,
-  look: EntryGetter,
+  getEntry: EntryGetter,
 ): readonly AdmissionPlugin[] => [
   rbacEscalationCheck(authorizer, rbac),
-  policyParamAuthorization({ authorizer, resources, getEntry: look }),
+  policyParamAuthorization({ authorizer, resources, getEntry }),
   csrImpersonationCheck(authorizer),
-  draAdminAccess(look),
+  draAdminAccess(getEntry),
   resourceClaimStatusAuthorization(authorizer),
 ];
 
@@ -141,7 +141,7 @@ const lookupsOf = ({ resources, caches }: AdmissionSetupDeps) => ({
 const createMutationDecoder =
   ({ types, validator }: AdmissionSetupDeps): WebhookPluginDeps['pruneAndDefault'] =>
   (resource, value) => {
-    const { gvk, schema } = shapeOf(resource, value['kind']);
+    const { gvk, schema } = kindAndSchemaOf(resource, value['kind']);
     // Safe because these are connect options, which have no schema.
     if (schema === undefined) return value as KubeObject;
     const options = {
@@ -172,12 +172,14 @@ function withMutationErrors(read: () => KubeObject): KubeObject {
 }
 
 /** Returns the kind and schema of the resource, or of the subresource that takes the given kind. */
-function shapeOf(
+function kindAndSchemaOf(
   { group, version, kind, schema, subresources }: Resource,
   requestedKind: Json | undefined,
 ): { readonly gvk: GroupVersionKind; readonly schema: string | undefined } {
-  const view = Object.values(subresources).find((each) => each.kind.kind === requestedKind);
-  return view === undefined || requestedKind === kind
+  const subresource = Object.values(subresources).find(
+    (candidate) => candidate.kind.kind === requestedKind,
+  );
+  return subresource === undefined || requestedKind === kind
     ? { gvk: { group, version, kind }, schema }
-    : { gvk: view.kind, schema: view.schema };
+    : { gvk: subresource.kind, schema: subresource.schema };
 }

@@ -21,15 +21,15 @@ export interface AdmissionWebhookConfig {
   readonly credentialsFor?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
-const mutating = 'MutatingAdmissionWebhook';
-const validating = 'ValidatingAdmissionWebhook';
+const mutatingPlugin = 'MutatingAdmissionWebhook';
+const validatingPlugin = 'ValidatingAdmissionWebhook';
 const version = 'apiserver.config.k8s.io/v1';
 
 /** @throws UsageError if a configuration or kubeconfig is invalid. */
 export async function readAdmissionWebhookConfig(
   configurations: ReadonlyMap<string, JsonObject>,
 ): Promise<AdmissionWebhookConfig> {
-  const read = async <T>(
+  const readPlugin = async <T>(
     plugin: string,
     open: (configuration: JsonObject) => Promise<T>,
   ): Promise<T | undefined> => {
@@ -40,11 +40,11 @@ export async function readAdmissionWebhookConfig(
       throw invalidPluginConfiguration(plugin, error);
     }
   };
-  const users = (configuration: JsonObject) => {
+  const loadCredentials = (configuration: JsonObject) => {
     checkConfigurationKind(configuration, [version], 'WebhookAdmissionConfiguration');
-    const other = configurations.get(mutating) ?? configuration;
-    if (!equalJson(configuration, other))
-      throw new Error(`it must be configured as ${mutating} is`);
+    const mutatingConfiguration = configurations.get(mutatingPlugin) ?? configuration;
+    if (!equalJson(configuration, mutatingConfiguration))
+      throw new Error(`it must be configured as ${mutatingPlugin} is`);
     const path = getString(configuration, 'kubeConfigFile');
     // A misspelled field name also ends up here, as an empty path.
     if (!isAbsolute(path))
@@ -54,9 +54,11 @@ export async function readAdmissionWebhookConfig(
     return loadAdmissionKubeconfig(path);
   };
   return {
-    imagePolicy: await read('ImagePolicyWebhook', (configuration) =>
+    imagePolicy: await readPlugin('ImagePolicyWebhook', (configuration) =>
       endpointFromKubeconfig(getString(configuration, 'imagePolicy', 'kubeConfigFile')),
     ),
-    credentialsFor: (await read(validating, users)) ?? (await read(mutating, users)),
+    credentialsFor:
+      (await readPlugin(validatingPlugin, loadCredentials)) ??
+      (await readPlugin(mutatingPlugin, loadCredentials)),
   };
 }

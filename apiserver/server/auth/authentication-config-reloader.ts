@@ -67,23 +67,23 @@ export async function watchAuthenticationConfig(
   deps: AuthenticatorsDeps,
 ): Promise<ReloadingJwtAuthenticator> {
   const text = await readFlagFileText('authentication-config', path);
-  const followed = withUsageError(
+  const authenticator = withUsageError(
     `--authentication-config ${path}`,
     () => new ReloadingJwtAuthenticator(text, config, deps),
   );
-  if (followed.anonymous !== undefined && config.authentication.isAnonymousFlagSet)
+  if (authenticator.anonymous !== undefined && config.authentication.isAnonymousFlagSet)
     throw new UsageError(
       `--authentication-config ${path}: ${formatFieldErrors([anonymousFlagConflictError])}`,
     );
-  void followed.follow(path);
-  return followed;
+  void authenticator.watch(path);
+  return authenticator;
 }
 
-function withUsageError<T>(where: string, make: () => T): T {
+function withUsageError<T>(source: string, create: () => T): T {
   try {
-    return make();
+    return create();
   } catch (error) {
-    throw new UsageError(`${where}: ${errorMessage(error)}`);
+    throw new UsageError(`${source}: ${errorMessage(error)}`);
   }
 }
 
@@ -104,7 +104,7 @@ class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
   readonly reloads: ReloadMetrics;
   readonly #config: Config;
   readonly #deps: AuthenticatorsDeps;
-  readonly #text: string;
+  readonly #initialText: string;
   #issuers: JwtAuthenticator;
   #abortController: AbortController;
 
@@ -112,11 +112,11 @@ class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
   constructor(text: string, config: Config, deps: AuthenticatorsDeps) {
     this.#config = config;
     this.#deps = deps;
-    this.#text = text;
+    this.#initialText = text;
     this.reloads = new ReloadMetrics('authentication', deps.clock);
-    const rules = this.#rulesOf(text);
+    const rules = this.#compileRules(text);
     this.anonymous = rules.anonymous;
-    [this.#issuers, this.#abortController] = this.#open(rules);
+    [this.#issuers, this.#abortController] = this.#createIssuers(rules);
     void this.#issuers.initialize();
   }
 
@@ -125,9 +125,9 @@ class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
   }
 
   /** Reloads the file on every change until the server stops. */
-  follow(path: string): Promise<void> {
+  watch(path: string): Promise<void> {
     const { lifetime, ...deps } = this.#deps;
-    const followed = {
+    const watchOptions = {
       ...deps,
       signal: lifetime.signal,
       flag: 'authentication-config',
@@ -137,42 +137,45 @@ class ReloadingJwtAuthenticator implements AudienceAwareAuthenticator {
           this.reloads.count('failure');
           throw error;
         }),
-      changed: (next: [JwtAuthenticator, AbortController]) => {
-        const before = this.#abortController;
+      onChange: (next: [JwtAuthenticator, AbortController]) => {
+        const previous = this.#abortController;
         deps.clock.after(switchoverTimeoutMs, () => {
-          before.abort();
+          previous.abort();
         });
         [this.#issuers, this.#abortController] = next;
         this.reloads.count('success');
       },
     };
-    return watchFiles(followed, [this.#text]);
+    return watchFiles(watchOptions, [this.#initialText]);
   }
 
   /** Resolves with the new issuers once their discovery has succeeded. */
   async #prepareIssuers(text: string): Promise<[JwtAuthenticator, AbortController]> {
     const { clock, lifetime } = this.#deps;
-    const rules = this.#rulesOf(text);
+    const rules = this.#compileRules(text);
     if (JSON.stringify(rules.anonymous) !== JSON.stringify(this.anonymous))
       throw new Error(formatFieldErrors([anonymousChangedError]));
-    const [next, end] = this.#open(rules);
+    const [next, abortController] = this.#createIssuers(rules);
     await Promise.race([next.initialize(), sleep(clock, switchoverTimeoutMs, lifetime.signal)]);
-    if (next.isInitialized) return [next, end];
-    end.abort();
+    if (next.isInitialized) return [next, abortController];
+    abortController.abort();
     throw new RetryableReloadError('not all of its issuers are reachable');
   }
 
-  #rulesOf(text: string): AuthenticationRules {
+  #compileRules(text: string): AuthenticationRules {
     return compileAuthenticationConfiguration(
       parseAuthenticationConfiguration(text),
       this.#config.accountTokens.issuers,
     );
   }
 
-  #open({ jwt }: AuthenticationRules): [JwtAuthenticator, AbortController] {
-    const end = new AbortController();
+  #createIssuers({ jwt }: AuthenticationRules): [JwtAuthenticator, AbortController] {
+    const abortController = new AbortController();
     const options = optionsOf(this.#config, this.#deps);
-    const signal = AbortSignal.any([options.signal, end.signal]);
-    return [new JwtAuthenticator(jwt, { ...options, signal, algorithms: signingAlgorithms }), end];
+    const signal = AbortSignal.any([options.signal, abortController.signal]);
+    return [
+      new JwtAuthenticator(jwt, { ...options, signal, algorithms: signingAlgorithms }),
+      abortController,
+    ];
   }
 }

@@ -22,7 +22,7 @@ export async function createAuthenticators(
   config: Config,
   deps: AuthenticatorsDeps,
 ): Promise<Authenticators> {
-  const jwtAuthenticators = await openIssuers(config, deps);
+  const jwtAuthenticators = await createJwtAuthenticators(config, deps);
   const { webhook } = config.authentication;
   if (webhook === undefined) return jwtAuthenticators;
   return {
@@ -34,7 +34,10 @@ export async function createAuthenticators(
   };
 }
 
-async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Authenticators> {
+async function createJwtAuthenticators(
+  config: Config,
+  deps: AuthenticatorsDeps,
+): Promise<Authenticators> {
   const { file, oidc } = config.authentication;
   const { anonymous } = config;
   const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
@@ -50,7 +53,7 @@ async function openIssuers(config: Config, deps: AuthenticatorsDeps): Promise<Au
   const reloading = await watchAuthenticationConfig(config, file, deps);
   return {
     tokenAuthenticators: [reloading],
-    anonymous: modeOf(reloading.anonymous) ?? anonymous,
+    anonymous: anonymousModeOf(reloading.anonymous) ?? anonymous,
     metrics: () => reloading.reloads.families(),
   };
 }
@@ -70,12 +73,12 @@ async function openWebhook(
   signal.addEventListener('abort', () => {
     client.close();
   });
-  const place = await endpointFromKubeconfig(file).catch((error: unknown) => {
+  const endpoint = await endpointFromKubeconfig(file).catch((error: unknown) => {
     throw flagFileError('authentication-token-webhook-config-file', file, error);
   });
-  const headers = { 'User-Agent': 'kube-apiserver', ...place.headers };
+  const headers = { 'User-Agent': 'kube-apiserver', ...endpoint.headers };
   return new WebhookTokenAuthenticator({
-    place: { ...place, headers },
+    place: { ...endpoint, headers },
     client,
     version,
     audiences,
@@ -85,7 +88,7 @@ async function openWebhook(
   });
 }
 
-function modeOf(rules: AnonymousRules | undefined): AnonymousMode | undefined {
+function anonymousModeOf(rules: AnonymousRules | undefined): AnonymousMode | undefined {
   if (rules === undefined) return undefined;
   if (!rules.isEnabled) return 'none';
   return rules.paths.length === 0 ? 'all' : new Set(rules.paths);

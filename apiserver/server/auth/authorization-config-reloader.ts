@@ -18,21 +18,21 @@ const flag = 'authorization-config';
 /** Returns a function that collects the reload metrics. Rejects if the initial file is invalid. */
 export async function watchAuthorizationConfig(
   path: string,
-  open: (choices: readonly AuthorizerSpec[]) => Promise<readonly NamedAuthorizer[]>,
+  createAuthorizers: (specs: readonly AuthorizerSpec[]) => Promise<readonly NamedAuthorizer[]>,
   authorizer: UnionAuthorizer,
   deps: Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>,
 ): Promise<() => readonly MetricFamily[]> {
   const paths = [path];
   const read = async ([source = '']: readonly string[]) => ({
     source,
-    modes: await open(await parseAuthorizationConfiguration(source)),
+    modes: await createAuthorizers(await parseAuthorizationConfiguration(source)),
   });
-  const known = await readFiles(paths);
-  const first = await read(known);
-  authorizer.replace(first.modes);
+  const initialContents = await readFiles(paths);
+  const initial = await read(initialContents);
+  authorizer.replace(initial.modes);
   const reloads = new ReloadMetrics('authorization', deps.clock);
-  let { source: last } = first;
-  const followed = {
+  let { source: currentSource } = initial;
+  const watchOptions = {
     ...deps,
     paths,
     flag,
@@ -41,14 +41,14 @@ export async function watchAuthorizationConfig(
         reloads.count('failure');
         throw error;
       }),
-    changed: ({ source, modes }: typeof first): void => {
+    onChange: ({ source, modes }: typeof initial): void => {
       reloads.count('success');
-      last = source;
+      currentSource = source;
       authorizer.replace(modes);
     },
   };
-  void watchFiles(followed, known);
-  return () => [...reloads.families(), configInfoMetric(last)];
+  void watchFiles(watchOptions, initialContents);
+  return () => [...reloads.families(), configInfoMetric(currentSource)];
 }
 
 const configInfoMetric = (source: string): MetricFamily =>

@@ -22,7 +22,7 @@ export interface AuthorizerSpec {
   readonly webhook?: WebhookSettings | undefined;
 }
 
-const webhook = struct('WebhookConfiguration', {
+const webhookShape = struct('WebhookConfiguration', {
   ...stringFields('authorizedTTL', 'unauthorizedTTL', 'timeout', 'failurePolicy'),
   ...stringFields('subjectAccessReviewVersion', 'matchConditionSubjectAccessReviewVersion'),
   cacheAuthorizedRequests: 'bool',
@@ -35,7 +35,10 @@ const configuration: ConfigKind = {
   kinds: { AuthorizationConfiguration: configApiVersions('v1', 'v1beta1', 'v1alpha1') },
   shape: struct('AuthorizationConfiguration', {
     authorizers: {
-      list: struct('AuthorizerConfiguration', { ...stringFields('type', 'name'), webhook }),
+      list: struct('AuthorizerConfiguration', {
+        ...stringFields('type', 'name'),
+        webhook: webhookShape,
+      }),
     },
   }),
 };
@@ -60,16 +63,16 @@ export async function parseAuthorizationConfiguration(
 
 async function parseAuthorizer(
   authorizer: JsonObject,
-  before: readonly AuthorizerSpec[],
+  earlierSpecs: readonly AuthorizerSpec[],
 ): Promise<AuthorizerSpec> {
-  const type = authorizationTypes.find((each) => each === authorizer['type']);
+  const type = authorizationTypes.find((known) => known === authorizer['type']);
   if (type === undefined) throw new Error(`type: expected one of ${authorizationTypes.join(', ')}`);
-  if (type !== 'Webhook' && before.some((other) => other.type === type))
+  if (type !== 'Webhook' && earlierSpecs.some((other) => other.type === type))
     throw new Error(`type: Duplicate value: ${JSON.stringify(type)}`);
   const name = getString(authorizer, 'name');
   const [problem] = validateDns1123Subdomain(name);
   if (problem !== undefined) throw new Error(`name: authorizer name is invalid: ${problem}`);
-  if (before.some((other) => other.name === name))
+  if (earlierSpecs.some((other) => other.name === name))
     throw new Error(`name: Duplicate value: ${JSON.stringify(name)}`);
   const webhook = getObject(authorizer, 'webhook');
   if (type !== 'Webhook') {

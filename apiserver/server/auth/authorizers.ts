@@ -29,7 +29,7 @@ export interface OpenedAuthorizers {
   /**
    * Starts watching the objects that authorizers depend on. Decisions wait for the initial sync.
    */
-  readonly follow: (followed: AuthorizerInformerDeps) => void;
+  readonly follow: (informerDeps: AuthorizerInformerDeps) => void;
   readonly metrics: () => readonly MetricSource[];
 }
 
@@ -49,10 +49,10 @@ export async function openAuthorizers(
       type,
       name: type === 'Webhook' ? 'default' : type.toLowerCase(),
     }));
-    authorizer.replace(await withUsageError(modes.join(), () => factory.named(specs)));
+    authorizer.replace(await withUsageError(modes.join(), () => factory.createAll(specs)));
   } else {
     const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
-    const open = (specs: readonly AuthorizerSpec[]) => factory.named(specs);
+    const open = (specs: readonly AuthorizerSpec[]) => factory.createAll(specs);
     families.push(
       await withUsageError(`--authorization-config ${configFile}`, () =>
         watchAuthorizationConfig(configFile, open, authorizer, deps),
@@ -62,18 +62,18 @@ export async function openAuthorizers(
   return {
     authorizer,
     rbac: factory.rbac,
-    follow: (followed) => {
-      factory.follow(followed);
+    follow: (informerDeps) => {
+      factory.follow(informerDeps);
     },
-    metrics: () => [...families.flatMap((each) => each()), ...factory.metrics()],
+    metrics: () => [...families.flatMap((collect) => collect()), ...factory.metrics()],
   };
 }
 
-async function withUsageError<T>(what: string, open: () => Promise<T>): Promise<T> {
+async function withUsageError<T>(source: string, open: () => Promise<T>): Promise<T> {
   try {
     return await open();
   } catch (error) {
-    throw new UsageError(`${what}: ${errorMessage(error)}`);
+    throw new UsageError(`${source}: ${errorMessage(error)}`);
   }
 }
 
@@ -83,43 +83,46 @@ class AuthorizerFactory {
   readonly #config: AuthorizationConfig;
   readonly #deps: AuthorizersDeps;
   readonly #instances = new Map<AuthorizationMode, Mode>();
-  readonly #followers: { readonly start: (followed: AuthorizerInformerDeps) => void }[];
-  #followed: AuthorizerInformerDeps | undefined;
+  /** The authorizers that watch objects. One that a reload creates is started at once. */
+  readonly #informerUsers: { readonly start: (informerDeps: AuthorizerInformerDeps) => void }[];
+  #informerDeps: AuthorizerInformerDeps | undefined;
   #webhooks: WebhookAuthorizers | undefined;
 
   constructor(config: AuthorizationConfig, deps: AuthorizersDeps) {
     this.#config = config;
     this.#deps = deps;
     this.rbac = new RbacAuthorizer();
-    this.#followers = [this.rbac];
+    this.#informerUsers = [this.rbac];
   }
 
-  follow(followed: AuthorizerInformerDeps): void {
-    this.#followed = followed;
-    for (const each of this.#followers) each.start(followed);
+  follow(informerDeps: AuthorizerInformerDeps): void {
+    this.#informerDeps = informerDeps;
+    for (const authorizer of this.#informerUsers) authorizer.start(informerDeps);
   }
 
   metrics(): readonly MetricSource[] {
     return this.#webhooks?.metrics() ?? [];
   }
 
-  async named(specs: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
-    const named: NamedAuthorizer[] = [];
+  async createAll(specs: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
+    const authorizers: NamedAuthorizer[] = [];
     for (const spec of specs) {
       const mode =
-        spec.type === 'Webhook' ? await this.#webhook(spec) : await this.#getOrCreate(spec.type);
-      named.push({ type: spec.type, name: spec.name, mode });
+        spec.type === 'Webhook'
+          ? await this.#createWebhook(spec)
+          : await this.#getOrCreate(spec.type);
+      authorizers.push({ type: spec.type, name: spec.name, mode });
     }
-    return named;
+    return authorizers;
   }
 
   async #getOrCreate(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
-    const mode = this.#instances.get(type) ?? (await this.#open(type));
+    const mode = this.#instances.get(type) ?? (await this.#create(type));
     this.#instances.set(type, mode);
     return mode;
   }
 
-  async #open(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
+  async #create(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
     switch (type) {
       case 'AlwaysAllow':
         return alwaysAllow;
@@ -130,21 +133,21 @@ class AuthorizerFactory {
       case 'ABAC': {
         const { policyFile } = this.#config;
         if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
-        const { AbacAuthorizer: Abac } = await import('../../auth/authorization/abac.js');
-        return new Abac(decodeText(await readFile(policyFile)));
+        const { AbacAuthorizer } = await import('../../auth/authorization/abac.js');
+        return new AbacAuthorizer(decodeText(await readFile(policyFile)));
       }
       case 'Node': {
         const { NodeAuthorizer } = await import('../../auth/authorization/node/node-authorizer.js');
         const role = defaultRbac().find(({ metadata }) => metadata.name === 'system:node');
         const node = new NodeAuthorizer(readRules(role ?? {}));
-        this.#followers.push(node);
-        if (this.#followed !== undefined) node.start(this.#followed);
+        this.#informerUsers.push(node);
+        if (this.#informerDeps !== undefined) node.start(this.#informerDeps);
         return node;
       }
     }
   }
 
-  async #webhook(spec: AuthorizerSpec): Promise<Mode> {
+  async #createWebhook(spec: AuthorizerSpec): Promise<Mode> {
     const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
     this.#webhooks ??= new WebhookAuthorizers(this.#deps);
     return this.#webhooks.open(spec, this.#config.webhook);

@@ -9,26 +9,30 @@ import type { Credentials } from '../certs/credential-files.js';
  */
 export function buildAuthenticationInfo(
   { frontProxy }: Pick<Config, 'frontProxy'>,
-  { clientAuthorities, proxyAuthorities, generatedProxyCas: generated }: Credentials,
+  { clientAuthorities, proxyAuthorities, generatedProxyCas }: Credentials,
   serverCas: readonly string[],
 ): Readonly<Record<string, string>> {
-  const clients = [...[...serverCas].sort(), ...clientAuthorities].map(withFinalNewline).join('');
-  const proxies = [...proxyAuthorities, ...generated.toSorted()];
-  if (proxies.length === 0) return { 'client-ca-file': clients };
+  const clientCaBundle = [...[...serverCas].sort(), ...clientAuthorities]
+    .map(withFinalNewline)
+    .join('');
+  const proxyCas = [...proxyAuthorities, ...generatedProxyCas.toSorted()];
+  if (proxyCas.length === 0) return { 'client-ca-file': clientCaBundle };
   // The aggregator always sends the standard headers, whichever ones this server accepts.
-  const withOwn = (configured: readonly string[], own: string): string =>
-    JSON.stringify(generated.length === 0 ? configured : [...new Set([...configured, own])]);
+  const withStandard = (configured: readonly string[], standard: string): string =>
+    JSON.stringify(
+      generatedProxyCas.length === 0 ? configured : [...new Set([...configured, standard])],
+    );
   const allowsAnyName = proxyAuthorities.length > 0 && frontProxy.allowedNames.length === 0;
   return {
-    'client-ca-file': clients,
-    'requestheader-client-ca-file': proxies.map(withFinalNewline).join(''),
-    'requestheader-username-headers': withOwn(frontProxy.userHeaders, 'x-remote-user'),
-    'requestheader-uid-headers': withOwn(frontProxy.uidHeaders, 'x-remote-uid'),
-    'requestheader-group-headers': withOwn(frontProxy.groupHeaders, 'x-remote-group'),
-    'requestheader-extra-headers-prefix': withOwn(frontProxy.extraPrefixes, 'x-remote-extra-'),
+    'client-ca-file': clientCaBundle,
+    'requestheader-client-ca-file': proxyCas.map(withFinalNewline).join(''),
+    'requestheader-username-headers': withStandard(frontProxy.userHeaders, 'x-remote-user'),
+    'requestheader-uid-headers': withStandard(frontProxy.uidHeaders, 'x-remote-uid'),
+    'requestheader-group-headers': withStandard(frontProxy.groupHeaders, 'x-remote-group'),
+    'requestheader-extra-headers-prefix': withStandard(frontProxy.extraPrefixes, 'x-remote-extra-'),
     'requestheader-allowed-names': allowsAnyName
       ? '[]'
-      : withOwn(frontProxy.allowedNames, frontProxyClientName),
+      : withStandard(frontProxy.allowedNames, frontProxyClientName),
   };
 }
 

@@ -9,8 +9,8 @@ export class ReloadMetrics {
   readonly #counts = { success: 0, failure: 0 };
   readonly #lastSeconds = new Map<'success' | 'failure', number>();
 
-  constructor(what: 'authentication' | 'authorization', clock: Pick<Clock, 'now'>) {
-    this.#prefix = `apiserver_${what}_config_controller_automatic_reload`;
+  constructor(subject: 'authentication' | 'authorization', clock: Pick<Clock, 'now'>) {
+    this.#prefix = `apiserver_${subject}_config_controller_automatic_reload`;
     this.#clock = clock;
   }
 

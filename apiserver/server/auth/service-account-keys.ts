@@ -23,11 +23,11 @@ import type { CaBundleDeps } from '../certs/ca-bundle.js';
 
 const publicKeys: SharedPemType = {
   keyPrefix: '.service-account-keys',
-  nameOf: (pem) => keysIn(pem)[0]?.id ?? '',
-  isValid: (pem) => keysIn(pem).length > 0,
+  nameOf: (pem) => parseKeysOrEmpty(pem)[0]?.id ?? '',
+  isValid: (pem) => parseKeysOrEmpty(pem).length > 0,
 };
 
-function keysIn(pem: string): readonly ServiceAccountKey[] {
+function parseKeysOrEmpty(pem: string): readonly ServiceAccountKey[] {
   try {
     return parseServiceAccountKeys(pem);
   } catch {
@@ -68,63 +68,63 @@ async function openKeys(
   root: string,
 ): Promise<() => ServiceAccountKeySet> {
   const { keyFiles } = config.accountTokens;
-  const own = await openSigningKey(config);
-  let { signing } = own;
-  const named = await Promise.all(
+  const initialKey = await openSigningKey(config);
+  let { signing } = initialKey;
+  const keysFromFlags = await Promise.all(
     keyFiles.map((path) => readFlagFile('service-account-key-file', path, parseServiceAccountKeys)),
   );
   /** Previous signing keys, so that tokens issued before a rotation stay valid. */
-  const former: SigningKey[] = [];
+  const previousKeys: SigningKey[] = [];
   let peerKeys: readonly ServiceAccountKey[] = [];
   let keys: ServiceAccountKeySet;
   const setPeerKeys = (shared: readonly string[]): void => {
-    peerKeys = shared.flatMap(keysIn);
+    peerKeys = shared.flatMap(parseKeysOrEmpty);
     rebuildKeys();
   };
   const rebuildKeys = (): void => {
-    const all = [signing, ...former, ...named.flat(), ...peerKeys];
+    const all = [signing, ...previousKeys, ...keysFromFlags.flat(), ...peerKeys];
     keys = { signing, all: [...new Map(all.map((key) => [key.id, key])).values()] };
   };
   rebuildKeys();
   const { signal } = lifetime;
-  const sharing = {
+  const sharingOptions = {
     store,
     clock,
     signal,
     root,
     log,
     dataDir: config.dataDir,
-    shared: publicKeys,
-    own: () => publicKeyPem(signing),
-    changed: setPeerKeys,
+    pemType: publicKeys,
+    getOwnPem: () => publicKeyPem(signing),
+    onChange: setPeerKeys,
   };
-  const changed = async (key: SigningKey): Promise<void> => {
+  const rotateSigningKey = async (key: SigningKey): Promise<void> => {
     // Publish the key first, so that other servers can verify the first token that it signs.
     if (!config.inMemory)
-      await publishNext(sharing, publicKeyPem(key)).catch((cause: unknown) => {
+      await publishNext(sharingOptions, publicKeyPem(key)).catch((cause: unknown) => {
         throw new RetryableReloadError('cannot publish the public key to the other servers', {
           cause,
         });
       });
-    former.push(signing);
+    previousKeys.push(signing);
     signing = key;
     rebuildKeys();
   };
-  const { path, pem } = own;
+  const { path, pem } = initialKey;
   if (path !== undefined) {
-    const read = async ([text = '']: readonly string[]) => changed(parseSigningKey(text));
+    const read = async ([text = '']: readonly string[]) => rotateSigningKey(parseSigningKey(text));
     const flag = 'service-account-signing-key-file';
-    const following = { clock, signal, log, flag, paths: [path], read, changed: () => undefined };
-    void watchFiles(following, [pem]);
+    const options = { clock, signal, log, flag, paths: [path], read, onChange: () => undefined };
+    void watchFiles(options, [pem]);
   }
-  if (!config.inMemory) setPeerKeys(await publishAndWatch(sharing));
+  if (!config.inMemory) setPeerKeys(await publishAndWatch(sharingOptions));
   return () => keys;
 }
 
 const publicKeyPem = ({ publicKey }: SigningKey): string =>
   publicKey.export({ type: 'spki', format: 'pem' }).toString();
 
-interface OwnKey {
+interface LoadedSigningKey {
   readonly signing: SigningKey;
   readonly pem: string;
   /** Undefined if the key exists only in memory. */
@@ -138,22 +138,22 @@ interface OwnKey {
 async function openSigningKey({
   dataDir,
   inMemory,
-  accountTokens: { signingKeyFile: named },
-}: Config): Promise<OwnKey> {
-  if (named !== undefined) {
+  accountTokens: { signingKeyFile },
+}: Config): Promise<LoadedSigningKey> {
+  if (signingKeyFile !== undefined) {
     const flag = 'service-account-signing-key-file';
-    return readFlagFile(flag, named, (pem) => ({
+    return readFlagFile(flag, signingKeyFile, (pem) => ({
       signing: parseSigningKey(pem),
       pem,
-      path: named,
+      path: signingKeyFile,
     }));
   }
   const directory = dataDir && join(dataDir, 'pki');
   const path = directory && join(directory, 'service-account.key');
-  const found = path && (await readFileIfExists(path));
-  if (found) return { signing: parseSigningKey(found), pem: found, path };
-  const { generatePrivateKey: newKey } = await import('../../pki/certificates.js');
-  const pem = newKey();
+  const storedPem = path && (await readFileIfExists(path));
+  if (storedPem) return { signing: parseSigningKey(storedPem), pem: storedPem, path };
+  const { generatePrivateKey } = await import('../../pki/certificates.js');
+  const pem = generatePrivateKey();
   const isPersisted = directory !== undefined && path !== undefined && !inMemory;
   if (isPersisted) {
     ensureDirectory(directory);

@@ -15,15 +15,15 @@ export async function warnAboutUnboundUsers(
   rbac: RbacAuthorizer,
 ): Promise<void> {
   if (modes.length === 0 || modes.some((mode) => mode !== 'RBAC' && mode !== 'Node')) return;
-  const known = credentials.tokens.flatMap(({ users }) => users);
+  const tokenUsers = credentials.tokens.flatMap(({ users }) => users);
   const users = await rbac.filterUnprivileged(
-    known.filter((user) => nodeNameOfUser(user) === undefined),
+    tokenUsers.filter((user) => nodeNameOfUser(user) === undefined),
   );
   const names = [...new Set(users.map(({ name }) => name))];
   if (names.length === 0) return;
-  const first = names.slice(0, maxListedUsers);
-  const subjects = first.map((name) => `--user=${shellQuote(name)}`).join(' ');
+  const listed = names.slice(0, maxListedUsers);
+  const subjects = listed.map((name) => `--user=${shellQuote(name)}`).join(' ');
   const command = `kubectl create clusterrolebinding token-users --clusterrole=edit ${subjects}`;
-  if (names.length > first.length) first.push(`${names.length - first.length} more`);
-  log('users of --token-auth-file have no role', { users: first.join(', '), command });
+  if (names.length > listed.length) listed.push(`${names.length - listed.length} more`);
+  log('users of --token-auth-file have no role', { users: listed.join(', '), command });
 }

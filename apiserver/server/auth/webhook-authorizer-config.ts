@@ -19,11 +19,11 @@ const maxConditions = 64;
 
 export async function webhookSettingsFromFlags({
   configFile = '',
-  ...others
+  ...flagSettings
 }: Config['authorization']['webhook']): Promise<WebhookSettings> {
-  const place = await endpointFromKubeconfig(configFile);
+  const endpoint = await endpointFromKubeconfig(configFile);
   const defaults = { timeoutMs: maxTimeoutMs, failsClosed: false, conditions: [] };
-  return { ...defaults, ...others, name: 'default', place };
+  return { ...defaults, ...flagSettings, name: 'default', place: endpoint };
 }
 
 /**
@@ -34,16 +34,17 @@ export async function webhookSettingsFromFile(
   name: string,
   webhook: JsonObject,
 ): Promise<WebhookSettings> {
-  const version = oneOf(webhook, 'subjectAccessReviewVersion', ['v1', 'v1beta1']);
-  const policy = oneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']);
+  const version = requireOneOf(webhook, 'subjectAccessReviewVersion', ['v1', 'v1beta1']);
+  const policy = requireOneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']);
   const timeoutMs = durationOf(webhook, 'timeout', '');
   if (timeoutMs > maxTimeoutMs) throw new Error('timeout: must be > 0s and <= 30s');
   const conditions = conditionsOf(webhook);
-  if (conditions.length > 0) oneOf(webhook, 'matchConditionSubjectAccessReviewVersion', ['v1']);
+  if (conditions.length > 0)
+    requireOneOf(webhook, 'matchConditionSubjectAccessReviewVersion', ['v1']);
   const connection = getObject(webhook, 'connectionInfo') ?? {};
-  oneOf(connection, 'type', ['KubeConfigFile']);
-  const ttl = (field: string, defaults: string, cacheField: string): number =>
-    getOptionalBool(webhook, cacheField) === false ? 0 : durationOf(webhook, field, defaults);
+  requireOneOf(connection, 'type', ['KubeConfigFile']);
+  const ttl = (field: string, defaultValue: string, cacheField: string): number =>
+    getOptionalBool(webhook, cacheField) === false ? 0 : durationOf(webhook, field, defaultValue);
   return {
     name,
     version,
@@ -56,7 +57,7 @@ export async function webhookSettingsFromFile(
   };
 }
 
-function oneOf<const Value extends string>(
+function requireOneOf<const Value extends string>(
   object: JsonObject,
   field: string,
   values: readonly Value[],
@@ -66,8 +67,8 @@ function oneOf<const Value extends string>(
   return found;
 }
 
-function durationOf(webhook: JsonObject, field: string, defaults: string): number {
-  const ms = parseGoDuration(getString(webhook, field) || defaults);
+function durationOf(webhook: JsonObject, field: string, defaultValue: string): number {
+  const ms = parseGoDuration(getString(webhook, field) || defaultValue);
   if (ms === undefined || ms <= 0) throw new Error(`${field}: expected a duration such as 3s`);
   return ms;
 }

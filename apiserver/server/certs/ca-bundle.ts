@@ -30,8 +30,8 @@ export interface CaBundle {
   readonly authenticationInfo: Readonly<Record<string, string>>;
   /** Subscribes to changes of the CAs or certificates. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
-  /** Updates the listener and the authenticator and calls `changed`, now and after every change. */
-  serve(consumers: CaConsumers, changed: () => Promise<void>): Promise<void>;
+  /** Updates the listener and the authenticator and calls `onChange`, now and on every change. */
+  serve(consumers: CaConsumers, onChange: () => Promise<void>): Promise<void>;
   /** Signals that this server's credentials or certificates were replaced. */
   renewed(): void;
 }
@@ -60,11 +60,11 @@ export async function openCaBundle(
   pki: Pki,
 ): Promise<CaBundle> {
   let caCertificates: readonly string[] = [pki.authority];
-  let apply: () => Promise<void> = () => Promise.resolve();
+  let updateConsumers: () => Promise<void> = () => Promise.resolve();
   const listeners = new Set<() => void>();
   const notify = (): void => {
     for (const listener of listeners) listener();
-    apply().catch((error: unknown) => {
+    updateConsumers().catch((error: unknown) => {
       log('failed to write kubeconfig', {}, error);
     });
   };
@@ -75,10 +75,10 @@ export async function openCaBundle(
       signal: lifetime.signal,
       root,
       log,
-      own: () => pki.authority,
+      getOwnPem: () => pki.authority,
       dataDir: config.dataDir,
-      changed: (all) => {
-        caCertificates = all;
+      onChange: (certificates) => {
+        caCertificates = certificates;
         notify();
       },
     });
@@ -100,18 +100,18 @@ export async function openCaBundle(
     },
     onChange: createSubscribe(listeners),
     renewed: notify,
-    serve: ({ listener, authenticator }, changed) => {
+    serve: ({ listener, authenticator }, onChange) => {
       let pending = Promise.resolve();
-      apply = () => {
+      updateConsumers = () => {
         const { clientAuthorities, proxyAuthorities } = credentials;
         const userCas = [...caCertificates, ...clientAuthorities];
         listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
         authenticator.trust(userCas, proxyAuthorities);
         // Serialize the calls, so that the latest state is written last.
-        pending = pending.then(changed, changed);
+        pending = pending.then(onChange, onChange);
         return pending;
       };
-      return apply();
+      return updateConsumers();
     },
   };
 }

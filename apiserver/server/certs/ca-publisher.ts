@@ -12,40 +12,40 @@ export interface PublishOptions {
   /** The storage key. */
   readonly key: string;
   /** The PEM data to publish. */
-  readonly own: string;
+  readonly pem: string;
   /** True if the private key is stored in a data directory. */
   readonly isPersistent: boolean;
 }
 
 const ttlSeconds = 60;
-const renewEveryMs = 20_000;
+const renewIntervalMs = 20_000;
 
 export async function publishPem(options: PublishOptions): Promise<void> {
-  if (options.isPersistent) await put(options, 0n);
+  if (options.isPersistent) await putIfAbsent(options, 0n);
   else void keepAlive(options, await putLeased(options));
 }
 
-async function put(options: PublishOptions, lease: bigint): Promise<void> {
-  const { store, own } = options;
+async function putIfAbsent(options: PublishOptions, lease: bigint): Promise<void> {
+  const { store, pem } = options;
   const key = encodeKey(options.key);
   await store.txn({
     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
-    success: [{ type: 'put', key, value: encodeUtf8(own), lease }],
+    success: [{ type: 'put', key, value: encodeUtf8(pem), lease }],
     failure: [],
   });
 }
 
 async function putLeased(options: PublishOptions): Promise<bigint> {
   const { id } = await options.store.grantLease(ttlSeconds);
-  await put(options, id);
+  await putIfAbsent(options, id);
   return id;
 }
 
-async function keepAlive(options: PublishOptions, first: bigint): Promise<void> {
+async function keepAlive(options: PublishOptions, initialLease: bigint): Promise<void> {
   const { store, clock, signal } = options;
-  let lease = first;
+  let lease = initialLease;
   for (;;) {
-    await sleep(clock, renewEveryMs, signal);
+    await sleep(clock, renewIntervalMs, signal);
     try {
       if (signal.aborted) {
         await store.revokeLease(lease);

@@ -87,8 +87,8 @@ export function assertDistinctProxyCas(
 ): void {
   const fingerprintsOf = (texts: readonly string[]): readonly string[] =>
     texts.flatMap(parsePemCertificates).map(({ fingerprint256 }) => fingerprint256);
-  const known = new Set(fingerprintsOf(clients));
-  if (fingerprintsOf(proxies).some((fingerprint) => known.has(fingerprint)))
+  const clientFingerprints = new Set(fingerprintsOf(clients));
+  if (fingerprintsOf(proxies).some((fingerprint) => clientFingerprints.has(fingerprint)))
     throw new UsageError(
       '--requestheader-client-ca-file: this CA also signs user certificates; set --requestheader-allowed-names to the common names of your proxies',
     );

@@ -28,16 +28,16 @@ export async function openFrontProxyCa(
   credentials.generatedProxyCas = inMemory
     ? [ca.certificate]
     : await publishAndWatch({
-        shared: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
+        pemType: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
         store,
         clock,
         signal: lifetime.signal,
         root,
         log,
         dataDir,
-        own: () => ca.certificate,
-        changed: (all) => {
-          credentials.generatedProxyCas = all;
+        getOwnPem: () => ca.certificate,
+        onChange: (certificates) => {
+          credentials.generatedProxyCas = certificates;
           onChange();
         },
       });

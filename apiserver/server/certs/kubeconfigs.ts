@@ -17,16 +17,16 @@ export class Kubeconfigs {
   }
 
   forAdmin(namespace?: string): string {
-    return this.#text('frontdesk-admin', this.#pki.admin, namespace);
+    return this.#format('frontdesk-admin', this.#pki.admin, namespace);
   }
 
   /** Issues a certificate for any username. The user does not have to be registered. */
   async forUser(name: string, groups: readonly string[]): Promise<string> {
     const subject = { commonName: name, organizations: groups };
-    return this.#text(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));
+    return this.#format(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));
   }
 
-  #text(user: string, client: Pki['admin'], namespace?: string): string {
+  #format(user: string, client: Pki['admin'], namespace?: string): string {
     return formatKubeconfig({
       url: this.#url,
       authority: this.#caBundle.serverCaPem,

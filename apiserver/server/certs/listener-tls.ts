@@ -82,13 +82,13 @@ export async function readKeyPair(
     readFlagFile(`${prefix}cert-file`, certificate, checkCertificate),
     readFlagFileText(`${prefix}key-file`, key),
   ]);
-  let isPair: boolean;
+  let isMatching: boolean;
   try {
-    isPair = new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem));
+    isMatching = new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem));
   } catch {
     throw new UsageError(`--${prefix}key-file ${key}: no PEM key in it`);
   }
-  if (!isPair) {
+  if (!isMatching) {
     throw new UsageError(`--${prefix}key-file ${key}: not the key of --${prefix}cert-file`);
   }
   return { certificate: certificatePem, key: keyPem };
@@ -96,11 +96,11 @@ export async function readKeyPair(
 
 /** Returns the SANs of a generated certificate: the listen hosts and this machine's names. */
 function hostsOf(listenUrls: readonly string[]): string[] {
-  const named = listenUrls
+  const listenHosts = listenUrls
     .filter((url) => !isSocketFile(url))
     .map((url) => hostAndPort(url).host)
     .filter((host) => !isUnspecified(host));
   const machine = hostname();
-  const own = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
-  return [...new Set([...named, 'localhost', '127.0.0.1', '::1', ...own])];
+  const machineNames = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
+  return [...new Set([...listenHosts, 'localhost', '127.0.0.1', '::1', ...machineNames])];
 }

@@ -33,7 +33,7 @@ export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
     ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
     minVersion,
     ...(maxVersion && { maxVersion }),
-    ...(checks.length > 0 && { refusal: firstOf(checks) }),
+    ...(checks.length > 0 && { refusal: combineChecks(checks) }),
   };
 }
 
@@ -41,11 +41,11 @@ export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
 const rejectUnless = (isAllowed: boolean): string | undefined =>
   isAllowed ? undefined : 'client certificate authentication failed';
 
-const firstOf =
+const combineChecks =
   (checks: readonly CertificateCheck[]): CertificateCheck =>
   (certificate) => {
-    for (const refusal of checks) {
-      const reason = refusal(certificate);
+    for (const check of checks) {
+      const reason = check(certificate);
       if (reason !== undefined) return reason;
     }
     return undefined;
@@ -64,30 +64,34 @@ const matchesHost = (certificate: X509Certificate, host: string): boolean =>
     : certificate.checkIP(host)) !== undefined;
 
 function createCrlCheck(path: string, flag: string): CertificateCheck {
-  let seen = '';
+  let loadedFingerprint = '';
   let serials: ReadonlySet<string> = new Set();
-  const read = (): void => {
+  const reloadIfChanged = (): void => {
     const { mtimeMs, size, ino } = statSync(path);
-    const state = [mtimeMs, size, ino].join();
-    if (state === seen) return;
+    const fingerprint = [mtimeMs, size, ino].join();
+    if (fingerprint === loadedFingerprint) return;
     serials = revokedSerials(readFileSync(path));
-    seen = state;
+    loadedFingerprint = fingerprint;
   };
   try {
-    read();
+    reloadIfChanged();
   } catch (error) {
     throw new UsageError(`--${flag}: ${errorMessage(error)}`);
   }
   return (certificate) => {
     try {
-      read();
+      reloadIfChanged();
     } catch (error) {
       // Fail closed: without the CRL, the certificate may have been revoked.
       return String(error);
     }
-    for (let one: X509Certificate | undefined = certificate; one; one = one.issuerCertificate) {
-      if (serials.has(normalizeSerial(one.serialNumber)))
-        return `transport: certificate serial ${one.serialNumber} revoked`;
+    for (
+      let current: X509Certificate | undefined = certificate;
+      current;
+      current = current.issuerCertificate
+    ) {
+      if (serials.has(normalizeSerial(current.serialNumber)))
+        return `transport: certificate serial ${current.serialNumber} revoked`;
     }
     return undefined;
   };

@@ -12,27 +12,27 @@ export interface PublishedKeyRecord {
   readonly log: Log;
   readonly dataDir: string;
   /** The type of key, used as the record's file name. */
-  readonly sort: string;
+  readonly keyType: string;
   /** The storage key of the server's current CA or public key. */
   readonly key: string;
 }
 
 /** Must be called at startup, before `key` is published. */
 export async function withdrawReplaced(record: PublishedKeyRecord): Promise<void> {
-  const { store, log, key: own } = record;
+  const { store, log, key: currentKey } = record;
   const earlier = await readRecord(record);
-  if (earlier.at(-1) === own) return;
-  for (const key of earlier.filter((each) => each !== own)) {
+  if (earlier.at(-1) === currentKey) return;
+  for (const key of earlier.filter((earlierKey) => earlierKey !== currentKey)) {
     const success = [{ type: 'delete', key: encodeKey(key) }] as const;
     await store.txn({ compare: [], success, failure: [] });
     log('replaced key withdrawn from the store', { key });
   }
-  await writeRecord(record, [own]);
+  await writeRecord(record, [currentKey]);
 }
 
 /** Must be called on rotation, before `key` is published. */
 export async function recordRotation(record: PublishedKeyRecord): Promise<void> {
-  const earlier = (await readRecord(record)).filter((each) => each !== record.key);
+  const earlier = (await readRecord(record)).filter((earlierKey) => earlierKey !== record.key);
   await writeRecord(record, [...earlier, record.key]);
 }
 
@@ -41,11 +41,11 @@ const recordDirectory = ({ dataDir }: PublishedKeyRecord): string => join(dataDi
 
 /** The file has one storage key per line, and the last one is current. */
 async function readRecord(record: PublishedKeyRecord): Promise<readonly string[]> {
-  const text = (await readFileIfExists(join(recordDirectory(record), record.sort))) ?? '';
+  const text = (await readFileIfExists(join(recordDirectory(record), record.keyType))) ?? '';
   return text.split('\n').filter((line) => line !== '');
 }
 
 async function writeRecord(record: PublishedKeyRecord, keys: readonly string[]): Promise<void> {
   ensureDirectory(recordDirectory(record));
-  await writePrivate(join(recordDirectory(record), record.sort), `${keys.join('\n')}\n`);
+  await writePrivate(join(recordDirectory(record), record.keyType), `${keys.join('\n')}\n`);
 }

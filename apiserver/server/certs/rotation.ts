@@ -19,16 +19,16 @@ import type { CaBundle, CaBundleDeps } from './ca-bundle.js';
 
 /** A Pki that always returns the latest certificates. */
 export class RenewablePki implements Pki {
-  readonly #request: Omit<PkiOptions, 'nowMs'>;
+  readonly #options: Omit<PkiOptions, 'nowMs'>;
   #pki: Pki;
 
-  private constructor(request: Omit<PkiOptions, 'nowMs'>, pki: Pki) {
-    this.#request = request;
+  private constructor(options: Omit<PkiOptions, 'nowMs'>, pki: Pki) {
+    this.#options = options;
     this.#pki = pki;
   }
 
-  static async open(request: Omit<PkiOptions, 'nowMs'>): Promise<RenewablePki> {
-    return new RenewablePki(request, await openPki({ ...request, nowMs: systemTimeMs() }));
+  static async open(options: Omit<PkiOptions, 'nowMs'>): Promise<RenewablePki> {
+    return new RenewablePki(options, await openPki({ ...options, nowMs: systemTimeMs() }));
   }
 
   get authority(): string {
@@ -49,9 +49,9 @@ export class RenewablePki implements Pki {
 
   /** Returns false if the current certificates are valid for more than a month. */
   async renew(nowMs: number): Promise<boolean> {
-    const made = await openPki({ ...this.#request, nowMs, known: this.#pki });
-    if (made.serving === this.serving && made.admin === this.admin) return false;
-    this.#pki = made;
+    const renewed = await openPki({ ...this.#options, nowMs, known: this.#pki });
+    if (renewed.serving === this.serving && renewed.admin === this.admin) return false;
+    this.#pki = renewed;
     return true;
   }
 }
@@ -62,79 +62,88 @@ export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
   readonly trust: Pick<CaBundle, 'renewed'>;
 }
 
-/** Watches the files of a flag, whose contents in use are `known`. */
-type Follow = <T>(
+/** Watches the files of a flag. When they change, it passes the result of `read` to `apply`. */
+type WatchFlagFiles = <T>(
   files: readonly [flag: string, ...paths: string[]],
-  known: readonly string[],
+  contentsInUse: readonly string[],
   read: (contents: readonly string[]) => T,
-  take: (value: T) => void,
+  apply: (value: T) => void,
 ) => void;
 
 /** Runs until the server stops. */
-export function startCertificateRotation(config: Config, renewed: RotationDeps): void {
-  void renewGeneratedCertificates(renewed);
-  const { credentials, trust, clock, log, lifetime } = renewed;
+export function startCertificateRotation(config: Config, deps: RotationDeps): void {
+  void renewGeneratedCertificates(deps);
+  const { credentials, trust, clock, log, lifetime } = deps;
   const { clientCaFile, frontProxy } = config;
-  const following = { clock, log, signal: lifetime.signal };
-  const follow: Follow = ([flag, ...paths], known, read, take) => {
-    const changed = (value: ReturnType<typeof read>): void => {
-      take(value);
+  const watchDeps = { clock, log, signal: lifetime.signal };
+  const watch: WatchFlagFiles = ([flag, ...paths], contentsInUse, read, apply) => {
+    const onChange = (value: ReturnType<typeof read>): void => {
+      apply(value);
       trust.renewed();
     };
-    void watchFiles({ ...following, flag, paths, read, changed }, known);
+    void watchFiles({ ...watchDeps, flag, paths, read, onChange }, contentsInUse);
   };
   const files = servingFilesOf(config);
   const { serving } = credentials;
   if (files && serving)
-    follow(
+    watch(
       [servingCertFlag(config), files.certificate, files.key],
       [serving.certificate, serving.key],
       parseKeyPair,
       (pair) => (credentials.serving = pair),
     );
-  followProxyFiles(config, credentials, follow);
-  /** Repeats the startup check that user CAs and proxy CAs are distinct. */
-  const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
+  watchProxyFiles(config, credentials, watch);
+  /** Repeats the startup check for the reloaded `cas`, which stand in for the omitted side. */
+  const requireDistinctCas = (
+    cas: readonly string[],
+    proxies = cas,
+    clients = cas,
+  ): readonly string[] => {
     if (frontProxy.allowedNames.length === 0)
-      assertDistinctProxyCas(proxies, [renewed.pki.authority, ...clients]);
-    return all;
+      assertDistinctProxyCas(proxies, [deps.pki.authority, ...clients]);
+    return cas;
   };
   if (clientCaFile !== undefined)
-    follow(
+    watch(
       ['client-ca-file', clientCaFile],
       credentials.clientAuthorities,
-      (contents) => checked(parseCaBundle(contents), credentials.proxyAuthorities),
-      (all) => {
-        credentials.clientAuthorities = all;
+      (contents) => requireDistinctCas(parseCaBundle(contents), credentials.proxyAuthorities),
+      (cas) => {
+        credentials.clientAuthorities = cas;
       },
     );
   if (frontProxy.caFile !== undefined)
-    follow(
+    watch(
       ['requestheader-client-ca-file', frontProxy.caFile],
       credentials.proxyAuthorities,
-      (contents) => checked(parseCaBundle(contents), undefined, credentials.clientAuthorities),
-      (all) => {
-        credentials.proxyAuthorities = all;
+      (contents) =>
+        requireDistinctCas(parseCaBundle(contents), undefined, credentials.clientAuthorities),
+      (cas) => {
+        credentials.proxyAuthorities = cas;
       },
     );
 }
 
-function followProxyFiles(config: Config, credentials: MutableCredentials, follow: Follow): void {
+function watchProxyFiles(
+  config: Config,
+  credentials: MutableCredentials,
+  watch: WatchFlagFiles,
+): void {
   for (const [name, paths] of [
     ['kubeletClient', config.kubelet.clientFiles],
     ['proxyClient', config.aggregation?.clientFiles],
   ] as const) {
-    const known = credentials[name];
-    if (paths && known)
-      follow(
+    const current = credentials[name];
+    if (paths && current)
+      watch(
         [paths.certificate.flag, paths.certificate.path, paths.key.path],
-        [known.certificate, known.key],
+        [current.certificate, current.key],
         parseKeyPair,
         (pair) => (credentials[name] = pair),
       );
   }
   if (config.kubelet.caFile !== undefined)
-    follow(
+    watch(
       ['kubelet-certificate-authority', config.kubelet.caFile],
       [credentials.kubeletCa ?? ''],
       parseCaBundle,

@@ -30,26 +30,26 @@ export const caCertificates: SharedPemType = {
 
 export interface SharedPemOptions {
   /** Default: CA certificates. */
-  readonly shared?: SharedPemType;
+  readonly pemType?: SharedPemType;
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** The prefix of all storage keys, such as `/registry`. */
   readonly root: string;
   /** Returns this server's current PEM data. */
-  readonly own: () => string;
+  readonly getOwnPem: () => string;
   /** If undefined, the published entry expires after the process exits. */
   readonly dataDir: string | undefined;
   readonly log: Log;
   /** Receives all entries, starting with this server's, whenever they change. */
-  readonly changed: (all: readonly string[]) => void;
+  readonly onChange: (all: readonly string[]) => void;
 }
 
 const maxSharedEntries = 64;
 const retryMs = 1000;
 
-const prefixOf = ({ root, shared = caCertificates }: SharedPemOptions): string =>
-  `${root}/${shared.keyPrefix}/`;
+const prefixOf = ({ root, pemType = caCertificates }: SharedPemOptions): string =>
+  `${root}/${pemType.keyPrefix}/`;
 
 /**
  * Publishes this server's entry and returns all entries. Watches for changes until the signal
@@ -57,11 +57,11 @@ const prefixOf = ({ root, shared = caCertificates }: SharedPemOptions): string =
  */
 export async function publishAndWatch(options: SharedPemOptions): Promise<readonly string[]> {
   const { signal } = options;
-  await publish(options, options.own(), withdrawReplaced);
-  const first = await read(options);
-  void follow(options, first.revision);
+  await publish(options, options.getOwnPem(), withdrawReplaced);
+  const initial = await readEntries(options);
+  void watchEntries(options, initial.revision);
   signal.throwIfAborted();
-  return first.all;
+  return initial.all;
 }
 
 /** Publishes the next entry before a rotation. Earlier entries stay published. */
@@ -70,43 +70,43 @@ export const publishNext = (options: SharedPemOptions, next: string): Promise<vo
 
 async function publish(
   options: SharedPemOptions,
-  own: string,
-  before?: (published: PublishedKeyRecord) => Promise<void>,
+  ownPem: string,
+  updateRecord?: (published: PublishedKeyRecord) => Promise<void>,
 ): Promise<void> {
-  const { dataDir, shared = caCertificates } = options;
-  const key = prefixOf(options) + shared.nameOf(own);
+  const { dataDir, pemType = caCertificates } = options;
+  const key = prefixOf(options) + pemType.nameOf(ownPem);
   if (dataDir !== undefined)
-    await before?.({ ...options, dataDir, key, sort: shared.keyPrefix.slice(1) });
-  await publishPem({ ...options, own, key, isPersistent: dataDir !== undefined });
+    await updateRecord?.({ ...options, dataDir, key, keyType: pemType.keyPrefix.slice(1) });
+  await publishPem({ ...options, pem: ownPem, key, isPersistent: dataDir !== undefined });
 }
 
-async function read(
+async function readEntries(
   options: SharedPemOptions,
 ): Promise<{ all: readonly string[]; revision: number }> {
-  const { store, clock, shared = caCertificates } = options;
+  const { store, clock, pemType = caCertificates } = options;
   const key = encodeKey(prefixOf(options));
   const newestFirst = { target: 'create', order: 'descend' } as const;
   const query = { key, end: prefixEnd(key), sort: newestFirst, limit: maxSharedEntries };
   const { kvs, revision } = await store.range(query);
-  const texts = kvs.map(({ value }) => decodeUtf8(value));
-  const own = options.own();
+  const pems = kvs.map(({ value }) => decodeUtf8(value));
+  const ownPem = options.getOwnPem();
   // Publish again if another server that had the same key withdrew it while this one still uses it.
-  if (!texts.includes(own) && texts.length < maxSharedEntries) await publish(options, own);
-  const others = texts.filter((pem) => pem !== own && shared.isValid(pem, clock.now()));
-  return { all: [own, ...others], revision };
+  if (!pems.includes(ownPem) && pems.length < maxSharedEntries) await publish(options, ownPem);
+  const others = pems.filter((pem) => pem !== ownPem && pemType.isValid(pem, clock.now()));
+  return { all: [ownPem, ...others], revision };
 }
 
-async function follow(options: SharedPemOptions, from: number): Promise<void> {
-  const { store, clock, signal, changed } = options;
+async function watchEntries(options: SharedPemOptions, startAfterRevision: number): Promise<void> {
+  const { store, clock, signal, onChange } = options;
   const key = encodeKey(prefixOf(options));
-  for (let revision = from; ;) {
+  for (let revision = startAfterRevision; ;) {
     try {
       const query = { key, end: prefixEnd(key), startRevision: revision + 1 };
       for await (const { events } of store.watch(query, signal)) {
         if (events.length === 0) continue;
-        const now = await read(options);
-        revision = now.revision;
-        changed(now.all);
+        const latest = await readEntries(options);
+        revision = latest.revision;
+        onChange(latest.all);
       }
     } catch {
       // The store has no leader, or the revision was compacted.
@@ -114,16 +114,16 @@ async function follow(options: SharedPemOptions, from: number): Promise<void> {
     // The watch has ended, so relist after a delay.
     if (signal.aborted) return;
     await sleep(clock, retryMs, signal);
-    revision = await catchUp(options, revision);
+    revision = await relist(options, revision);
   }
 }
 
-async function catchUp(options: SharedPemOptions, revision: number): Promise<number> {
+async function relist(options: SharedPemOptions, revision: number): Promise<number> {
   if (options.signal.aborted) return revision;
   try {
-    const now = await read(options);
-    options.changed(now.all);
-    return now.revision;
+    const latest = await readEntries(options);
+    options.onChange(latest.all);
+    return latest.revision;
   } catch {
     return revision;
   }

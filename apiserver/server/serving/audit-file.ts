@@ -20,7 +20,7 @@ export async function openAuditLog(
   config: Config,
   context: ServerContext,
 ): Promise<AuditLog | undefined> {
-  const log = await open(config, context);
+  const log = await createAuditLog(config, context);
   if (log === undefined) return undefined;
   context.lifetime.defer(async () => {
     await keepProcessAlive(Promise.race([log.settled(), sleep(systemClock, drainTimeoutMs)]));
@@ -29,7 +29,7 @@ export async function openAuditLog(
   return log;
 }
 
-async function open(
+async function createAuditLog(
   { audit: { path, policyFile, rotation } }: Config,
   { clock, log: logger }: Pick<ServerContext, 'clock' | 'log'>,
 ): Promise<AuditLog | undefined> {

@@ -87,9 +87,9 @@ export function createConsoleHost(
   let opening: Promise<OpenedConsole> | undefined;
   const start = async (options: OpenConsoleOptions): Promise<OpenedConsole> => {
     const log = await startRequestLog();
-    const opened = await openConsole({ ...deps, ...options, requests: () => log.find() });
+    const consoleServer = await openConsole({ ...deps, ...options, requests: () => log.find() });
     hooks.consoleLink = consoleLink;
-    return opened;
+    return consoleServer;
   };
   const open = (options: OpenConsoleOptions): Promise<OpenedConsole> =>
     (opening ??= start(options).catch((error: unknown) => {
@@ -117,7 +117,7 @@ export async function openConsole({
   ...options
 }: OpenConsoleDeps): Promise<OpenedConsole> {
   const { ConsoleServer } = await import('../../../console/console-server.js');
-  const opened = await ConsoleServer.listen({
+  const consoleServer = await ConsoleServer.listen({
     ...options,
     ...context,
     store: deps.store,
@@ -131,6 +131,6 @@ export async function openConsole({
     hasSimulation: context.simulation !== undefined,
     alwaysRecord,
   });
-  context.lifetime.defer(() => opened.close());
-  return opened;
+  context.lifetime.defer(() => consoleServer.close());
+  return consoleServer;
 }

@@ -44,9 +44,9 @@ export async function serveEtcdClients(
       },
     });
   if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
-  const named = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined };
   const server = await open(
-    usesServerPki ? undefined : await readListenerTls({ listenerType: 'client', ...named }),
+    usesServerPki ? undefined : await readListenerTls({ listenerType: 'client', ...tlsRequest }),
   );
   lifetime.defer(() => server.close(graceMs));
 }
@@ -67,27 +67,32 @@ async function serveWithCaReload(
   caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
 ): Promise<void> {
   let [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
-  let opened: Promise<EtcdListener | undefined> = open(ownTls(serving, caCertificates));
-  const stopFollowing = caBundle.onChange(() => {
+  let currentListener: Promise<EtcdListener | undefined> = open(
+    tlsFromServerPki(serving, caCertificates),
+  );
+  const unsubscribe = caBundle.onChange(() => {
     if (serving === pki.serving && caCertificates.join() === caBundle.caCertificates.join()) return;
     [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
-    opened = opened
+    currentListener = currentListener
       .then((server) => server?.close(graceMs))
-      .then(() => open(ownTls(serving, caCertificates)))
+      .then(() => open(tlsFromServerPki(serving, caCertificates)))
       .catch((error: unknown) => {
         log('failed to reopen etcd listener', {}, error);
         return undefined;
       });
   });
   lifetime.defer(async () => {
-    stopFollowing();
-    const server = await opened.catch(() => undefined);
+    unsubscribe();
+    const server = await currentListener.catch(() => undefined);
     await server?.close(graceMs);
   });
-  await opened;
+  await currentListener;
 }
 
-const ownTls = (serving: Pki['serving'], caCertificates: readonly string[]): ListenerTls => ({
+const tlsFromServerPki = (
+  serving: Pki['serving'],
+  caCertificates: readonly string[],
+): ListenerTls => ({
   ...serving,
   trusted: caCertificates.join(''),
   requiresClientCert: true,

@@ -17,7 +17,7 @@ export function createFlowControl(
   { longRunning }: RequestMetrics,
   signal: AbortSignal,
 ): FlowController {
-  const fairness = new FlowController({
+  const flowControl = new FlowController({
     ...inFlight,
     isApfEnabled,
     bootstrap: bootstrapFlowControlObjects(''),
@@ -32,10 +32,10 @@ export function createFlowControl(
         longRunning.size === 0 ? 0 : (longRunning.get(`${group}/${version}/${plural}`) ?? 0),
     },
   });
-  fairness.watchConfig({ resources, caches, signal });
+  flowControl.watchConfig({ resources, caches, signal });
   // Requests that wait for a webhook release their seats, so queued requests can be dispatched.
   admission.onExternalCall = () => {
-    fairness.dispatch(clock.monotonic());
+    flowControl.dispatch(clock.monotonic());
   };
-  return fairness;
+  return flowControl;
 }

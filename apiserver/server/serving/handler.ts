@@ -111,7 +111,7 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 /** Creates the routes that run after the filter chain. */
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
   const { deps, metrics, aggregator } = handlerDeps;
-  const resources = new ResourceRoutes(
+  const resourceRoutes = new ResourceRoutes(
     deps.resources,
     handlerDeps.rest,
     {
@@ -124,12 +124,14 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
     },
     handlerDeps.onWarning,
   );
-  const paths = createPathRoutes(handlerDeps);
-  const local: Handler = (context) =>
+  const pathRoutes = createPathRoutes(handlerDeps);
+  const handleLocally: Handler = (context) =>
     context.info.type === 'resource'
-      ? resources.handle(context, context.info)
-      : paths.handle(context);
-  return aggregator === undefined ? local : (context) => aggregator.route(context, local);
+      ? resourceRoutes.handle(context, context.info)
+      : pathRoutes.handle(context);
+  return aggregator === undefined
+    ? handleLocally
+    : (context) => aggregator.route(context, handleLocally);
 }
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {

@@ -38,7 +38,7 @@ export function healthChecks(
     name: 'poststarthook/bootstrap',
     check: () => withTimeout(state.ready, startupWaitMs, clock),
   };
-  const own: readonly HealthCheck[] = [
+  const lifecycleChecks: readonly HealthCheck[] = [
     started,
     {
       name: 'shutdown',
@@ -53,18 +53,23 @@ export function healthChecks(
       assert(hasLeader, 'the store has no leader');
     };
     const livez = [ping, { name: 'etcd', check }];
-    return { livez, healthz: [started], readyz: [{ name: 'etcd-readiness', check }, ...own] };
+    return {
+      livez,
+      healthz: [started],
+      readyz: [{ name: 'etcd-readiness', check }, ...lifecycleChecks],
+    };
   }
   // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
   const key = encodeUtf8(`${keyRoot}/health`);
-  const within = (timeoutMs: number) => () => withTimeout(store.range({ key }), timeoutMs, clock);
+  const readWithin = (timeoutMs: number) => () =>
+    withTimeout(store.range({ key }), timeoutMs, clock);
   return {
     livez: [ping],
     healthz: [started],
     readyz: [
-      { name: 'etcd', check: within(etcd.healthTimeoutMs) },
-      { name: 'etcd-readiness', check: within(etcd.readyTimeoutMs) },
-      ...own,
+      { name: 'etcd', check: readWithin(etcd.healthTimeoutMs) },
+      { name: 'etcd-readiness', check: readWithin(etcd.readyTimeoutMs) },
+      ...lifecycleChecks,
     ],
   };
 }

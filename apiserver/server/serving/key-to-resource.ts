@@ -21,6 +21,7 @@ export function createKeyToResource(resources: ResourceRegistry, layout: KeyLayo
   return (key) => {
     if (resources.generation !== generation) rebuild();
     const segments = key.slice(layout.root.length + 1).split('/');
+    // A resource's storage path has two segments, such as `services/specs`, or one.
     for (const length of [2, 1]) {
       const resource = byPath.get(segments.slice(0, length).join('/'));
       if (resource === undefined) continue;

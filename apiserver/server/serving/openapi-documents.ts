@@ -17,7 +17,7 @@ export class OpenApiDocuments {
   readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
   readonly #aggregated: AggregatedVersions;
-  readonly #load = loadOnDemand(() => this.#make());
+  readonly #load = loadOnDemand(() => this.#create());
 
   constructor(resources: ResourceRegistry, types: TypeRegistry, aggregated: AggregatedVersions) {
     this.#aggregated = aggregated;
@@ -39,7 +39,7 @@ export class OpenApiDocuments {
     return v3.answer(path, hash, request);
   }
 
-  async #make(): Promise<Documents> {
+  async #create(): Promise<Documents> {
     // The imports are sequential, because jest's loader fails on concurrent imports of one module.
     const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
     const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');

@@ -74,20 +74,20 @@ export class RotatingLogFile extends Writable {
 
   /** A line is never split. A line that exceeds the size limit gets its own file. */
   async #append(chunks: Chunks): Promise<void> {
-    let waiting: Buffer[] = [];
+    let batch: Buffer[] = [];
     for (const { chunk } of chunks) {
       if (this.#size > 0 && this.#size + chunk.length > this.#rotation.maxBytes) {
-        await this.#put(waiting);
-        waiting = [];
+        await this.#writeBatch(batch);
+        batch = [];
         await this.#rotate();
       }
       this.#size += chunk.length;
-      waiting.push(chunk);
+      batch.push(chunk);
     }
-    await this.#put(waiting);
+    await this.#writeBatch(batch);
   }
 
-  async #put(chunks: readonly Buffer[]): Promise<void> {
+  async #writeBatch(chunks: readonly Buffer[]): Promise<void> {
     if (chunks.length === 0) return;
     this.#file ??= (await openForAppend(this.#path)).file;
     await this.#file.appendFile(Buffer.concat(chunks));
@@ -97,40 +97,40 @@ export class RotatingLogFile extends Writable {
     await this.#file?.close();
     this.#file = undefined;
     this.#size = 0;
-    let atMs = this.#clock.now();
+    let timeMs = this.#clock.now();
     // The name can be taken after two rotations in one millisecond, or if the clock went back.
     while (
-      existsSync(backupPath(this.#path, atMs)) ||
-      existsSync(`${backupPath(this.#path, atMs)}.gz`)
+      existsSync(backupPath(this.#path, timeMs)) ||
+      existsSync(`${backupPath(this.#path, timeMs)}.gz`)
     )
-      atMs += 1;
-    const old = backupPath(this.#path, atMs);
+      timeMs += 1;
+    const backup = backupPath(this.#path, timeMs);
     // Another process may have moved the file.
-    await rename(this.#path, old).catch(() => undefined);
+    await rename(this.#path, backup).catch(() => undefined);
     // If cleanup fails, the next rotation prunes again.
-    this.#cleanup = this.#cleanup.then(() => this.#compressAndPrune(old)).catch(() => undefined);
+    this.#cleanup = this.#cleanup.then(() => this.#compressAndPrune(backup)).catch(() => undefined);
   }
 
-  async #compressAndPrune(full: string): Promise<void> {
-    const { maxBackups: maxCount, maxAgeDays: maxDays, isCompressed } = this.#rotation;
+  async #compressAndPrune(backup: string): Promise<void> {
+    const { maxBackups, maxAgeDays, isCompressed } = this.#rotation;
     if (isCompressed) {
       await pipeline(
-        createReadStream(full),
+        createReadStream(backup),
         createGzip(),
-        createWriteStream(`${full}.gz`, { mode }),
+        createWriteStream(`${backup}.gz`, { mode: fileMode }),
       );
-      await rm(full);
+      await rm(backup);
     }
-    const newest = (await listBackups(this.#path)).reverse();
-    const since = maxDays === 0 ? 0 : this.#clock.now() - maxDays * dayMs;
-    for (const [index, { path, atMs }] of newest.entries())
-      if ((maxCount > 0 && index >= maxCount) || atMs < since) await rm(path);
+    const newestFirst = (await listBackups(this.#path)).reverse();
+    const oldestKeptMs = maxAgeDays === 0 ? 0 : this.#clock.now() - maxAgeDays * dayMs;
+    for (const [index, { path, timeMs }] of newestFirst.entries())
+      if ((maxBackups > 0 && index >= maxBackups) || timeMs < oldestKeptMs) await rm(path);
   }
 }
 
 type Done = (error?: Error | null) => void;
 
-const mode = 0o600;
+const fileMode = 0o600;
 
 interface OpenedFile {
   readonly file: FileHandle;
@@ -138,12 +138,12 @@ interface OpenedFile {
 }
 
 async function openForAppend(path: string): Promise<OpenedFile> {
-  const file = await open(path, 'a', mode);
+  const file = await open(path, 'a', fileMode);
   return { file, size: (await file.stat()).size };
 }
 
-function backupPath(path: string, atMs: number): string {
-  const time = new Date(atMs).toISOString().replaceAll(':', '-').replace('Z', '');
+function backupPath(path: string, timeMs: number): string {
+  const time = new Date(timeMs).toISOString().replaceAll(':', '-').replace('Z', '');
   const [stem, extension] = splitExtension(path);
   return join(dirname(path), `${stem}-${time}${extension}`);
 }
@@ -155,17 +155,21 @@ const splitExtension = (path: string): [string, string] => {
 };
 
 /** Lists the backups, oldest first. */
-async function listBackups(path: string): Promise<{ path: string; atMs: number }[]> {
+async function listBackups(path: string): Promise<{ path: string; timeMs: number }[]> {
   const [stem, extension] = splitExtension(path);
   const directory = dirname(path);
   const names = await readdir(directory);
   return names
     .flatMap((name) => {
-      const bare = name.replace(/\.gz$/, '');
-      if (!bare.startsWith(`${stem}-`) || !bare.endsWith(extension)) return [];
-      const time = bare.slice(stem.length + 1, bare.length - extension.length);
-      const atMs = Date.parse(`${time.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')}Z`);
-      return Number.isNaN(atMs) ? [] : [{ path: join(directory, name), atMs }];
+      const uncompressedName = name.replace(/\.gz$/, '');
+      if (!uncompressedName.startsWith(`${stem}-`) || !uncompressedName.endsWith(extension))
+        return [];
+      const time = uncompressedName.slice(
+        stem.length + 1,
+        uncompressedName.length - extension.length,
+      );
+      const timeMs = Date.parse(`${time.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')}Z`);
+      return Number.isNaN(timeMs) ? [] : [{ path: join(directory, name), timeMs }];
     })
-    .sort((a, b) => a.atMs - b.atMs);
+    .sort((a, b) => a.timeMs - b.timeMs);
 }

@@ -53,7 +53,7 @@ export async function serveApi(
   const ip = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
   const bound: { listener?: Listener } = {};
   const address = (): string => `${ip.includes(':') ? `[${ip}]` : ip}:${bound.listener?.port ?? 0}`;
-  const failures: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
+  const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
     context.log(message, { method, path, auditId }, error);
   };
   const handlerDeps: HandlerDeps = {
@@ -67,18 +67,18 @@ export async function serveApi(
     protobuf: new ProtobufRenderer(),
     proxy: proxyDeps(config, context, pki),
     health: withFailureLog(healthChecks(context, config, state), context.log),
-    failures,
+    failures: logFailure,
     address,
     testHooks: {},
   };
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
-  const listening = {
+  const listenOptions = {
     ...config,
     isAggregated: context.aggregator?.serves,
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
-  const listener = await Listener.listen(listening, handler, clock, failures).catch(
+  const listener = await Listener.listen(listenOptions, handler, clock, logFailure).catch(
     (error: unknown) => {
       throw withListenFlags(error, 'secure-port', 'bind-address');
     },
@@ -106,8 +106,14 @@ function createHistoricalApis(
   return new HistoricalApiCache({
     ...context,
     open: async (store, signal) => {
-      const detected = { ...config, storageLayout: deps.layout.layout };
-      const historicalDeps = await openHistoricalApi(detected, context, access, store, signal);
+      const configWithLayout = { ...config, storageLayout: deps.layout.layout };
+      const historicalDeps = await openHistoricalApi(
+        configWithLayout,
+        context,
+        access,
+        store,
+        signal,
+      );
       const overrides = {
         store,
         deps: historicalDeps,

@@ -36,10 +36,10 @@ export async function openEncryption(
   let keys = await read([text]).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
   });
-  const changed = (now: typeof keys): void => {
+  const onChange = (now: typeof keys): void => {
     keys = now;
   };
   if (automaticReload)
-    void watchFiles({ paths: [path], flag, clock, signal, log, read, changed }, [text]);
+    void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
   return (store, resourceOf) => new SealedStore(store, { keys: () => keys, resourceOf });
 }

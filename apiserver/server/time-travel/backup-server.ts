@@ -93,22 +93,22 @@ export async function startBackupServer(
     const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
     const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
-    const view = {
+    const settings = {
       mayControl: false,
       opensOn: 'keys',
       links: [],
       kubeconfigPath: undefined,
     } as const;
-    const opened =
+    const consoleServer =
       consolePort === undefined
         ? undefined
-        : await openConsole({ ...view, port: consolePort, keyRoot, context, access, deps });
-    if (opened) testHooks.consoleLink = () => Promise.resolve(opened.newLink());
+        : await openConsole({ ...settings, port: consolePort, keyRoot, context, access, deps });
+    if (consoleServer) testHooks.consoleLink = () => Promise.resolve(consoleServer.newLink());
     const { authority, admin: client } = pki;
     return {
       url,
       kubeconfig: formatKubeconfig({ url, authority, user: 'frontdesk-admin', client }),
-      consoleLink: opened?.newLink(),
+      consoleLink: consoleServer?.newLink(),
       stop: () => lifetime.end(),
     };
   } catch (error) {

@@ -29,17 +29,17 @@ export class FixedRevisionStore implements KeyValueStore {
     const { currentRevision } = this;
     const { revision = 0 } = query;
     if (revision > currentRevision) throw new StoreError('future-revision');
-    const at = revision > 0 ? revision : currentRevision;
-    const result = await this.#store.range({ ...query, revision: at });
+    const readRevision = revision > 0 ? revision : currentRevision;
+    const result = await this.#store.range({ ...query, revision: readRevision });
     return { ...result, revision: currentRevision };
   }
 
   async *watch(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
     const { startRevision = 0 } = query;
     if (startRevision > 0 && startRevision <= this.currentRevision)
-      yield* this.#until(query, signal);
+      yield* this.#replay(query, signal);
     if (query.progress === true) yield { revision: this.currentRevision, events: [] };
-    await aborted(signal);
+    await waitForAbort(signal);
   }
 
   async status(): Promise<StoreStatus> {
@@ -72,11 +72,11 @@ export class FixedRevisionStore implements KeyValueStore {
   }
 
   /** Yields the events up to the fixed revision. */
-  async *#until(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
+  async *#replay(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
     const stop = new AbortController();
-    const both = AbortSignal.any([signal, stop.signal]);
+    const combinedSignal = AbortSignal.any([signal, stop.signal]);
     try {
-      for await (const batch of this.#store.watch({ ...query, progress: true }, both)) {
+      for await (const batch of this.#store.watch({ ...query, progress: true }, combinedSignal)) {
         if (batch.revision > this.currentRevision) return;
         if (batch.events.length > 0) yield batch;
         if (batch.revision === this.currentRevision) return;
@@ -89,7 +89,7 @@ export class FixedRevisionStore implements KeyValueStore {
 
 const rejectWrite = <T>(): Promise<T> => Promise.reject(new StoreError('permission-denied'));
 
-const aborted = (signal: AbortSignal): Promise<void> =>
+const waitForAbort = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) resolve();
     else

@@ -41,7 +41,7 @@ interface CachedApi {
   readonly handler: Promise<Handler>;
   readonly stop: AbortController;
   /** The number of requests in flight, including watches. */
-  calls: number;
+  requestsInFlight: number;
   /** Cancels the idle timeout. */
   cancelIdleTimeout: () => void;
 }
@@ -51,7 +51,7 @@ export class HistoricalApiCache {
   /** Indexed by revision, with the most recently used entry last. */
   readonly #cached = new Map<number, CachedApi>();
   readonly #inMemory = new Set<CachedApi>();
-  #opening = 0;
+  #openingCount = 0;
   /** The end of the cooldown, from which administrators are exempt. */
   #cooldownEndMs = -Infinity;
 
@@ -62,7 +62,7 @@ export class HistoricalApiCache {
   async handle(context: RequestContext, revision: number): Promise<Reply> {
     await this.#checkRevision(revision);
     const entry = this.#getOrOpen(revision, context);
-    this.#enter(entry, context);
+    this.#trackRequest(entry, context);
     const handler = await entry.handler;
     return handler(context);
   }
@@ -94,12 +94,12 @@ export class HistoricalApiCache {
     return entry;
   }
 
-  #enter(entry: CachedApi, context: RequestContext): void {
-    entry.calls++;
+  #trackRequest(entry: CachedApi, context: RequestContext): void {
+    entry.requestsInFlight++;
     entry.cancelIdleTimeout();
     context.onFinish(() => {
-      entry.calls--;
-      if (entry.calls > 0) return;
+      entry.requestsInFlight--;
+      if (entry.requestsInFlight > 0) return;
       if (this.#cached.get(entry.revision) !== entry) this.#inMemory.delete(entry);
       else
         entry.cancelIdleTimeout = this.#deps.clock.after(idleTimeoutMs, () => {
@@ -110,23 +110,29 @@ export class HistoricalApiCache {
 
   #open(revision: number, { user }: RequestContext): CachedApi {
     const { store, clock, lifetime, open } = this.#deps;
-    const beganMs = clock.monotonic();
-    const mayBegin = beganMs >= this.#cooldownEndMs || isMaster(user);
-    if (this.#opening >= maxOpening || !mayBegin) throw tooMany();
+    const startedMs = clock.monotonic();
+    const mayStart = startedMs >= this.#cooldownEndMs || isMaster(user);
+    if (this.#openingCount >= maxOpening || !mayStart) throw tooManyRevisionsError();
     this.#evictIfFull();
     const stop = new AbortController();
     const signal = AbortSignal.any([lifetime.signal, stop.signal]);
-    this.#opening++;
+    this.#openingCount++;
     const handler = open(new FixedRevisionStore(store, revision), signal).finally(() => {
-      this.#opening--;
+      this.#openingCount--;
       const nowMs = clock.monotonic();
-      this.#cooldownEndMs = nowMs + cooldownFactor * (nowMs - beganMs);
+      this.#cooldownEndMs = nowMs + cooldownFactor * (nowMs - startedMs);
     });
     // The waiting request receives the error, and the next request tries again.
     handler.catch(() => {
       this.#evict(revision);
     });
-    const entry = { revision, handler, stop, calls: 0, cancelIdleTimeout: () => undefined };
+    const entry = {
+      revision,
+      handler,
+      stop,
+      requestsInFlight: 0,
+      cancelIdleTimeout: () => undefined,
+    };
     this.#inMemory.add(entry);
     return entry;
   }
@@ -136,10 +142,10 @@ export class HistoricalApiCache {
     if (this.#cached.size >= maxCached) {
       const entries = [...this.#cached.values()];
       const [oldest] = entries;
-      const leaving = entries.find(({ calls }) => calls === 0) ?? oldest;
-      if (leaving) this.#evict(leaving.revision);
+      const victim = entries.find(({ requestsInFlight }) => requestsInFlight === 0) ?? oldest;
+      if (victim) this.#evict(victim.revision);
     }
-    if (this.#inMemory.size >= maxInMemory) throw tooMany();
+    if (this.#inMemory.size >= maxInMemory) throw tooManyRevisionsError();
   }
 
   /** Evicts an entry and ends its watches. */
@@ -147,13 +153,13 @@ export class HistoricalApiCache {
     const entry = this.#cached.get(revision);
     if (entry === undefined) return;
     this.#cached.delete(revision);
-    if (entry.calls === 0) this.#inMemory.delete(entry);
+    if (entry.requestsInFlight === 0) this.#inMemory.delete(entry);
     entry.cancelIdleTimeout();
     entry.stop.abort();
   }
 }
 
-const tooMany = (): ApiError =>
+const tooManyRevisionsError = (): ApiError =>
   tooManyRequests('too many historical revisions are being opened, please try again later', 1);
 
 /** Builds the API over a store at a fixed revision, with the CRDs that existed at that revision. */

@@ -36,7 +36,7 @@ const store = () => openInMemoryStore(clock);
 const share = (
   shared: ReturnType<typeof store>,
   own: KeyPair,
-  changed: (all: readonly string[]) => void = () => undefined,
+  onChange: (all: readonly string[]) => void = () => undefined,
   root = '/registry',
   more: { readonly dataDir?: string | undefined; readonly signal?: AbortSignal } = {},
 ) =>
@@ -45,8 +45,8 @@ const share = (
     clock,
     signal: lifetime.signal,
     root,
-    own: () => own.certificate,
-    changed,
+    getOwnPem: () => own.certificate,
+    onChange,
     dataDir: join(tempDir, `${serial++}`),
     log: () => undefined,
     ...more,
