@@ -26,7 +26,7 @@ const requestTimeoutMs = 10_000;
 const pageSize = '500';
 const watchSeconds = '600';
 
-interface Call extends Pick<AggregatedRef, 'resource'> {
+interface BackendCall extends Pick<AggregatedRef, 'resource'> {
   readonly method: string;
   readonly namespace?: string | undefined;
   readonly name?: string;
@@ -38,7 +38,7 @@ interface Call extends Pick<AggregatedRef, 'resource'> {
 async function sendCall(
   endpoint: Endpoint | undefined,
   user: UserInfo,
-  call: Call,
+  call: BackendCall,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const { method, resource, namespace, name, query, body } = call;
@@ -72,9 +72,9 @@ export function createAggregatedClient(
   user: UserInfo,
   lifetime: AbortSignal,
 ): AggregatedClient {
-  const open = (call: Call, signal: AbortSignal): Promise<IncomingMessage> =>
+  const open = (call: BackendCall, signal: AbortSignal): Promise<IncomingMessage> =>
     sendCall(endpointOf(call.resource), user, call, signal);
-  const request = (call: Call): Promise<JsonObject> =>
+  const request = (call: BackendCall): Promise<JsonObject> =>
     withTimeout(lifetime, requestTimeoutMs, async (signal) =>
       parseObject((await readText(await open(call, signal), maxResponseBytes)) || '{}'),
     ).catch((error: unknown) => {
@@ -84,28 +84,31 @@ export function createAggregatedClient(
     });
   return {
     get: async (ref) => {
-      const object = toObject(await request({ ...ref, method: 'GET' }));
+      const object = toPartialObject(await request({ ...ref, method: 'GET' }));
       // An owner with another UID counts as deleted.
       if (object.metadata.uid === '') throw serviceUnavailable(`${ref.name} has no UID`);
       return object;
     },
     list: async (resource, namespace) => {
       const items: KubeObject[] = [];
-      for (let token = ''; ;) {
-        const query = { limit: pageSize, ...(token !== '' && { continue: token }) };
+      for (let continueToken = ''; ;) {
+        const query = { limit: pageSize, ...(continueToken !== '' && { continue: continueToken }) };
         const page = await request({ method: 'GET', resource, namespace, query });
-        for (const item of getObjects(page, 'items')) items.push(toObject(item));
-        const next = getString(page, 'metadata', 'continue');
-        if (next === '' || next === token)
+        for (const item of getObjects(page, 'items')) items.push(toPartialObject(item));
+        const nextToken = getString(page, 'metadata', 'continue');
+        if (nextToken === '' || nextToken === continueToken)
           return { items, resourceVersion: getString(page, 'metadata', 'resourceVersion') };
-        token = next;
+        continueToken = nextToken;
       }
     },
     async *watch(resource, resourceVersion) {
       const query = { watch: 'true', resourceVersion, timeoutSeconds: watchSeconds };
       for await (const line of linesOf(await open({ method: 'GET', resource, query }, lifetime))) {
         const event = parseObject(line);
-        yield { type: getString(event, 'type'), object: toObject(getObject(event, 'object')) };
+        yield {
+          type: getString(event, 'type'),
+          object: toPartialObject(getObject(event, 'object')),
+        };
       }
     },
     delete: async (ref, options) => {
@@ -132,14 +135,14 @@ async function* linesOf(message: IncomingMessage): AsyncGenerator<string> {
 }
 
 /** Keeps the metadata that controllers use, with the types that they expect. */
-function toObject(value: JsonObject | undefined): KubeObject {
-  const found = getObject(value, 'metadata');
+function toPartialObject(value: JsonObject | undefined): KubeObject {
+  const rawMetadata = getObject(value, 'metadata');
   const metadata: KubeObject['metadata'] = {
-    name: getString(found, 'name'),
-    uid: getString(found, 'uid'),
-    resourceVersion: getString(found, 'resourceVersion'),
-    finalizers: [...getStrings(found, 'finalizers')],
-    ownerReferences: getObjects(found, 'ownerReferences').map((owner) => ({
+    name: getString(rawMetadata, 'name'),
+    uid: getString(rawMetadata, 'uid'),
+    resourceVersion: getString(rawMetadata, 'resourceVersion'),
+    finalizers: [...getStrings(rawMetadata, 'finalizers')],
+    ownerReferences: getObjects(rawMetadata, 'ownerReferences').map((owner) => ({
       ...owner,
       apiVersion: getString(owner, 'apiVersion'),
       kind: getString(owner, 'kind'),
@@ -151,6 +154,6 @@ function toObject(value: JsonObject | undefined): KubeObject {
     })),
   };
   for (const name of ['namespace', 'deletionTimestamp'] as const)
-    if (getString(found, name) !== '') metadata[name] = getString(found, name);
+    if (getString(rawMetadata, name) !== '') metadata[name] = getString(rawMetadata, name);
   return { apiVersion: 'meta.k8s.io/v1', kind: 'PartialObjectMetadata', metadata };
 }

@@ -44,7 +44,7 @@ const groupVersionPath = /^\/apis\/([^/?]+)\/([^/?.]+)(?:[/?]|$)/;
 const openApiPath = /^\/openapi\/v3\/apis\/([^/]+)\/([^/.]+)$/;
 /** A backend that resolves `..` would serve another path than the one that was authorized. */
 const dotSegment = /\/\.\.?(?:\/|$)/;
-const simulatedMetrics = 'v1beta1.metrics.k8s.io';
+const metricsApiService = 'v1beta1.metrics.k8s.io';
 
 export class Aggregator implements AggregatedApis {
   readonly #deps: AggregatorDeps;
@@ -103,22 +103,25 @@ export class Aggregator implements AggregatedApis {
 
   /** Controllers and admission use built-in groups in the process, so those cannot be replaced. */
   #isReserved(name: string): boolean {
-    return this.#builtIn.has(name) && name !== simulatedMetrics;
+    return this.#builtIn.has(name) && name !== metricsApiService;
   }
 
-  /** Returns undefined if this server handles the group version as if there were no APIService. */
+  /**
+   * Returns undefined if this server handles the group version itself: when the backend is
+   * simulated, or when the backend that would replace the built-in metrics API is unavailable.
+   */
   #find(name: string): ExtensionServer | undefined {
     const server = this.#servers.get(name);
     const isIgnored = this.#builtIn.has(name) ? !server?.endpoint : server?.isSimulated;
     return isIgnored === true ? undefined : server;
   }
 
-  #active(): ExtensionServer[] {
+  #activeServers(): ExtensionServer[] {
     return [...this.#servers.keys()].flatMap((name) => this.#find(name) ?? []);
   }
 
   readonly #refresh = (): void => {
-    this.#versions = this.#active()
+    this.#versions = this.#activeServers()
       .filter(({ result }) => result !== undefined)
       .map(({ version }) => version)
       .sort(
@@ -145,7 +148,7 @@ export class Aggregator implements AggregatedApis {
   }
 
   unavailable(): readonly string[] {
-    const failing = this.#active().filter(({ endpoint }) => endpoint === undefined);
+    const failing = this.#activeServers().filter(({ endpoint }) => endpoint === undefined);
     return failing.map(({ version: { group, version } }) => `${group}/${version}`).sort();
   }
 
@@ -179,16 +182,16 @@ export class Aggregator implements AggregatedApis {
 
   readonly serves = (url: string): boolean => this.#findByPath(url)?.endpoint !== undefined;
 
-  /** Handles a request for an aggregated group version. It passes all others to `local`. */
+  /** Handles a request for an aggregated group version. It passes all others on. */
   route(
     context: RequestContext,
-    local: (context: RequestContext) => Promise<Reply>,
+    handleLocally: (context: RequestContext) => Promise<Reply>,
   ): Promise<Reply> {
     const server = this.#findByPath(context.info.path);
-    if (server === undefined) return local(context);
+    if (server === undefined) return handleLocally(context);
     context.releaseSeats?.();
     return server.checked.then(() =>
-      server.isSimulated ? local(context) : this.#forward(context, server),
+      server.isSimulated ? handleLocally(context) : this.#forward(context, server),
     );
   }
 
@@ -207,8 +210,9 @@ export class Aggregator implements AggregatedApis {
     const { code, message } = response;
     const { location } = message.headers;
     // A backend redirects a request for an outdated OpenAPI document to the current one.
-    const isOwnDocument = info.type === 'path' && location?.startsWith(`${info.path}?`) === true;
-    if (isOwnDocument) server.checkSoon();
+    const isDocumentRedirect =
+      info.type === 'path' && location?.startsWith(`${info.path}?`) === true;
+    if (isDocumentRedirect) server.checkSoon();
     else if (rejectsRedirects && code >= 300 && code < 400 && location !== undefined) {
       message.destroy();
       const text = 'the backend attempted to redirect this request, which is not permitted';

@@ -19,20 +19,21 @@ const start = (aggregator: Aggregator, context: ControllerContext): Promise<void
     identity: loopbackIdentity('kube-apiserver'),
     concurrency: 8,
     subscribe: (enqueueAll) => aggregator.onChange(enqueueAll),
-    reconcile: (service) => {
-      const wanted = isSet(service, 'spec', 'service')
-        ? aggregator.availability(service.metadata.name)
+    reconcile: (apiService) => {
+      const desired = isSet(apiService, 'spec', 'service')
+        ? aggregator.availability(apiService.metadata.name)
         : localAvailability;
-      const conditions = getObjects(service, 'status', 'conditions');
+      const conditions = getObjects(apiService, 'status', 'conditions');
       const old = conditions.find(({ type }) => type === 'Available');
-      if (!wanted || Object.entries(wanted).every(([key, value]) => old?.[key] === value))
+      if (!desired || Object.entries(desired).every(([key, value]) => old?.[key] === value))
         return {};
-      const since = old?.['status'] === wanted.status ? old['lastTransitionTime'] : undefined;
-      const lastTransitionTime = since ?? formatTime(context.api.objectTimeMs());
+      const unchangedSince =
+        old?.['status'] === desired.status ? old['lastTransitionTime'] : undefined;
+      const lastTransitionTime = unchangedSince ?? formatTime(context.api.objectTimeMs());
       const others = conditions.filter((condition) => condition !== old);
       const status = {
-        conditions: [...others, { type: 'Available', ...wanted, lastTransitionTime }],
+        conditions: [...others, { type: 'Available', ...desired, lastTransitionTime }],
       };
-      return { writes: [update({ ...service, status }, { subresource: 'status' })] };
+      return { writes: [update({ ...apiService, status }, { subresource: 'status' })] };
     },
   });

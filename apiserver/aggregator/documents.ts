@@ -29,8 +29,8 @@ export function readResources(list: JsonObject, served: GroupVersion): JsonObjec
   if (!Array.isArray(list['resources'] ?? []) || (list['kind'] ?? listKind) !== listKind)
     throw new Error(`the response is not an ${listKind}`);
   const entries = new Map<string, JsonObject>();
-  const all = getObjects(list, 'resources').map((item) => {
-    const [resource = '', ...below] = getString(item, 'name').split('/');
+  const listed = getObjects(list, 'resources').map((item) => {
+    const [resource = '', ...subresourceSegments] = getString(item, 'name').split('/');
     const responseKind = {
       group: getString(item, 'group') || served.group,
       version: getString(item, 'version') || served.version,
@@ -38,9 +38,16 @@ export function readResources(list: JsonObject, served: GroupVersion): JsonObjec
     };
     const scope = getBool(item, 'namespaced') ? 'Namespaced' : 'Cluster';
     const verbs = [...getStrings(item, 'verbs')];
-    return { item, resource, subresource: below.join('/'), responseKind, scope, verbs };
+    return {
+      item,
+      resource,
+      subresource: subresourceSegments.join('/'),
+      responseKind,
+      scope,
+      verbs,
+    };
   });
-  for (const { item, resource, subresource, responseKind, scope, verbs } of all) {
+  for (const { item, resource, subresource, responseKind, scope, verbs } of listed) {
     if (resource === '' || subresource !== '') continue;
     const singularResource = getString(item, 'singularName');
     const entry: JsonObject = { resource, responseKind, scope, singularResource, verbs };
@@ -48,7 +55,7 @@ export function readResources(list: JsonObject, served: GroupVersion): JsonObjec
       if (getStrings(item, name).length > 0) entry[name] = [...getStrings(item, name)];
     entries.set(resource, entry);
   }
-  for (const { resource, subresource, responseKind, scope, verbs } of all) {
+  for (const { resource, subresource, responseKind, scope, verbs } of listed) {
     if (resource === '' || subresource === '') continue;
     // A metrics adapter lists `pods/requests` without `pods`. Clients skip a parent without a kind.
     const noKind = { group: '', version: '', kind: '' };
@@ -138,16 +145,16 @@ const readParameters = (parent: JsonObject, document: JsonObject): SwaggerParame
   getObjects(parent, 'parameters').flatMap((item): SwaggerParameter[] => {
     const sharedName = getString(item, '$ref').replace('#/parameters/', '');
     const parameter = getObject(document, 'parameters', sharedName) ?? item;
-    const where = parameter['in'];
-    if (where !== 'path' && where !== 'query' && where !== 'body') return [];
+    const location = parameter['in'];
+    if (location !== 'path' && location !== 'query' && location !== 'body') return [];
     const type = { type: getString(parameter, 'type'), uniqueItems: true };
     return [
       {
         name: getString(parameter, 'name'),
-        in: where,
+        in: location,
         description: getString(parameter, 'description'),
         ...(getBool(parameter, 'required') && { required: true }),
-        ...(where === 'body' ? schemaOf(parameter) : type),
+        ...(location === 'body' ? schemaOf(parameter) : type),
       },
     ];
   });

@@ -1,4 +1,4 @@
-// The backend of one APIService. A loop checks that it answers and fetches its documents, so that
+// The backend of one APIService. A loop checks that it responds and fetches its documents, so that
 // no request for discovery or OpenAPI ever waits for it.
 import { Agent } from 'node:https';
 import { isDeepStrictEqual } from 'node:util';
@@ -47,8 +47,8 @@ const aggregatorUser: UserInfo = {
   extra: {},
 };
 
-const passed = { reason: 'Passed', message: 'all checks passed' };
-const noAnswerReason = 'FailedDiscoveryCheck';
+const passedResult = { reason: 'Passed', message: 'all checks passed' };
+const failedCheckReason = 'FailedDiscoveryCheck';
 
 /** Runs `work` with a signal that also aborts after the timeout, and when the work has ended. */
 export async function withTimeout<T>(
@@ -84,10 +84,11 @@ export class ExtensionServer {
   #spec: JsonObject;
   readonly #deps: ExtensionServerDeps;
   readonly #lifetime = new AbortController();
+  /** Aborting it ends the wait before the next check. */
   #wake = new AbortController();
   #connections: { readonly tls: WebhookTlsConfig; readonly agent: Agent } | undefined;
   #documents: Documents | undefined;
-  #swaggerTag: string | undefined;
+  #swaggerEtag: string | undefined;
 
   constructor(spec: JsonObject, deps: ExtensionServerDeps) {
     this.#spec = spec;
@@ -115,7 +116,7 @@ export class ExtensionServer {
   update(spec: JsonObject): void {
     if (isDeepStrictEqual(spec, this.#spec)) return;
     this.#spec = spec;
-    this.#swaggerTag = undefined;
+    this.#swaggerEtag = undefined;
     this.checkSoon();
     this.#deps.onChange();
   }
@@ -144,30 +145,31 @@ export class ExtensionServer {
 
   async #check(): Promise<void> {
     const outcome = await withTimeout(this.#lifetime.signal, checkTimeoutMs, (signal) =>
-      this.#contact(signal),
-    ).catch((error: unknown) => ({ reason: noAnswerReason, message: messageOf(error) }));
-    const before = [this.result, this.isSimulated, this.#documents];
+      this.#probe(signal),
+    ).catch((error: unknown) => ({ reason: failedCheckReason, message: messageOf(error) }));
+    const previousState = [this.result, this.isSimulated, this.#documents];
     if ('reason' in outcome) {
       // The Pods and the Service of a simulated backend are absent while its chart is installed or
       // removed.
-      const isExpected =
+      const assumesSimulated =
         this.isSimulated ||
         (this.#deps.services.simulated?.skipsWebhooks === true && this.#documents === undefined);
       this.isSimulated =
-        outcome.reason === simulatedReason || (outcome.reason !== noAnswerReason && isExpected);
+        outcome.reason === simulatedReason ||
+        (outcome.reason !== failedCheckReason && assumesSimulated);
       this.result = outcome;
       this.endpoint = undefined;
     } else {
       this.isSimulated = false;
-      this.result = passed;
+      this.result = passedResult;
       this.endpoint = outcome.endpoint;
       this.#documents = outcome.documents;
     }
-    if (!isDeepStrictEqual(before, [this.result, this.isSimulated, this.#documents]))
+    if (!isDeepStrictEqual(previousState, [this.result, this.isSimulated, this.#documents]))
       this.#deps.onChange();
   }
 
-  async #contact(
+  async #probe(
     signal: AbortSignal,
   ): Promise<Failure | { endpoint: Endpoint; documents: Documents }> {
     const resolved = await resolveService(this.#spec, this.#deps.services);
@@ -176,7 +178,7 @@ export class ExtensionServer {
     if (problem !== undefined) throw new Error(`spec.caBundle: ${problem}`);
     const caller = await this.#deps.clientCertificate();
     signal.throwIfAborted();
-    const shared = {
+    const connectionOptions = {
       agent: this.#agentFor({ ...resolved.tls, caller }),
       authority: resolved.authority,
       connectTimeoutMs: checkTimeoutMs,
@@ -184,7 +186,7 @@ export class ExtensionServer {
     const served = this.version;
     const root = `/apis/${served.group}/${served.version}`;
     const attempts = resolved.addresses.slice(0, maxCheckedAddresses).map(async (address) => {
-      const endpoint = { ...address, ...shared };
+      const endpoint = { ...address, ...connectionOptions };
       try {
         const { code, text } = await get(endpoint, root, signal);
         if (code >= 300) throw new Error(`bad status: ${code}`);
@@ -210,9 +212,9 @@ export class ExtensionServer {
     root: string,
     signal: AbortSignal,
   ): Promise<Documents['swagger']> {
-    const { code, text, tag } = await get(endpoint, '/openapi/v2', signal, this.#swaggerTag);
+    const { code, text, tag: etag } = await get(endpoint, '/openapi/v2', signal, this.#swaggerEtag);
     if (code !== 200) return this.#documents?.swagger;
-    this.#swaggerTag = tag;
+    this.#swaggerEtag = etag;
     return readSwagger(parseObject(text), root);
   }
 
@@ -226,12 +228,12 @@ export class ExtensionServer {
   }
 }
 
-async function get(endpoint: Endpoint, path: string, signal: AbortSignal, tag?: string) {
+async function get(endpoint: Endpoint, path: string, signal: AbortSignal, etag?: string) {
   const headers = {
     ...identityHeaders(aggregatorUser),
     host: endpoint.authority,
     accept: 'application/json',
-    ...(tag !== undefined && { 'if-none-match': tag }),
+    ...(etag !== undefined && { 'if-none-match': etag }),
   };
   const request = { method: 'GET', path: toRequestTarget(path, ''), headers, signal };
   const { code, message } = await send(endpoint, request);

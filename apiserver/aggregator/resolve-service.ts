@@ -44,10 +44,10 @@ export async function resolveService(
     const tls = { names, caBundle, skipsVerification: skipsVerification || caBundle === undefined };
     return { addresses: [address], authority, tls };
   }
-  const found = await findAddresses(namespace, name, port, lookup);
-  if ('reason' in found) return found;
+  const candidates = await findAddresses(namespace, name, port, lookup);
+  if ('reason' in candidates) return candidates;
   const addresses = [];
-  for (const address of found)
+  for (const address of candidates)
     if ((await lookup.simulated?.includes(address.host)) !== true) addresses.push(address);
   if (addresses.length > 0)
     return { addresses, authority, tls: { names: [dnsName], caBundle, skipsVerification } };
@@ -67,13 +67,15 @@ async function findAddresses(
     return { reason: 'ServiceNotFound', message: `${subject} is not present` };
   if (getString(service, 'spec', 'type') === 'ExternalName')
     return [{ host: getString(service, 'spec', 'externalName'), port }];
-  const declared = getObjects(service, 'spec', 'ports').find((each) => each['port'] === port);
-  if (declared === undefined)
+  const declaredPort = getObjects(service, 'spec', 'ports').find(
+    (servicePort) => servicePort['port'] === port,
+  );
+  if (declaredPort === undefined)
     return { reason: 'ServicePortError', message: `${subject} is not listening on port ${port}` };
   const slices = await lookup.endpointSlices(namespace, name);
   if (slices.length === 0)
     return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${subject}` };
-  const portName = getString(declared, 'name');
+  const portName = getString(declaredPort, 'name');
   const addresses = [...readyEndpoints(slices, portName)].map(({ address }) => address);
   if (addresses.length > 0) return addresses;
   const message = `endpointslices for ${subject} have no addresses with port name "${portName}"`;
