@@ -45,18 +45,18 @@ interface Batch {
 }
 
 function* splitIntoBatches(objects: readonly KubeObject[]): Generator<Batch> {
-  let from = 0;
-  while (from < objects.length) {
+  let start = 0;
+  while (start < objects.length) {
     const serialized: string[] = [];
     let size = 0;
-    for (const object of objects.slice(from, from + maxBatchObjects)) {
+    for (const object of objects.slice(start, start + maxBatchObjects)) {
       if (size >= maxBatchChars) break;
       const text = stringifyJson(object);
       size += text.length;
       serialized.push(text);
     }
-    yield { objects: objects.slice(from, from + serialized.length), serialized };
-    from += serialized.length;
+    yield { objects: objects.slice(start, start + serialized.length), serialized };
+    start += serialized.length;
   }
 }
 
@@ -68,7 +68,8 @@ export const createWebhookConverter =
     newUid: () => string,
   ): WebhookConverter =>
   async (webhook, objects, apiVersion, fairnessKey) => {
-    const version = webhook.reviewVersions.find((each) => reviewVersions.includes(each)) ?? 'v1';
+    const version =
+      webhook.reviewVersions.find((offered) => reviewVersions.includes(offered)) ?? 'v1';
     const converted: KubeObject[] = [];
     try {
       const endpoint = await resolveWebhookEndpoint(webhook.client, timeoutMs, services);
@@ -88,11 +89,11 @@ export const createWebhookConverter =
       const detail = errorMessage(error);
       const outcome = error instanceof InvalidConversionError ? 'returned' : 'failed:';
       // kube-apiserver also returns this as a 500 without a reason.
-      const { apiVersion: from = '', kind = '' } = objects[0] ?? {};
+      const { apiVersion: sourceVersion = '', kind = '' } = objects[0] ?? {};
       throw new ApiError(
         500,
         '',
-        `conversion webhook for ${from}, Kind=${kind} ${outcome} ${detail}`,
+        `conversion webhook for ${sourceVersion}, Kind=${kind} ${outcome} ${detail}`,
         {
           cause: error,
         },
@@ -160,8 +161,8 @@ function verifyResponse(body: Json, { version, uid }: ConversionRequest): JsonOb
  * Validates a converted object and restores its metadata. A webhook may change only labels and
  * annotations.
  */
-function restoreMetadata(object: JsonObject, before: KubeObject, apiVersion: string): KubeObject {
-  const { kind, metadata } = before;
+function restoreMetadata(object: JsonObject, original: KubeObject, apiVersion: string): KubeObject {
+  const { kind, metadata } = original;
   const actual = getString(object, 'apiVersion');
   if (actual !== apiVersion)
     throw new InvalidConversionError(
@@ -174,10 +175,10 @@ function restoreMetadata(object: JsonObject, before: KubeObject, apiVersion: str
     ['namespace', metadata.namespace, getString(meta, 'namespace')],
     ['UID', metadata.uid, getString(meta, 'uid')],
   ] as const;
-  for (const [field, expected = '', found] of immutableFields)
-    if (found !== expected)
+  for (const [field, expected = '', received] of immutableFields)
+    if (received !== expected)
       throw new InvalidConversionError(
-        `invalid object: must have the same ${field}: ${expected} != ${found}`,
+        `invalid object: must have the same ${field}: ${expected} != ${received}`,
       );
   const restored = { ...metadata };
   for (const name of ['labels', 'annotations'] as const) {
@@ -192,12 +193,12 @@ function restoreMetadata(object: JsonObject, before: KubeObject, apiVersion: str
 function validateStringMap(value: Json, name: 'labels' | 'annotations'): Record<string, string> {
   if (!isJsonObject(value))
     throw new InvalidConversionError(
-      `invalid metadata: invalid metadata.${name} of type ${goKind(value)} in converted object`,
+      `invalid metadata: invalid metadata.${name} of type ${goTypeName(value)} in converted object`,
     );
-  for (const [key, each] of Object.entries(value))
-    if (typeof each !== 'string')
+  for (const [key, item] of Object.entries(value))
+    if (typeof item !== 'string')
       throw new InvalidConversionError(
-        `invalid metadata: metadata.${name}[${key}] must be a string, but is ${goKind(each)} in converted object`,
+        `invalid metadata: metadata.${name}[${key}] must be a string, but is ${goTypeName(item)} in converted object`,
       );
   const entries = value as Record<string, string>; // Safe because every value was checked above.
   const errors =
@@ -210,7 +211,7 @@ function validateStringMap(value: Json, name: 'labels' | 'annotations'): Record<
 }
 
 /** Returns the Go type that a JSON value decodes to. */
-function goKind(value: Json | undefined): string {
+function goTypeName(value: Json | undefined): string {
   if (value === null || value === undefined) return '<nil>';
   if (Array.isArray(value)) return '[]interface {}';
   if (typeof value === 'object') return 'map[string]interface {}';

@@ -55,7 +55,7 @@ export async function loadAdmissionKubeconfig(
   return (target) =>
     [...userNamesFor(target), '*', context.user ?? '']
       .map((name) => credentials.get(name))
-      .find((found) => found !== undefined);
+      .find((candidate) => candidate !== undefined);
 }
 
 /** `a.b:443` also matches `*.b:443`, `a.b` and `*.b`. */

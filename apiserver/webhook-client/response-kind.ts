@@ -23,10 +23,10 @@ export function checkResponseKind(response: Json, expected: ResponseKind): JsonO
   const actualVersion = getString(response, 'apiVersion') || `${group}/${version}`;
   const actualKind = getString(response, 'kind') || kind;
   if (actualVersion === `${group}/${version}` && actualKind === kind) return response;
-  const other = versions.find((name) => actualVersion === `${group}/${name}`);
+  const otherVersion = versions.find((name) => actualVersion === `${group}/${name}`);
   throw new Error(
-    other === undefined || actualKind !== kind
+    otherVersion === undefined || actualKind !== kind
       ? `no kind ${quote(actualKind)} is registered for version ${quote(actualVersion)}`
-      : `converting (${other}.${kind}) to (${version}.${kind}): unknown conversion`,
+      : `converting (${otherVersion}.${kind}) to (${version}.${kind}): unknown conversion`,
   );
 }

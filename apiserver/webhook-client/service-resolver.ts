@@ -20,7 +20,7 @@ export interface SimulatedAddresses {
   readonly skipsWebhooks: boolean;
   /** Whether the host is that of a simulated Pod, Node, Service or load balancer. */
   readonly includes: (host: string) => Promise<boolean>;
-  /** It is also true while the Service's selector matches no Pod. */
+  /** Also true while the Service's selector matches no Pod, if all Nodes are simulated. */
   readonly selectsOnlySimulatedPods: (service: KubeObject) => Promise<boolean>;
 }
 
@@ -45,29 +45,29 @@ const httpsPort = 443;
  */
 const cleanPath = (path: string): string => posix.resolve('/', path);
 
-/** Resolves `client`, which is a clientConfig. Throws if its Service cannot be resolved. */
+/** Resolves a webhook's clientConfig. Throws if its Service cannot be resolved. */
 export async function resolveWebhookEndpoint(
-  client: JsonObject,
+  clientConfig: JsonObject,
   timeoutMs: number,
   lookup: ServiceLookup,
 ): Promise<WebhookEndpoint> {
-  const endpoint = await resolveClientConfig(client, timeoutMs, lookup);
+  const endpoint = await resolveClientConfig(clientConfig, timeoutMs, lookup);
   if (lookup.credentialsFor === undefined) return endpoint;
   const { hostname, port } = new URL(endpoint.url);
   return { ...endpoint, ...lookup.credentialsFor(`${hostname}:${port || httpsPort}`) };
 }
 
 async function resolveClientConfig(
-  client: JsonObject,
+  clientConfig: JsonObject,
   timeoutMs: number,
   lookup: ServiceLookup,
 ): Promise<WebhookEndpoint> {
-  const bundle = getString(client, 'caBundle');
+  const bundle = getString(clientConfig, 'caBundle');
   const caBundle = bundle === '' ? undefined : Buffer.from(bundle, 'base64').toString();
   const query = `timeout=${timeoutMs / 1000}s`;
-  const service = getObject(client, 'service');
+  const service = getObject(clientConfig, 'service');
   if (service === undefined) {
-    const { origin, pathname } = new URL(getString(client, 'url'));
+    const { origin, pathname } = new URL(getString(clientConfig, 'url'));
     const url = `${origin}${cleanPath(pathname)}?${query}`;
     const address = hostAndPort(url);
     await rejectSimulated(address, lookup).catch(withUrl(url));
@@ -127,15 +127,15 @@ async function resolveService(
   // The certificate must still be valid for the Service's own name, as in kube-apiserver.
   if (getString(service, 'spec', 'type') === 'ExternalName')
     return rejectSimulated({ host: getString(service, 'spec', 'externalName'), port }, lookup);
-  const declared = getObjects(service, 'spec', 'ports').find(
-    (each) => getInt(each, 'port') === port,
+  const declaredPort = getObjects(service, 'spec', 'ports').find(
+    (candidate) => getInt(candidate, 'port') === port,
   );
-  if (declared === undefined)
+  if (declaredPort === undefined)
     throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const { simulated } = lookup;
   const slices = await lookup.endpointSlices(namespace, name);
   let firstSimulated: Address | undefined;
-  for (const { address } of readyEndpoints(slices, getString(declared, 'name'))) {
+  for (const { address } of readyEndpoints(slices, getString(declaredPort, 'name'))) {
     if ((await simulated?.includes(address.host)) !== true) return address;
     firstSimulated ??= address;
   }
@@ -155,7 +155,9 @@ export function* readyEndpoints(
   portName: string,
 ): Generator<{ readonly address: Address; readonly podName: string }> {
   for (const slice of slices) {
-    const port = getObjects(slice, 'ports').find((each) => getString(each, 'name') === portName);
+    const port = getObjects(slice, 'ports').find(
+      (candidate) => getString(candidate, 'name') === portName,
+    );
     if (port === undefined) continue;
     for (const endpoint of getObjects(slice, 'endpoints')) {
       const [host] = getStrings(endpoint, 'addresses');

@@ -31,8 +31,8 @@ const matches = (name: string, { subject, subjectaltname }: CertificateNames): b
 function describeDnsMismatch(name: string, { subject, subjectaltname }: CertificateNames): string {
   const names = sansOfType(subjectaltname, 'DNS:');
   if (names.length > 0) return `certificate is valid for ${names.join(', ')}, not ${name}`;
-  const common = { subject, subjectaltname: `DNS:${String(subject.CN)}` };
-  return subjectaltname === undefined && matches(name, common)
+  const withCommonNameAsSan = { subject, subjectaltname: `DNS:${String(subject.CN)}` };
+  return subjectaltname === undefined && matches(name, withCommonNameAsSan)
     ? 'certificate relies on legacy Common Name field, use SANs instead'
     : `certificate is not valid for any names, but wanted to match ${name}`;
 }
@@ -44,8 +44,8 @@ function describeIpMismatch(name: string, { subjectaltname }: CertificateNames):
     : `certificate is valid for ${addresses.join(', ')}, not ${name}`;
 }
 
-const sansOfType = (all: string | undefined, kind: string): readonly string[] =>
-  (all ?? '')
+const sansOfType = (subjectAltNames: string | undefined, typePrefix: string): readonly string[] =>
+  (subjectAltNames ?? '')
     .split(', ')
-    .filter((one) => one.startsWith(kind))
-    .map((one) => one.slice(kind.length));
+    .filter((san) => san.startsWith(typePrefix))
+    .map((san) => san.slice(typePrefix.length));

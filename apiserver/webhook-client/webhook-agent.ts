@@ -58,7 +58,7 @@ export class WebhookAgent extends Agent {
     options: RequestOptions & { readonly fairnessKey?: string },
     onCreated: (error: Error | null, socket?: Duplex) => void,
   ): undefined {
-    const begin = (): void => {
+    const connect = (): void => {
       const socket = super.createConnection(options);
       if (socket) onCreated(null, socket);
     };
@@ -66,24 +66,24 @@ export class WebhookAgent extends Agent {
       setImmediate(this.#nextIteration);
     const { fairnessKey = '' } = options;
     const queue = this.#waiting.get(fairnessKey);
-    if (queue === undefined) this.#waiting.set(fairnessKey, [begin]);
-    else queue.push(begin);
-    this.#beginSome();
+    if (queue === undefined) this.#waiting.set(fairnessKey, [connect]);
+    else queue.push(connect);
+    this.#startHandshakes();
     return undefined;
   }
 
   readonly #nextIteration = (): void => {
     this.#handshakesStarted = 0;
-    this.#beginSome();
+    this.#startHandshakes();
     if (this.#handshakesStarted > 0) setImmediate(this.#nextIteration);
   };
 
-  #beginSome(): void {
+  #startHandshakes(): void {
     while (this.#handshakesStarted < maxHandshakesPerIteration) {
-      const begin = this.#takeNext();
-      if (begin === undefined) return;
+      const connect = this.#takeNext();
+      if (connect === undefined) return;
       this.#handshakesStarted++;
-      begin();
+      connect();
     }
   }
 
@@ -91,9 +91,9 @@ export class WebhookAgent extends Agent {
     const [next] = this.#waiting;
     if (next === undefined) return undefined;
     const [fairnessKey, queue] = next;
-    const begin = queue.shift();
+    const connect = queue.shift();
     this.#waiting.delete(fairnessKey);
     if (queue.length > 0) this.#waiting.set(fairnessKey, queue);
-    return begin;
+    return connect;
   }
 }

@@ -97,18 +97,18 @@ export class WebhookClient {
       'User-Agent': 'kube-apiserver-admission',
       ...endpoint.headers,
     };
-    const wait = { bytes: bytes * retainedPerByte, maxWaitMs: timeoutMs * maxQueueShare };
-    await withAnySignal([signal], (ended) =>
-      pool.calls.acquire({ signal: ended, key: user, ...wait }),
+    const queueOptions = { bytes: bytes * retainedPerByte, maxWaitMs: timeoutMs * maxQueueShare };
+    await withAnySignal([signal], (combinedSignal) =>
+      pool.calls.acquire({ signal: combinedSignal, key: user, ...queueOptions }),
     );
     const deadline = new Deadline(timeoutMs);
-    const [response, body] = await withAnySignal([deadline.signal, signal], (ended) =>
+    const [response, body] = await withAnySignal([deadline.signal, signal], (combinedSignal) =>
       exchange({
         authority: url.host,
         path: `${url.pathname}${url.search}`,
         headers,
         body: Buffer.from(json),
-        signal: ended,
+        signal: combinedSignal,
         pool,
         deadline,
         user,
@@ -192,11 +192,11 @@ function describeFailure(error: unknown, endpoint: WebhookEndpoint, deadline: De
 /** The timeout starts when the call gets a connection, since earlier delays are this server's. */
 class Deadline {
   readonly #expired = new AbortController();
-  readonly #ms: number;
+  readonly #timeoutMs: number;
   #timer: AbortSignal | undefined;
 
-  constructor(ms: number) {
-    this.#ms = ms;
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
   }
 
   get signal(): AbortSignal {
@@ -206,7 +206,7 @@ class Deadline {
   /** Only the first call has an effect. */
   start(): void {
     if (this.#timer !== undefined) return;
-    this.#timer = AbortSignal.timeout(this.#ms);
+    this.#timer = AbortSignal.timeout(this.#timeoutMs);
     this.#timer.addEventListener('abort', this.#expire, { once: true });
   }
 

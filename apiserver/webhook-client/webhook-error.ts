@@ -10,7 +10,7 @@ const eofMessages: Readonly<Record<string, string>> = {
   aborted: 'unexpected EOF',
 };
 
-const byCode: Readonly<
+const messageByCode: Readonly<
   Record<string, (error: NodeJS.ErrnoException & { hostname?: string }, address: string) => string>
 > = {
   ECONNREFUSED: (_error, address) => `dial tcp ${address}: connect: connection refused`,
@@ -45,12 +45,12 @@ export function toGoErrorMessage(error: unknown, address: string): string {
   if (!types.isNativeError(error) && !(error instanceof Error)) return String(error);
   // Safe because `code` is optional.
   const { code = '' } = error as NodeJS.ErrnoException;
-  if (isCertificateError(error) && !Object.hasOwn(byCode, code)) return unknownAuthority;
-  if (code.startsWith('HPE_') && !Object.hasOwn(byCode, code) && 'rawPacket' in error) {
+  if (isCertificateError(error) && !Object.hasOwn(messageByCode, code)) return unknownAuthority;
+  if (code.startsWith('HPE_') && !Object.hasOwn(messageByCode, code) && 'rawPacket' in error) {
     const [line = ''] = String(error.rawPacket).slice(0, maxQuotedChars).split(/\r?\n/);
     return `net/http: HTTP/1.x transport connection broken: malformed HTTP response ${quote(line)}`;
   }
-  return Object.hasOwn(byCode, code)
-    ? (byCode[code]?.(error, address) ?? error.message)
+  return Object.hasOwn(messageByCode, code)
+    ? (messageByCode[code]?.(error, address) ?? error.message)
     : error.message;
 }
