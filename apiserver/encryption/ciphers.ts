@@ -1,14 +1,14 @@
 // The encryption providers. Their formats match kube-apiserver's, so either server can read the
-// other's etcd. `key` is the storage key, which AES-GCM authenticates as additional data.
+// other's etcd. AES-GCM authenticates `storeKey` as additional data.
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { loadOnDemand } from '../../runtime/file-descriptors.js';
 
 const loadSalsa = loadOnDemand(() => import('@noble/ciphers/salsa.js'));
 
 export interface Cipher {
-  encrypt(plaintext: Uint8Array, key: Uint8Array): Uint8Array;
+  encrypt(plaintext: Uint8Array, storeKey: Uint8Array): Uint8Array;
   /** Throws an Error if the value was not encrypted with the same secret. */
-  decrypt(ciphertext: Uint8Array, key: Uint8Array): Uint8Array;
+  decrypt(ciphertext: Uint8Array, storeKey: Uint8Array): Uint8Array;
 }
 
 export interface CipherKind {
@@ -35,20 +35,24 @@ function aesGcm(secret: Uint8Array): Cipher {
   // Safe because the only valid lengths are those in `aesLengths`.
   const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {
-    encrypt: (plaintext, key) => {
+    encrypt: (plaintext, storeKey) => {
       const nonce = randomBytes(gcmNonceBytes);
-      const cipher = createCipheriv(algorithm, secret, nonce).setAAD(key);
+      const cipher = createCipheriv(algorithm, secret, nonce).setAAD(storeKey);
       return Buffer.concat([nonce, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
     },
-    decrypt: (ciphertext, key) => {
-      const tagAt = ciphertext.length - gcmTagBytes;
-      if (tagAt < gcmNonceBytes)
+    decrypt: (ciphertext, storeKey) => {
+      const tagOffset = ciphertext.length - gcmTagBytes;
+      if (tagOffset < gcmNonceBytes)
         throw new Error('the stored data was shorter than the required size');
       const nonce = ciphertext.subarray(0, gcmNonceBytes);
       const decipher = createDecipheriv(algorithm, secret, nonce, { authTagLength: gcmTagBytes })
-        .setAAD(key)
-        .setAuthTag(ciphertext.subarray(tagAt));
-      return decryptAll(decipher, ciphertext.subarray(gcmNonceBytes, tagAt), authenticationFailed);
+        .setAAD(storeKey)
+        .setAuthTag(ciphertext.subarray(tagOffset));
+      return decryptAll(
+        decipher,
+        ciphertext.subarray(gcmNonceBytes, tagOffset),
+        authenticationFailed,
+      );
     },
   };
 }
@@ -103,8 +107,8 @@ function decryptAll(
 ): Uint8Array {
   try {
     const head = decipher.update(ciphertext);
-    const rest = decipher.final();
-    return rest.length === 0 ? head : Buffer.concat([head, rest]);
+    const tail = decipher.final();
+    return tail.length === 0 ? head : Buffer.concat([head, tail]);
   } catch (cause) {
     throw new Error(errorMessage, { cause });
   }

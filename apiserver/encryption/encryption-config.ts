@@ -19,7 +19,7 @@ import { cipherKinds, type CipherName } from './ciphers.js';
 import { matchesResource, resourceErrors } from './resource-patterns.js';
 import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.js';
 
-const keys = struct('KeysConfiguration', {
+const keysShape = struct('KeysConfiguration', {
   keys: { list: struct('Key', stringFields('name', 'secret')) },
 });
 const configuration: ConfigKind = {
@@ -30,9 +30,9 @@ const configuration: ConfigKind = {
         resources: { list: 'string' },
         providers: {
           list: struct('ProviderConfiguration', {
-            aesgcm: keys,
-            aescbc: keys,
-            secretbox: keys,
+            aesgcm: keysShape,
+            aescbc: keysShape,
+            secretbox: keysShape,
             identity: struct('IdentityConfiguration', {}),
             kms: 'any',
           }),
@@ -64,15 +64,17 @@ export async function readEncryptionConfig(source: string): Promise<EncryptionKe
 
 function validateEntries(entries: readonly JsonObject[]): FieldError[] {
   if (entries.length === 0) return [atLeastOne('resources')];
-  return entries.flatMap((entry, at) => {
-    const path = `resources[${at}]`;
+  return entries.flatMap((entry, entryIndex) => {
+    const path = `resources[${entryIndex}]`;
     const names = textsIn(entry, 'resources');
     const providers = getObjects(entry, 'providers');
     return [
       ...(names.length === 0 ? [atLeastOne(`${path}.resources`)] : []),
       ...resourceErrors(names, `${path}.resources`),
       ...(providers.length === 0 ? [atLeastOne(`${path}.providers`)] : []),
-      ...providers.flatMap((each, index) => providerErrors(each, `${path}.providers[${index}]`)),
+      ...providers.flatMap((provider, index) =>
+        providerErrors(provider, `${path}.providers[${index}]`),
+      ),
     ];
   });
 }
@@ -80,8 +82,8 @@ function validateEntries(entries: readonly JsonObject[]): FieldError[] {
 const atLeastOne = (path: string): FieldError => required(path, `at least one ${path} is required`);
 
 function providerErrors(provider: JsonObject, path: string): FieldError[] {
-  const named = providerNames.filter((name) => isJsonObject(provider[name]));
-  const [name, other] = named;
+  const presentNames = providerNames.filter((name) => isJsonObject(provider[name]));
+  const [name, secondName] = presentNames;
   // The value is redacted because it contains secrets.
   if (name === undefined)
     return [
@@ -91,7 +93,7 @@ function providerErrors(provider: JsonObject, path: string): FieldError[] {
         'provider does not contain any of the expected providers: AESGCM, AESCBC, Secretbox, Identity',
       ),
     ];
-  if (other !== undefined)
+  if (secondName !== undefined)
     return [
       invalid(
         path,
@@ -100,12 +102,12 @@ function providerErrors(provider: JsonObject, path: string): FieldError[] {
       ),
     ];
   if (name === 'kms') return [invalid(`${path}.kms`, 'REDACTED', 'key services are not supported')];
-  const cipher = cipherNames.find((each) => each === name);
+  const cipher = cipherNames.find((cipherName) => cipherName === name);
   if (cipher === undefined) return [];
   const keys = getObjects(provider, cipher, 'keys');
   if (keys.length === 0)
     return [required(`${path}.${cipher}.keys`, 'at least one keys is required')];
-  return keys.flatMap((key, at) => keyErrors(key, cipher, `${path}.${cipher}.keys[${at}]`));
+  return keys.flatMap((key, index) => keyErrors(key, cipher, `${path}.${cipher}.keys[${index}]`));
 }
 
 function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldError[] {
@@ -131,7 +133,7 @@ function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldErro
 }
 
 async function createKeys(provider: JsonObject): Promise<EncryptionKey[]> {
-  const name = cipherNames.find((each) => getObject(provider, each) !== undefined);
+  const name = cipherNames.find((cipherName) => getObject(provider, cipherName) !== undefined);
   if (name === undefined) return [{ prefix: new Uint8Array(), cipher: undefined }];
   return Promise.all(
     getObjects(provider, name, 'keys').map(async (key) => ({

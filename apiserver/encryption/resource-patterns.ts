@@ -24,7 +24,11 @@ export function matchesResource(name: string, { group, plural }: EncryptedResour
 
 type Rule = readonly [isWrong: (pattern: Pattern, name: string) => boolean, message: string];
 
-const withoutApi = ['apiserveripinfo', 'serviceipallocations', 'servicenodeportallocations'];
+const resourcesWithoutApi = [
+  'apiserveripinfo',
+  'serviceipallocations',
+  'servicenodeportallocations',
+];
 
 /** Only the first violated rule is reported. */
 const rules: readonly Rule[] = [
@@ -33,7 +37,7 @@ const rules: readonly Rule[] = [
     "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources",
   ],
   [
-    ({ plural }) => withoutApi.includes(plural),
+    ({ plural }) => resourcesWithoutApi.includes(plural),
     'resources which do not have REST API/s cannot be encrypted',
   ],
   [
@@ -57,8 +61,8 @@ const rules: readonly Rule[] = [
 export function resourceErrors(names: readonly string[], path: string): FieldError[] {
   const errors = names.flatMap((name, index) => {
     const pattern = parsePattern(name);
-    const broken = rules.find(([isWrong]) => isWrong(pattern, name));
-    return broken === undefined ? [] : [invalid(`${path}[${index}]`, name, broken[1])];
+    const violated = rules.find(([isViolated]) => isViolated(pattern, name));
+    return violated === undefined ? [] : [invalid(`${path}[${index}]`, name, violated[1])];
   });
   if (errors.length > 0) return errors;
   if (new Set(names).size < names.length)
@@ -66,13 +70,14 @@ export function resourceErrors(names: readonly string[], path: string): FieldErr
   const hasOverlap = names.some((name) =>
     names.some((other) => other !== name && covers(name, other)),
   );
-  return hasOverlap ? [invalid(path, [...names], overlapping)] : [];
+  return hasOverlap ? [invalid(path, [...names], overlapMessage)] : [];
 }
 
-const overlapping =
+const overlapMessage =
   "using overlapping resources such as 'secrets' and '*.' in the same resource list is not allowed as they will be masked";
 
-function covers(wide: string, name: string): boolean {
-  const [all, one] = [parsePattern(wide), parsePattern(name)];
-  return all.plural === '*' && (all.group === '*' || all.group === one.group);
+function covers(wildcardName: string, name: string): boolean {
+  const wildcard = parsePattern(wildcardName);
+  const pattern = parsePattern(name);
+  return wildcard.plural === '*' && (wildcard.group === '*' || wildcard.group === pattern.group);
 }

@@ -29,9 +29,9 @@ export function encryptValue(
   value: Uint8Array,
   storeKey: Uint8Array,
 ): Uint8Array {
-  const [first] = keys;
-  if (first?.cipher === undefined) return value;
-  return Buffer.concat([first.prefix, first.cipher.encrypt(value, storeKey)]);
+  const [writeKey] = keys;
+  if (writeKey?.cipher === undefined) return value;
+  return Buffer.concat([writeKey.prefix, writeKey.cipher.encrypt(value, storeKey)]);
 }
 
 /**
@@ -45,16 +45,17 @@ export function decryptValue(
   currentKeys: () => readonly EncryptionKey[] | undefined = () => keys,
 ): Uint8Array {
   const failures: string[] = [];
-  for (const [at, { prefix, cipher }] of (keys ?? identityKeys).entries()) {
+  for (const [keyIndex, { prefix, cipher }] of (keys ?? identityKeys).entries()) {
     // The identity provider must not accept a value that another provider encrypted.
     if (cipher === undefined && isEncrypted(value)) continue;
     if (!Buffer.from(prefix).equals(value.subarray(0, prefix.length))) continue;
     try {
-      if (at === 0 && cipher === undefined) return value;
+      if (keyIndex === 0 && cipher === undefined) return value;
       // Marks are attached by identity, so use a new view rather than the store's own array.
-      const plain = cipher?.decrypt(value.subarray(prefix.length), storeKey) ?? value.subarray();
-      if (at > 0) markStale(plain);
-      return plain;
+      const plaintext =
+        cipher?.decrypt(value.subarray(prefix.length), storeKey) ?? value.subarray();
+      if (keyIndex > 0) markStale(plaintext);
+      return plaintext;
     } catch (error) {
       // A later key may have the same name.
       failures.push(errorMessage(error));
@@ -64,8 +65,10 @@ export function decryptValue(
   markUndecryptable(undecrypted, {
     why: `unable to transform key ${JSON.stringify(Buffer.from(storeKey).toString())}: ${failures.at(-1) ?? noKeyMessage(keys, value)}`,
     retry: () => {
-      const now = currentKeys();
-      return now === keys ? undefined : decryptValue(now, value, storeKey, currentKeys);
+      const latestKeys = currentKeys();
+      return latestKeys === keys
+        ? undefined
+        : decryptValue(latestKeys, value, storeKey, currentKeys);
     },
   });
   return undecrypted;
