@@ -226,5 +226,5 @@ export function resolveCurrentContext(config: Kubeconfig): ClientConfig {
   return { cluster: { ...cluster, server }, user: user ?? {}, namespace };
 }
 
-const notFound = (what: string, name: string): Error =>
-  new Error(`${what} ${JSON.stringify(name)} was not found`);
+const notFound = (entryType: string, name: string): Error =>
+  new Error(`${entryType} ${JSON.stringify(name)} was not found`);
