@@ -175,10 +175,10 @@ const extendedUsages: Readonly<Record<string, string>> = {
 export function signCsr(ca: KeyPair, caName: string, template: CertificateTemplate): string {
   const signer = getSigner(ca);
   const { subject, publicKey, subjectAltNames, usages, validity } = template;
-  const used = usages.flatMap((usage) => keyUsages[usage] ?? []);
-  const extended = usages.flatMap((usage) => extendedUsages[usage] ?? []);
-  const mask = used.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
-  const last = Math.max(...used, 0);
+  const usageBits = usages.flatMap((usage) => keyUsages[usage] ?? []);
+  const extendedUsageOids = usages.flatMap((usage) => extendedUsages[usage] ?? []);
+  const mask = usageBits.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
+  const highestBit = Math.max(...usageBits, 0);
   return signCertificate({
     subject,
     publicKey,
@@ -189,10 +189,10 @@ export function signCsr(ca: KeyPair, caName: string, template: CertificateTempla
       extension(oids.constraints, sequence(), true),
       ...(mask === 0
         ? []
-        : [extension(oids.keyUsage, bitString(Uint8Array.of(mask), 7 - last), true)]),
-      ...(extended.length === 0
+        : [extension(oids.keyUsage, bitString(Uint8Array.of(mask), 7 - highestBit), true)]),
+      ...(extendedUsageOids.length === 0
         ? []
-        : [extension(oids.extendedUsage, sequence(...extended.map(oid)))]),
+        : [extension(oids.extendedUsage, sequence(...extendedUsageOids.map(oid)))]),
       extension(oids.authorityKey, sequence(implicit(0, signer.identifier))),
       ...(subjectAltNames === undefined ? [] : [extension(oids.subjectAltName, subjectAltNames)]),
     ],
@@ -248,10 +248,10 @@ function serialNumber(): Uint8Array {
 
 /** Encodes one RDN per value, organizations first, as Go's pkix does. */
 function distinguishedName({ organizations = [], commonName }: Subject): Der {
-  const named = (type: string, value: string): Der => set(sequence(oid(type), utf8String(value)));
+  const rdn = (type: string, value: string): Der => set(sequence(oid(type), utf8String(value)));
   return sequence(
-    ...organizations.map((name) => named(oids.organization, name)),
-    named(oids.commonName, commonName),
+    ...organizations.map((name) => rdn(oids.organization, name)),
+    rdn(oids.commonName, commonName),
   );
 }
 
@@ -265,8 +265,10 @@ const generalName = (host: string): Der =>
 function addressBytes(address: string): Der {
   if (isIPv4(address)) return Uint8Array.from(address.split('.'), Number);
   // URL normalizes every IPv6 notation, including a dotted tail, but does not accept a zone.
-  const plain = new URL(`http://[${address.replace(/%.*$/, '')}]`).hostname.slice(1, -1);
-  const [head = [], tail = []] = plain.split('::').map((half) => half.split(':').filter(Boolean));
+  const normalized = new URL(`http://[${address.replace(/%.*$/, '')}]`).hostname.slice(1, -1);
+  const [head = [], tail = []] = normalized
+    .split('::')
+    .map((half) => half.split(':').filter(Boolean));
   const zeros = Array<string>(8 - head.length - tail.length).fill('0');
   return Buffer.from(
     [...head, ...zeros, ...tail].map((part) => part.padStart(4, '0')).join(''),
@@ -299,8 +301,8 @@ function generateKeys(): GeneratedKeys {
   const point = bitString(pair.generateKeys());
   const secret = Buffer.alloc(secretBytes);
   // The private key is returned without leading zeros, so pad it.
-  const number = pair.getPrivateKey();
-  secret.set(number, secretBytes - number.length);
+  const privateKey = pair.getPrivateKey();
+  secret.set(privateKey, secretBytes - privateKey.length);
   const curve = explicit(0, oid(oids.p256));
   const version = integer(Uint8Array.of(1));
   return {

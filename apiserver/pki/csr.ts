@@ -20,7 +20,7 @@ export interface CertificateRequest {
   readonly sanTypes: ReadonlySet<SanType>;
 }
 
-const hashes: Readonly<Record<string, string | null>> = {
+const hashBySignatureOid: Readonly<Record<string, string | null>> = {
   '1.2.840.113549.1.1.11': 'sha256',
   '1.2.840.113549.1.1.12': 'sha384',
   '1.2.840.113549.1.1.13': 'sha512',
@@ -100,7 +100,7 @@ function parseAndVerify(der: Buffer): CertificateRequest | undefined {
   const { SubjectAlternativeName } = loadAsn1('@peculiar/asn1-x509');
   const csr = parseRequest(der);
   const { certificationRequestInfo: info, certificationRequestInfoRaw: signed } = csr;
-  const hash = hashes[csr.signatureAlgorithm.algorithm];
+  const hash = hashBySignatureOid[csr.signatureAlgorithm.algorithm];
   if (hash === undefined || signed === undefined) return undefined;
   const publicKey = Buffer.from(AsnConvert.serialize(info.subjectPKInfo));
   const key = createPublicKey({ key: publicKey, format: 'der', type: 'spki' });
@@ -157,8 +157,8 @@ function findSubjectAltNames({
   for (const { type, values } of certificationRequestInfo.attributes) {
     if (type !== oids.extensionRequest) continue;
     const extensions = parse(values[0] ?? new ArrayBuffer(0), Extensions);
-    const found = extensions.find(({ extnID }) => extnID === oids.subjectAltName);
-    if (found) return Buffer.from(found.extnValue.buffer);
+    const extension = extensions.find(({ extnID }) => extnID === oids.subjectAltName);
+    if (extension) return Buffer.from(extension.extnValue.buffer);
   }
   return undefined;
 }

@@ -5,7 +5,7 @@ export type Der = Uint8Array;
 const encodeLength = (bytes: number): number[] => {
   if (bytes < 0x80) return [bytes];
   const digits: number[] = [];
-  for (let rest = bytes; rest > 0; rest >>>= 8) digits.unshift(rest & 0xff);
+  for (let remaining = bytes; remaining > 0; remaining >>>= 8) digits.unshift(remaining & 0xff);
   return [0x80 | digits.length, ...digits];
 };
 
@@ -36,10 +36,11 @@ export const implicit = (tag: number, bytes: Der): Der => tagged(0x80 | tag, byt
  * base 128 with continuation bits.
  */
 export function oid(dotted: string): Der {
-  const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
-  const bytes = rest.flatMap((number) => {
-    const digits = [number & 0x7f];
-    for (let left = number >>> 7; left > 0; left >>>= 7) digits.unshift(0x80 | (left & 0x7f));
+  const [first = 0, second = 0, ...laterArcs] = dotted.split('.').map(Number);
+  const bytes = laterArcs.flatMap((arc) => {
+    const digits = [arc & 0x7f];
+    for (let remaining = arc >>> 7; remaining > 0; remaining >>>= 7)
+      digits.unshift(0x80 | (remaining & 0x7f));
     return digits;
   });
   return tagged(0x06, Uint8Array.of(first * 40 + second, ...bytes));

@@ -53,10 +53,10 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   const [oldCa, oldServing, oldAdmin] = await findPairs(options);
   const keepsCa = oldCa && (options.known !== undefined || isFresh(oldCa, nowMs));
   const ca = keepsCa ? oldCa : undefined;
-  const usable = (pair: KeyPair | undefined): KeyPair | undefined =>
+  const ifUsable = (pair: KeyPair | undefined): KeyPair | undefined =>
     pair && ca && isFresh(pair, nowMs) && isIssuedBy(pair, ca) ? pair : undefined;
-  const serving = usable(oldServing);
-  const admin = usable(oldAdmin);
+  const serving = ifUsable(oldServing);
+  const admin = ifUsable(oldAdmin);
   if (ca && serving && admin && coversHosts(serving, hosts)) {
     return toPki({ authority: ca, serving, admin });
   }
@@ -70,9 +70,9 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   if (directory !== undefined && options.keep) {
     ensureDirectory(directory);
     await Promise.all([
-      keep(directory, 'ca', pairs.authority),
-      keep(directory, 'apiserver', pairs.serving),
-      keep(directory, 'admin', pairs.admin),
+      writeNamedPair(directory, 'ca', pairs.authority),
+      writeNamedPair(directory, 'apiserver', pairs.serving),
+      writeNamedPair(directory, 'admin', pairs.admin),
     ]);
   }
   return toPki(pairs);
@@ -82,7 +82,7 @@ async function findPairs({ directory, known }: PkiOptions): Promise<(KeyPair | u
   if (known)
     return [{ certificate: known.authority, key: known.authorityKey }, known.serving, known.admin];
   if (directory === undefined) return [];
-  return Promise.all(['ca', 'apiserver', 'admin'].map((name) => read(directory, name)));
+  return Promise.all(['ca', 'apiserver', 'admin'].map((name) => readNamedPair(directory, name)));
 }
 
 interface KeyPairs {
@@ -119,10 +119,10 @@ export async function openCa(
   commonName: string,
   nowMs: number,
 ): Promise<KeyPair> {
-  const found = directory === undefined ? undefined : await read(directory, fileName);
-  if (found && isFresh(found, nowMs)) return found;
+  const stored = directory === undefined ? undefined : await readNamedPair(directory, fileName);
+  if (stored && isFresh(stored, nowMs)) return stored;
   const ca = (await loadCertificates()).createCa(commonName, validity(nowMs, caValidityDays));
-  if (directory !== undefined) await keep(directory, fileName, ca);
+  if (directory !== undefined) await writeNamedPair(directory, fileName, ca);
   return ca;
 }
 
@@ -132,8 +132,8 @@ export type CsrSigner = (template: CertificateTemplate) => Promise<string>;
 export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
   const pair = { certificate: authority, key: authorityKey };
   return async (template) => {
-    const { signCsr: signRequested } = await loadCertificates();
-    return signRequested(pair, caCommonName, template);
+    const { signCsr } = await loadCertificates();
+    return signCsr(pair, caCommonName, template);
   };
 }
 
@@ -143,17 +143,13 @@ async function generateMissing(
   oldAdmin: KeyPair | undefined,
   { hosts, nowMs }: PkiOptions,
 ): Promise<KeyPairs> {
-  const {
-    createCa: createAuthority,
-    createClientCertificate,
-    createServerCertificate,
-  } = await loadCertificates();
-  const ca = oldCa ?? createAuthority(caCommonName, validity(nowMs, caValidityDays));
-  const leaf = validity(nowMs, leafValidityDays);
+  const { createCa, createClientCertificate, createServerCertificate } = await loadCertificates();
+  const ca = oldCa ?? createCa(caCommonName, validity(nowMs, caValidityDays));
+  const leafValidity = validity(nowMs, leafValidityDays);
   const serving =
-    oldServing ?? createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, leaf);
+    oldServing ?? createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, leafValidity);
   const subject = { commonName: adminName, organizations: [mastersGroup] };
-  const admin = oldAdmin ?? createClientCertificate(ca, caCommonName, subject, leaf);
+  const admin = oldAdmin ?? createClientCertificate(ca, caCommonName, subject, leafValidity);
   return { authority: ca, serving, admin };
 }
 
@@ -181,7 +177,7 @@ export function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
   );
 }
 
-const read = (directory: string, name: string): Promise<KeyPair | undefined> =>
+const readNamedPair = (directory: string, name: string): Promise<KeyPair | undefined> =>
   readPair(join(directory, `${name}.crt`), join(directory, `${name}.key`));
 
 /** Returns undefined if either file is missing. */
@@ -219,7 +215,7 @@ export async function readFileIfExists(path: string): Promise<string | undefined
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null;
 
-async function keep(directory: string, name: string, pair: KeyPair): Promise<void> {
+async function writeNamedPair(directory: string, name: string, pair: KeyPair): Promise<void> {
   await Promise.all([
     writePrivate(join(directory, `${name}.crt`), pair.certificate),
     writePrivate(join(directory, `${name}.key`), pair.key),

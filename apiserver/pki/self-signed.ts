@@ -20,8 +20,8 @@ export interface SelfSignedOptions {
 /** Loads or generates the key pair. Its PEM holds the certificate followed by the CA. */
 export async function openSelfSigned(options: SelfSignedOptions): Promise<KeyPair> {
   const { hosts, nowMs, paths } = options;
-  const found = paths ? await readPair(paths.certificate, paths.key) : undefined;
-  if (found && isFresh(found, nowMs) && coversHosts(found, hosts)) return found;
+  const stored = paths ? await readPair(paths.certificate, paths.key) : undefined;
+  if (stored && isFresh(stored, nowMs) && coversHosts(stored, hosts)) return stored;
   const generated = await generate(options);
   if (paths) {
     ensureDirectory(dirname(paths.certificate));
@@ -32,10 +32,10 @@ export async function openSelfSigned(options: SelfSignedOptions): Promise<KeyPai
 }
 
 async function generate({ commonName, hosts, nowMs }: SelfSignedOptions): Promise<KeyPair> {
-  const { createCa: createAuthority, createServerCertificate } = await import('./certificates.js');
-  const valid = validity(nowMs, validityDays);
+  const { createCa, createServerCertificate } = await import('./certificates.js');
+  const period = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
-  const ca = createAuthority(name, valid);
-  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, valid);
+  const ca = createCa(name, period);
+  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, period);
   return { certificate: certificate + ca.certificate, key };
 }

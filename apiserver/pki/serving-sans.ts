@@ -13,12 +13,12 @@ const serviceNames = [
 export function servingSans(
   bindAddress: string,
   serviceIpRanges: readonly string[],
-  machine: string = hostname(),
+  machineName: string = hostname(),
   addresses: () => readonly string[] = reachableAddresses,
 ): string[] {
   const bound = isUnspecified(bindAddress) ? addresses().slice(0, maxAddresses) : [bindAddress];
   const services = serviceIpRanges.map(firstAddress).filter((address) => address !== undefined);
-  const names = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
+  const names = /^[A-Za-z0-9.-]+$/.test(machineName) ? [machineName.toLowerCase()] : [];
   return [
     ...new Set([...serviceNames, 'localhost', ...names, '127.0.0.1', '::1', ...bound, ...services]),
   ];
@@ -33,7 +33,7 @@ const maxAddresses = 32;
  */
 const reachableAddresses = (): readonly string[] =>
   Object.values(networkInterfaces())
-    .flatMap((all) => all ?? [])
+    .flatMap((interfaceAddresses) => interfaceAddresses ?? [])
     .filter(({ internal, address }) => !internal && !/^(169\.254\.|fe80:)/i.test(address))
     .map(({ address }) => address);
 
