@@ -169,14 +169,16 @@ function createLazyCluster(waits: Waits, cluster: () => Cluster): TestCluster {
   const eventually = (
     ...args: [ObjectRef, (object: never) => unknown, number?] | [() => unknown, number?]
   ): Promise<unknown> => {
-    const [first, second, third] = args;
-    if (typeof first === 'function' && typeof second !== 'function')
-      return track((running) => poll(running, first, second));
-    if (typeof first === 'function' || typeof second !== 'function')
+    const [refOrAssertion, assertionOrTimeoutMs, timeoutMs] = args;
+    if (typeof refOrAssertion === 'function' && typeof assertionOrTimeoutMs !== 'function')
+      return track((running) => poll(running, refOrAssertion, assertionOrTimeoutMs));
+    if (typeof refOrAssertion === 'function' || typeof assertionOrTimeoutMs !== 'function')
       return Promise.reject(
         new Error('expected eventually(ref, assertion) or eventually(assertion)'),
       );
-    return track((running) => until<never>(running, first, fromAssertion(second), third));
+    return track((running) =>
+      until<never>(running, refOrAssertion, fromAssertion(assertionOrTimeoutMs), timeoutMs),
+    );
   };
   const helpers: Pick<
     TestCluster,

@@ -26,6 +26,7 @@ export interface Wait<T> {
 const undefinedHint =
   ': the predicate returned undefined, which counts as false (for assertions, use eventually)';
 
+/** Returns a check that resolves to true, or to the text that follows "is not as expected". */
 export const fromPredicate =
   <T>(predicate: (object: T) => unknown = () => true) =>
   async (object: T): Promise<true | string> => {
@@ -40,7 +41,7 @@ export const fromAssertion =
     (await assertion(object)) !== false || ': the function returned false';
 
 /** Errors of test frameworks can come from another realm, so `instanceof` would miss them. */
-const asSuffix = (error: unknown): string =>
+const errorToReason = (error: unknown): string =>
   `: ${String(typeof error === 'object' && error !== null && 'message' in error ? error.message : error)}`;
 
 /** Resolves with the first state of the object that passes `check`. */
@@ -51,14 +52,15 @@ export function until<T extends object>(
   timeoutMs: number = defaultTimeoutMs,
 ): Wait<Stored<T>> {
   const key = toObjectKey(ref);
-  let last: Stored<T> | undefined;
+  let lastSeen: Stored<T> | undefined;
   let reason = '';
-  const report = (when = '') => describe(cluster, key, `is not as expected${when}${reason}`, last);
+  const report = (elapsed = '') =>
+    buildReport(cluster, key, `is not as expected${elapsed}${reason}`, lastSeen);
   const run = async (): Promise<Stored<T>> => {
-    for await (last of states<T>(cluster.client(), key, deadlineIn(timeoutMs))) {
-      const outcome = last === undefined ? '' : await check(last).catch(asSuffix);
+    for await (lastSeen of watchStates<T>(cluster.client(), key, deadlineIn(timeoutMs))) {
+      const outcome = lastSeen === undefined ? '' : await check(lastSeen).catch(errorToReason);
       if (outcome !== true) reason = outcome;
-      else if (last !== undefined) return last;
+      else if (lastSeen !== undefined) return lastSeen;
     }
     throw new Error(await report(` after ${timeoutMs / 1000} s`));
   };
@@ -71,11 +73,11 @@ export function untilGone(
   timeoutMs: number = defaultTimeoutMs,
 ): Wait<void> {
   const key = toObjectKey(ref);
-  let last: Stored<object> | undefined;
-  const report = (when = '') => describe(cluster, key, `is still there${when}`, last);
+  let lastSeen: Stored<object> | undefined;
+  const report = (elapsed = '') => buildReport(cluster, key, `is still there${elapsed}`, lastSeen);
   const run = async (): Promise<void> => {
-    for await (last of states(cluster.client(), key, deadlineIn(timeoutMs)))
-      if (last === undefined) return;
+    for await (lastSeen of watchStates(cluster.client(), key, deadlineIn(timeoutMs)))
+      if (lastSeen === undefined) return;
     throw new Error(await report(` after ${timeoutMs / 1000} s`));
   };
   return { result: run(), report };
@@ -88,11 +90,12 @@ export function poll(
   timeoutMs: number = defaultTimeoutMs,
 ): Wait<void> {
   let reason = '';
-  const report = (when = '') => withDiagnosis(cluster, `the assertion still fails${when}${reason}`);
+  const report = (elapsed = '') =>
+    withDiagnosis(cluster, `the assertion still fails${elapsed}${reason}`);
   const run = async (): Promise<void> => {
     const deadline = deadlineIn(timeoutMs);
     for (;;) {
-      const outcome = await fromAssertion(assertion)(undefined).catch(asSuffix);
+      const outcome = await fromAssertion(assertion)(undefined).catch(errorToReason);
       if (outcome === true) return;
       reason = outcome;
       if (deadline.aborted) throw new Error(await report(` after ${timeoutMs / 1000} s`));
@@ -105,22 +108,22 @@ export function poll(
 export const withDiagnosis = async (cluster: Cluster, heading: string): Promise<string> =>
   [heading, ...(await cluster.diagnose())].join('\n  ');
 
-async function describe(
+async function buildReport(
   cluster: Cluster,
   key: ObjectKey,
-  what: string,
-  last: Stored<object> | undefined,
+  problem: string,
+  lastSeen: Stored<object> | undefined,
 ): Promise<string> {
   const client = cluster.client();
-  const found =
-    last === undefined
+  const details =
+    lastSeen === undefined
       ? await describeAlternatives(client, key)
-      : await describeObject(client, last);
-  return `${await withDiagnosis(cluster, `${key.kind} ${key.name} ${what}`)}\n${found}`;
+      : await describeObject(client, lastSeen);
+  return `${await withDiagnosis(cluster, `${key.kind} ${key.name} ${problem}`)}\n${details}`;
 }
 
 /** Yields the object's current state and every later one, or undefined while it does not exist. */
-async function* states<T>(
+async function* watchStates<T>(
   client: LocalClient,
   { name, ...kind }: ObjectKey,
   signal: AbortSignal,
