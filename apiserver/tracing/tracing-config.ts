@@ -51,11 +51,11 @@ export function parseTracingConfig(text: string): TracingConfig {
  * (grpc/doc/naming.md).
  */
 function parseGrpcTarget(endpoint: unknown): string {
-  const [, scheme = 'dns', rest = ''] =
+  const [, scheme = 'dns', address = ''] =
     typeof endpoint === 'string' ? (/^(?:([\w-]+):\/\/)?(.+)$/.exec(endpoint) ?? []) : [];
-  if (rest === '') throw new Error('endpoint must be an address, such as localhost:4317');
-  if (scheme === 'unix') return `unix://${rest}`;
+  if (address === '') throw new Error('endpoint must be an address, such as localhost:4317');
+  if (scheme === 'unix') return `unix://${address}`;
   if (scheme !== 'dns')
     throw new Error(`endpoint has the unsupported scheme ${scheme}: use dns, unix or no scheme`);
-  return rest.slice(rest.lastIndexOf('/') + 1);
+  return address.slice(address.lastIndexOf('/') + 1);
 }
