@@ -12,7 +12,7 @@ export const onePodOneKey: Lesson = {
       before: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
       until: { type: 'put', plural: 'pods', version: 1 },
-      after: `Click the Pod’s row to see the stored value, with the fields that were added. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
+      after: `Click the Pod’s row to see the stored value, with the fields that were added, and then close it. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
       before: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
