@@ -1,5 +1,5 @@
 // Deliberately broken variants of the store, which show that the simulation detects the bugs it
-// targets (docs/verification.md). Each patches a method in the test process only; none is shipped.
+// targets (see README.md). Each patches a method in the test process only; none is shipped.
 import type { Mutant } from './mutants/patch.js';
 import { raftMutants } from './mutants/raft-mutants.js';
 import { serviceMutants } from './mutants/service-mutants.js';

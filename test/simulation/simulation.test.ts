@@ -1,6 +1,6 @@
 // Short whole-cluster simulations with fixed seeds; more-seeds.long.test.ts has more. run.ts
 // defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
-// docs/verification.md explains how to interpret it.
+// README.md explains how to interpret it.
 import { describe, expect, it } from '@jest/globals';
 import { itSlow } from '../support/slow.js';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';

@@ -1,6 +1,6 @@
 // Lets servers that share a store trust each other. Each publishes its CA certificate and its
 // ServiceAccount public key there, so client certificates and tokens work on every server. Private
-// keys never leave a server.
+// keys never leave a server, so a cluster needs no shared secret and the store reveals no key.
 //
 // This adds no exposure: the values are public, and write access to these storage keys already
 // implies write access to every object.
