@@ -56,7 +56,7 @@ function readResourceEntries(): ResourceEntries {
 let cachedEntries: ResourceEntries | undefined;
 const descriptorCache = new Map<
   string,
-  { readonly kind: Kind; readonly rows: readonly Resource[] }
+  { readonly kind: Kind; readonly resources: readonly Resource[] }
 >();
 
 /**
@@ -66,15 +66,15 @@ const descriptorCache = new Map<
 export const builtInResources = (kinds: Readonly<Record<string, Kind>>): Resource[] =>
   Object.entries(kinds).flatMap(([name, kind]) => {
     const cached = descriptorCache.get(name);
-    if (cached?.kind === kind) return cached.rows;
+    if (cached?.kind === kind) return cached.resources;
     cachedEntries ??= readResourceEntries();
-    const all = (cachedEntries.get(name) ?? []).filter(
+    const entries = (cachedEntries.get(name) ?? []).filter(
       ({ version }) => /^v[0-9]+$/.test(version) || kind.betaVersions?.includes(version) === true,
     );
-    const resources = all
+    const resources = entries
       .filter(({ subresource }) => subresource === undefined)
-      .map((entry) => buildResource(entry, kind, all));
-    descriptorCache.set(name, { kind, rows: resources });
+      .map((entry) => buildResource(entry, kind, entries));
+    descriptorCache.set(name, { kind, resources });
     return resources;
   });
 
@@ -105,9 +105,9 @@ function buildResource(
   const { version } = entry;
   const group = entry.group ?? '';
   const { columns = defaultColumns, conversion } = { ...kind, ...kind.versions?.[version] };
-  const subresources = entries.flatMap((it) =>
-    it.version === version && it.subresource !== undefined
-      ? [[it.subresource, buildSubresource(it, it.subresource)] as const]
+  const subresources = entries.flatMap((candidate) =>
+    candidate.version === version && candidate.subresource !== undefined
+      ? [[candidate.subresource, buildSubresource(candidate, candidate.subresource)] as const]
       : [],
   );
   const schema = builtInSchemaName({ group, version, kind: entry.kind });

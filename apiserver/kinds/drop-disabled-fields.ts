@@ -9,15 +9,18 @@ import { getObject, getObjects, isEmpty, isSet, getString } from './validation/f
 
 interface GatedField {
   /** Returns the nested objects that can contain the field. */
-  readonly owners: (spec: JsonObject) => readonly JsonObject[];
-  readonly has: (owner: JsonObject) => boolean;
-  readonly remove: (owner: JsonObject) => void;
+  readonly parents: (spec: JsonObject) => readonly JsonObject[];
+  readonly has: (parent: JsonObject) => boolean;
+  readonly remove: (parent: JsonObject) => void;
 }
 
-const field = (name: string, owners: GatedField['owners'] = (spec) => [spec]): GatedField => ({
-  owners,
-  has: (owner) => isSet(owner, name),
-  remove: (owner) => Reflect.deleteProperty(owner, name),
+const gatedField = (
+  name: string,
+  parents: GatedField['parents'] = (spec) => [spec],
+): GatedField => ({
+  parents,
+  has: (parent) => isSet(parent, name),
+  remove: (parent) => Reflect.deleteProperty(parent, name),
 });
 
 /** Returns the items of the same list in each parent. It is faster than `flatMap`. */
@@ -28,11 +31,11 @@ function itemsIn(parents: readonly JsonObject[], key: string, ...path: string[])
   return items;
 }
 
-const projections: GatedField['owners'] = (spec) =>
+const projections: GatedField['parents'] = (spec) =>
   itemsIn(getObjects(spec, 'volumes'), 'projected', 'sources');
 
 const stopSignal: GatedField = {
-  owners: (spec) => [
+  parents: (spec) => [
     ...getObjects(spec, 'containers'),
     ...getObjects(spec, 'initContainers'),
     ...getObjects(spec, 'ephemeralContainers'),
@@ -46,14 +49,14 @@ const stopSignal: GatedField = {
 };
 
 const podSpecFields: readonly GatedField[] = [
-  field('schedulingGroup'),
-  field('clusterTrustBundle', projections),
-  field('podCertificate', projections),
+  gatedField('schedulingGroup'),
+  gatedField('clusterTrustBundle', projections),
+  gatedField('podCertificate', projections),
   stopSignal,
 ];
 
 const statefulSetFields: readonly GatedField[] = [
-  field('maxUnavailable', (spec) => {
+  gatedField('maxUnavailable', (spec) => {
     const update = getObject(spec, 'updateStrategy', 'rollingUpdate');
     return update === undefined ? [] : [update];
   }),
@@ -62,21 +65,21 @@ const statefulSetFields: readonly GatedField[] = [
 /** Cross-namespace data sources. */
 const pvcFields: readonly GatedField[] = [
   {
-    ...field('dataSourceRef'),
+    ...gatedField('dataSourceRef'),
     has: (spec) => getString(spec, 'dataSourceRef', 'namespace') !== '',
   },
 ];
 
-const leaseFields: readonly GatedField[] = [field('strategy'), field('preferredHolder')];
-const csiDriverFields: readonly GatedField[] = [field('preventPodSchedulingIfMissing')];
+const leaseFields: readonly GatedField[] = [gatedField('strategy'), gatedField('preferredHolder')];
+const csiDriverFields: readonly GatedField[] = [gatedField('preventPodSchedulingIfMissing')];
 
 /** The list-valued fields of a device attribute. */
 const listAttributeFields = ['bools', 'ints', 'strings', 'versions'];
-const devices: GatedField['owners'] = (spec) => getObjects(spec, 'devices');
+const devices: GatedField['parents'] = (spec) => getObjects(spec, 'devices');
 const resourceSliceFields: readonly GatedField[] = [
-  field('nodeAllocatableResourceMappings', devices),
+  gatedField('nodeAllocatableResourceMappings', devices),
   {
-    owners: (spec) =>
+    parents: (spec) =>
       devices(spec).flatMap((device) =>
         Object.values(getObject(device, 'attributes') ?? {}).filter(isJsonObject),
       ),
@@ -88,8 +91,8 @@ const resourceSliceFields: readonly GatedField[] = [
 ];
 
 const podStatusFields: readonly GatedField[] = [
-  field('nodeAllocatableResourceClaimStatuses'),
-  field('volumeStatus', (status) =>
+  gatedField('nodeAllocatableResourceClaimStatuses'),
+  gatedField('volumeStatus', (status) =>
     itemsIn(
       [
         ...getObjects(status, 'containerStatuses'),
@@ -102,12 +105,12 @@ const podStatusFields: readonly GatedField[] = [
 ];
 
 /** Dynamic kubelet configuration has been removed from Kubernetes. */
-const nodeFields: readonly GatedField[] = [field('configSource')];
+const nodeFields: readonly GatedField[] = [gatedField('configSource')];
 
 /** Pairs the path of a spec or status with the gated fields under it. */
 type GatedFieldLocations = readonly (readonly [
   path: readonly string[],
-  parts: readonly GatedField[],
+  fields: readonly GatedField[],
 ])[];
 
 const podTemplateLocations: GatedFieldLocations = [[['spec', 'template', 'spec'], podSpecFields]];
@@ -172,8 +175,8 @@ function dropFields(
   old: JsonObject | undefined,
 ): void {
   if (next === undefined || next === old) return;
-  for (const { owners, has, remove } of fields) {
-    const found = owners(next).filter(has);
-    if (found.length > 0 && (old === undefined || !owners(old).some(has))) found.forEach(remove);
+  for (const { parents, has, remove } of fields) {
+    const found = parents(next).filter(has);
+    if (found.length > 0 && (old === undefined || !parents(old).some(has))) found.forEach(remove);
   }
 }

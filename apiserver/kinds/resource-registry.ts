@@ -12,7 +12,7 @@ export interface RegisteredGroup {
 
 /** Groups passed to the constructor keep their order. Groups added later follow, sorted by name. */
 export class ResourceRegistry {
-  readonly #order: ReadonlyMap<string, number>;
+  readonly #groupOrder: ReadonlyMap<string, number>;
   #resources: readonly Resource[] = [];
   /** Nested by group, version and plural name, so that a lookup builds no string. */
   #byPlural = new Map<string, Map<string, Map<string, Resource>>>();
@@ -22,8 +22,8 @@ export class ResourceRegistry {
 
   constructor(resources: readonly Resource[]) {
     const groups = [...new Set(resources.map(({ group }) => group))];
-    this.#order = new Map(groups.map((name, index) => [name, index]));
-    this.#set([...resources]);
+    this.#groupOrder = new Map(groups.map((name, index) => [name, index]));
+    this.#reindex([...resources]);
   }
 
   find(group: string, version: string, plural: string): Resource | undefined {
@@ -58,7 +58,7 @@ export class ResourceRegistry {
   put(resources: Iterable<Resource>): void {
     const merged = new Map(this.#resources.map((resource) => [resourceKey(resource), resource]));
     for (const resource of resources) merged.set(resourceKey(resource), resource);
-    this.#set([...merged.values()]);
+    this.#reindex([...merged.values()]);
   }
 
   /** Removes every version of a custom resource. Keeps a built-in resource of the same name. */
@@ -67,7 +67,7 @@ export class ResourceRegistry {
       (resource) =>
         resource.isCustom !== true || resource.group !== group || resource.plural !== plural,
     );
-    if (remaining.length !== this.#resources.length) this.#set(remaining);
+    if (remaining.length !== this.#resources.length) this.#reindex(remaining);
   }
 
   /**
@@ -91,8 +91,8 @@ export class ResourceRegistry {
     return byKind;
   }
 
-  #set(resources: Resource[]): void {
-    const rank = (group: string): number => this.#order.get(group) ?? this.#order.size;
+  #reindex(resources: Resource[]): void {
+    const rank = (group: string): number => this.#groupOrder.get(group) ?? this.#groupOrder.size;
     this.#resources = resources.sort(
       (a, b) =>
         rank(a.group) - rank(b.group) ||

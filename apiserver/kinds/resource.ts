@@ -286,7 +286,7 @@ export interface Strategy {
    * The format of `metadata.name`, and of `generateName` as a prefix. The default is
    * 'dns-subdomain'.
    */
-  readonly name?: 'dns-subdomain' | 'dns-label' | 'path-segment';
+  readonly nameFormat?: 'dns-subdomain' | 'dns-label' | 'path-segment';
   /**
    * Returns the grace period of a deletion. If it is undefined or 0, the object is removed
    * immediately.

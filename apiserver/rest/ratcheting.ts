@@ -74,7 +74,7 @@ export class Ratcheting {
     if (ratchet.toleratedIf !== 'untouched') {
       const [known, key] = [this.#countOldErrors(ratchet), errorKey(ratchet, error)];
       const times = known.get(key) ?? 0;
-      if (ratchet.toleratedIf === 'as often') known.set(key, times - 1);
+      if (ratchet.toleratedIf === 'sameErrorCount') known.set(key, times - 1);
       return times > 0;
     }
     const [, part = ''] = ratchet.field.exec(error.field) ?? [];
@@ -112,9 +112,9 @@ function errorKey(
   { toleratedIf, oldErrorField }: Ratchet,
   { field, reason, message }: FieldError,
 ): string {
-  if (toleratedIf === 'kept') return message;
+  if (toleratedIf === 'sameValue') return message;
   const anyItem = field.replaceAll(/\[\d+\]/g, '[]');
-  if (toleratedIf === 'as often') return `${anyItem} ${message}`;
+  if (toleratedIf === 'sameErrorCount') return `${anyItem} ${message}`;
   return oldErrorField === undefined ? `${reason} ${anyItem}` : '';
 }
 

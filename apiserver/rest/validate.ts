@@ -30,7 +30,7 @@ export function structuralErrors(
   rejectWrongKind(resource, object);
   const metadataErrors = validateObjectMeta(object.metadata, {
     namespaced: resource.scope === 'Namespaced',
-    nameKind: resource.strategy.name ?? 'dns-subdomain',
+    nameKind: resource.strategy.nameFormat ?? 'dns-subdomain',
     field: 'metadata',
     anyFinalizer: !deps.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
   });

@@ -20,11 +20,11 @@ import { formatCheck } from '../../schema/structural/value-validation/formats.js
 import {
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   ifNonEmpty,
 } from '../../kinds/validation/validators.js';
 import { ValidationContext } from '../../kinds/validation/validation-context.js';
-import { dns1035Label, format } from '../../kinds/validation/value-validators.js';
+import { dns1035Label, stringFormat } from '../../kinds/validation/value-validators.js';
 import {
   getObject,
   getObjects,
@@ -104,7 +104,7 @@ function checkScope(scope: string, errors: FieldError[]): void {
 
 const nameFormat = (messagePrefix = ''): FieldValidator =>
   ifNonEmpty(
-    format((name) => {
+    stringFormat((name) => {
       const problems = validateDns1035Label(messagePrefix === '' ? name : name.toLowerCase());
       return problems.length === 0 ? [] : [messagePrefix + problems.join(',')];
     }),
@@ -118,14 +118,14 @@ const namesValidator = objectValidator(
     singular: nameFormat(),
     kind: kindFormat,
     listKind: kindFormat,
-    shortNames: list(dns1035Label),
+    shortNames: eachItem(dns1035Label),
   },
   (names, ctx) => {
     const kind = getString(names, 'kind');
     if (kind !== '' && kind === getString(names, 'listKind'))
       ctx.invalid('listKind', kind, 'kind and listKind may not be the same');
   },
-  { categories: list(dns1035Label) },
+  { categories: eachItem(dns1035Label) },
 );
 
 export function validateCrdNames(names: JsonObject | undefined, path: string): FieldError[] {

@@ -16,25 +16,25 @@ import {
 import { mutatingPolicyErrors, validatingPolicyErrors } from './cel-validation.js';
 import type { Kind } from '../kind.js';
 import { paramKind, paramRef, variables } from './policy-params.js';
-import { defaultObject, defaults, each } from '../validation/defaults.js';
+import { defaultObject, defaults, itemDefaults } from '../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
   unique,
 } from '../validation/validators.js';
 import { getObject, getObjects, isEmpty, isSet, getString } from '../validation/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
 import {
-  format,
+  stringFormat,
   labelSelector,
   listWhere,
   oneOf,
@@ -44,7 +44,7 @@ import {
 import { nonBlankExpression, matchConditions } from './webhook-configuration/match-conditions.js';
 import { matchRule } from './webhook-configuration/match-rules.js';
 
-const resourceRules = each({ scope: '*' });
+const resourceRules = itemDefaults({ scope: '*' });
 const matchDefaults = defaults({
   matchPolicy: 'Equivalent',
   namespaceSelector: {},
@@ -53,14 +53,14 @@ const matchDefaults = defaults({
   excludeResourceRules: resourceRules,
 });
 
-const namedRule = all(matchRule, { resourceNames: list(unique) });
+const namedRule = allOf(matchRule, { resourceNames: eachItem(unique) });
 
 /** Validates MatchResources, which selects the requests that a policy or binding applies to. */
 const matchResourcesFields = {
   namespaceSelector: labelSelector,
   objectSelector: labelSelector,
-  resourceRules: list(namedRule),
-  excludeResourceRules: list(namedRule),
+  resourceRules: eachItem(namedRule),
+  excludeResourceRules: eachItem(namedRule),
 };
 
 const notBlank = 'must be non-empty if specified';
@@ -68,7 +68,7 @@ const notBlank = 'must be non-empty if specified';
 const validation = objectValidator({
   expression: nonBlankExpression('expression is not specified'),
   message: ifNonEmpty(
-    format((message) => {
+    stringFormat((message) => {
       if (message.trim() === '') return [notBlank];
       return message.trim().includes('\n') ? ['must not contain line breaks'] : [];
     }),
@@ -106,7 +106,7 @@ const policySpec = objectValidator(
     for (const field of ['validations', 'auditAnnotations'])
       ctx.required(field, 'validations or auditAnnotations must contain at least one item');
   },
-  { validations: list(validation) },
+  { validations: eachItem(validation) },
 );
 
 const bindingSpec = objectValidator({
@@ -183,7 +183,7 @@ export const mutatingAdmissionPolicy: Kind = {
     spec: defaultObject({ ...commonDefaults, reinvocationPolicy: 'Never' }),
   }),
   validate: createValidator({
-    spec: struct(
+    spec: evenIfUnset(
       objectValidator(
         {
           paramKind,
@@ -204,7 +204,7 @@ export const mutatingAdmissionPolicyBinding: Kind = {
 
   applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
   validate: createValidator({
-    spec: struct(
+    spec: evenIfUnset(
       objectValidator({
         policyName: mustBeNonEmpty(subdomain),
         paramRef,
@@ -222,19 +222,19 @@ export const validatingAdmissionPolicy: Kind = {
     spec: defaultObject(commonDefaults),
   }),
   ...withStatus(),
-  validate: createValidator({ spec: struct(policySpec) }, (policy, ctx) => {
+  validate: createValidator({ spec: evenIfUnset(policySpec) }, (policy, ctx) => {
     ctx
-      .with(getString(policy, 'metadata', 'name'))
+      .withScope(getString(policy, 'metadata', 'name'))
       .check(
         'spec.auditAnnotations',
         getObject(policy, 'spec')?.['auditAnnotations'],
-        list(auditAnnotation),
+        eachItem(auditAnnotation),
       );
   }),
   validateStatusUpdate: createValidator({
     status: {
       typeChecking: {
-        expressionWarnings: list(
+        expressionWarnings: eachItem(
           objectValidator({ warning: mustBeNonEmpty(), fieldRef: mustBeNonEmpty() }),
         ),
       },
@@ -247,5 +247,5 @@ export const validatingAdmissionPolicyBinding: Kind = {
   ...bindingKindBase,
 
   applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
-  validate: createValidator({ spec: struct(bindingSpec) }),
+  validate: createValidator({ spec: evenIfUnset(bindingSpec) }),
 };

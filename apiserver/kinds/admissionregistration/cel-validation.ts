@@ -30,7 +30,7 @@ interface ExpressionField {
 
 function* compileAll(expressions: Iterable<ExpressionField>): Incremental<FieldError[]> {
   const errors: FieldError[] = [];
-  const pace = new CompileBudget();
+  const budget = new CompileBudget();
   for (const { path, text, compile } of expressions) {
     if (text.trim() === '') continue;
     const result = compile(text);
@@ -40,7 +40,7 @@ function* compileAll(expressions: Iterable<ExpressionField>): Incremental<FieldE
           ? internalFieldError(path, result)
           : invalid(path, text, result),
       );
-    if (pace.shouldYield(text)) yield;
+    if (budget.shouldYield(text)) yield;
   }
   return errors;
 }
@@ -94,16 +94,19 @@ const mutationExpressions = (spec: JsonObject, expressions: PolicyExpressions): 
     };
   });
 
+/**
+ * Builds the check of a policy kind. `getExpressions` lists the expressions specific to that kind.
+ */
 const policyExpressionErrors = (
   getExpressions: typeof validationExpressions,
-  typeNamed?: typeof resolveMutationType,
+  resolveTypeName?: typeof resolveMutationType,
 ) =>
   function* (object: KubeObject): Incremental<FieldError[]> {
     const spec = getObject(object, 'spec') ?? {};
     const expressions = yield* compilePolicyVariables(
       getObjects(spec, 'variables'),
       spec['paramKind'] !== undefined,
-      typeNamed && { resolveTypeName: typeNamed },
+      resolveTypeName && { resolveTypeName },
     );
     const variables = expressions.variables.map(({ expression, program }, index) => ({
       path: `spec.variables[${index}].expression`,

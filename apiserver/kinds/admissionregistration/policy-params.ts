@@ -5,13 +5,13 @@ import { validateDns1035Label } from '../../apimachinery/validation/names.js';
 import {
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
 } from '../validation/validators.js';
 import { isSet, getString } from '../validation/field-accessors.js';
 import {
   dns1035Label,
-  format,
+  stringFormat,
   oneOf,
   subdomain,
   stringWhere,
@@ -20,8 +20,8 @@ import { nonBlankExpression } from './webhook-configuration/match-conditions.js'
 
 /** Accepts `v1` or `example.com/v1`. */
 const apiVersion: FieldValidator = (value, ctx) => {
-  const [group = '', version, ...more] = stringOrEmpty(value).split('/');
-  if (more.length > 0) {
+  const [group = '', version, ...extraSegments] = stringOrEmpty(value).split('/');
+  if (extraSegments.length > 0) {
     ctx.invalid(
       '',
       stringOrEmpty(value),
@@ -37,7 +37,7 @@ const apiVersion: FieldValidator = (value, ctx) => {
   dns1035Label(version, ctx);
 };
 
-const kindName = format((kind) =>
+const kindName = stringFormat((kind) =>
   validateDns1035Label(kind.toLowerCase()).map(
     (detail) => `may have mixed case, but should otherwise match: ${detail}`,
   ),
@@ -45,7 +45,7 @@ const kindName = format((kind) =>
 
 export const paramKind = { apiVersion: mustBeNonEmpty(apiVersion), kind: mustBeNonEmpty(kindName) };
 
-export const variables = list(
+export const variables = eachItem(
   objectValidator({
     name: mustBeNonEmpty(
       'name is not specified',

@@ -7,10 +7,10 @@ import { defaults } from '../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { getObject, getBool, isSet, getString } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
@@ -67,12 +67,12 @@ export const apiService: Kind = {
     column('Available', 'Whether the API is available.', formatAvailability),
   ),
 
-  name: 'path-segment',
+  nameFormat: 'path-segment',
   applyDefaults: defaults({ spec: defaults({ service: defaults({ port: 443 }) }) }),
   ...withStatus(),
-  validate: createValidator(checkName, { spec: struct(spec) }),
+  validate: createValidator(checkName, { spec: evenIfUnset(spec) }),
   validateStatusUpdate: createValidator({
-    status: { conditions: list({ status: oneOf('True', 'False', 'Unknown') }) },
+    status: { conditions: eachItem({ status: oneOf('True', 'False', 'Unknown') }) },
   }),
   allowUnconditionalUpdate: false,
 };

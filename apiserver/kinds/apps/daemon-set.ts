@@ -18,13 +18,13 @@ import {
   intOrPercent,
   isZeroIntOrPercent,
 } from '../validation/int-or-percent.js';
-import { defaultObject, defaults, when, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
   immutable,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { getObject } from '../validation/field-accessors.js';
 import { statusCountersValidator, withStatus } from '../validation/status.js';
@@ -72,7 +72,7 @@ function setTemplateGeneration({ metadata }: KubeObject, generation: number): vo
   };
 }
 
-const getTemplate = (set: KubeObject): Json => getObject(set, 'spec')?.['template'] ?? null;
+const getTemplate = (object: KubeObject): Json => getObject(object, 'spec')?.['template'] ?? null;
 
 export const daemonSet: Kind = {
   shortNames: ['ds'],
@@ -105,7 +105,7 @@ export const daemonSet: Kind = {
       template: templateDefaults,
       updateStrategy: defaultObject({
         type: whenEmpty('RollingUpdate'),
-        rollingUpdate: when(
+        rollingUpdate: defaultIf(
           ({ type }) => type === 'RollingUpdate',
           defaultObject({ maxUnavailable: 1, maxSurge: 0 }),
         ),
@@ -113,9 +113,9 @@ export const daemonSet: Kind = {
       revisionHistoryLimit: 10,
     }),
   }),
-  prepareForCreate: (set, context) => {
-    status.prepareForCreate?.(set, context);
-    setTemplateGeneration(set, getTemplateGeneration(set));
+  prepareForCreate: (object, context) => {
+    status.prepareForCreate?.(object, context);
+    setTemplateGeneration(object, getTemplateGeneration(object));
   },
   prepareForUpdate: (next, old, context) => {
     status.prepareForUpdate?.(next, old, context);
@@ -125,7 +125,7 @@ export const daemonSet: Kind = {
   prepareForStatusUpdate: (next, old) => {
     setTemplateGeneration(next, getTemplateGeneration(old));
   },
-  validate: createValidator({ spec: struct(daemonSetSpec) }),
+  validate: createValidator({ spec: evenIfUnset(daemonSetSpec) }),
   validateUpdate: immutable('spec.selector'),
   validateStatusUpdate: statusCountersValidator([
     'currentNumberScheduled',

@@ -17,8 +17,13 @@ import {
   intOrPercent,
   isZeroIntOrPercent,
 } from '../validation/int-or-percent.js';
-import { defaultObject, defaults, when, whenEmpty } from '../validation/defaults.js';
-import { createValidator, objectValidator, immutable, struct } from '../validation/validators.js';
+import { defaultObject, defaults, defaultIf, whenEmpty } from '../validation/defaults.js';
+import {
+  createValidator,
+  objectValidator,
+  immutable,
+  evenIfUnset,
+} from '../validation/validators.js';
 import { getInt, getOptionalInt } from '../validation/field-accessors.js';
 import {
   availableBoundedByReady,
@@ -88,7 +93,7 @@ export const deployment: Kind = {
       replicas: 1,
       strategy: defaultObject({
         type: whenEmpty('RollingUpdate'),
-        rollingUpdate: when(
+        rollingUpdate: defaultIf(
           ({ type }) => type === 'RollingUpdate',
           defaultObject({ maxUnavailable: '25%', maxSurge: '25%' }),
         ),
@@ -98,7 +103,7 @@ export const deployment: Kind = {
     }),
   }),
   ...withStatus(),
-  validate: createValidator({ spec: struct(deploymentSpec) }),
+  validate: createValidator({ spec: evenIfUnset(deploymentSpec) }),
   // The selector is immutable in apps/v1, because a change would orphan the existing ReplicaSets.
   validateUpdate: immutable('spec.selector'),
   validateStatusUpdate: statusCountersValidator(

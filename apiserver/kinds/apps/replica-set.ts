@@ -6,7 +6,12 @@ import { templateDefaults } from '../core/pod/defaults.js';
 import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
 import { defaultObject, defaults } from '../validation/defaults.js';
-import { createValidator, objectValidator, immutable, struct } from '../validation/validators.js';
+import {
+  createValidator,
+  objectValidator,
+  immutable,
+  evenIfUnset,
+} from '../validation/validators.js';
 import {
   availableBoundedByReady,
   statusCountersValidator,
@@ -48,7 +53,7 @@ export const replicaSet: Kind = {
     defaults({ spec: defaultObject({ replicas: 1, template: templateDefaults }) }),
   ),
   ...withStatus({ replicas: 0 }),
-  validate: createValidator({ spec: struct(replicaSetSpec) }),
+  validate: createValidator({ spec: evenIfUnset(replicaSetSpec) }),
   validateUpdate: immutable('spec.selector'),
   validateStatusUpdate: validateReplicaStatus,
   warnings: workloadWarnings,

@@ -14,16 +14,22 @@ import {
   intOrPercent,
   isZeroIntOrPercent,
 } from '../validation/int-or-percent.js';
-import { defaultObject, defaults, eachLarge, when, whenEmpty } from '../validation/defaults.js';
+import {
+  defaultObject,
+  defaults,
+  largeItemDefaults,
+  defaultIf,
+  whenEmpty,
+} from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -108,7 +114,10 @@ const statefulSetSpec = objectValidator(
       "must be 'OrderedReady' or 'Parallel'",
     ),
     updateStrategy,
-    persistentVolumeClaimRetentionPolicy: struct({ whenDeleted: retention, whenScaled: retention }),
+    persistentVolumeClaimRetentionPolicy: evenIfUnset({
+      whenDeleted: retention,
+      whenScaled: retention,
+    }),
     replicas: notNegative,
     minReadySeconds: notNegative,
     revisionHistoryLimit: notNegative,
@@ -120,11 +129,11 @@ const statefulSetSpec = objectValidator(
   },
   {
     template: longRunningTemplate('StatefulSet'),
-    volumeClaimTemplates: list(objectValidator({ spec: struct(pvcSpec) })),
+    volumeClaimTemplates: eachItem(objectValidator({ spec: evenIfUnset(pvcSpec) })),
   },
 );
 
-const mutable = [
+const mutableFields = [
   'replicas',
   'ordinals',
   'template',
@@ -147,11 +156,11 @@ const normalizePvcTemplates = (spec: JsonObject): JsonObject => ({
   }),
 });
 
-const checkUpdate: ObjectValidator<KubeObject> = (set, ctx) => {
-  const oldSpec = getObject(ctx.scope, 'spec') ?? {};
-  const next = withFieldsFrom(getObject(set, 'spec'), oldSpec, ...mutable);
+const checkUpdate: ObjectValidator<KubeObject> = (object, ctx) => {
+  const oldSpec = getObject(ctx.old, 'spec') ?? {};
+  const next = withFieldsFrom(getObject(object, 'spec'), oldSpec, ...mutableFields);
   if (semanticDeepEqual(normalizePvcTemplates(next), normalizePvcTemplates(oldSpec))) return;
-  const listed = mutable.map((field) => `'${field}'`);
+  const listed = mutableFields.map((field) => `'${field}'`);
   const last = listed.pop() ?? '';
   ctx.forbidden(
     'spec',
@@ -168,15 +177,20 @@ export const statefulSet: Kind = {
     ...podTemplateColumns(['spec', 'template']),
   ),
 
-  name: 'dns-label',
+  nameFormat: 'dns-label',
   applyDefaults: defaults({
     spec: defaultObject({
       template: templateDefaults,
       podManagementPolicy: whenEmpty('OrderedReady'),
       updateStrategy: defaultObject(
-        { rollingUpdate: when(({ type = '' }) => type === '', {}) },
+        { rollingUpdate: defaultIf(({ type = '' }) => type === '', {}) },
         { type: whenEmpty('RollingUpdate') },
-        { rollingUpdate: when(({ type }) => type === 'RollingUpdate', defaults({ partition: 0 })) },
+        {
+          rollingUpdate: defaultIf(
+            ({ type }) => type === 'RollingUpdate',
+            defaults({ partition: 0 }),
+          ),
+        },
       ),
       persistentVolumeClaimRetentionPolicy: defaultObject({
         whenDeleted: whenEmpty('Retain'),
@@ -184,11 +198,11 @@ export const statefulSet: Kind = {
       }),
       replicas: 1,
       revisionHistoryLimit: 10,
-      volumeClaimTemplates: eachLarge(claimTemplateDefaults),
+      volumeClaimTemplates: largeItemDefaults(claimTemplateDefaults),
     }),
   }),
   ...withStatus({ replicas: 0, availableReplicas: 0 }),
-  validate: createValidator({ spec: struct(statefulSetSpec) }),
+  validate: createValidator({ spec: evenIfUnset(statefulSetSpec) }),
   validateCreate: createValidator({ spec: { serviceName: ifNonEmpty(dnsLabel) } }),
   validateUpdate: createUpdateValidator(checkUpdate),
   validateStatusUpdate: statusCountersValidator(
@@ -211,11 +225,11 @@ export const statefulSet: Kind = {
       availableBoundedByReady('cannot be greater than status.readyReplicas'),
     ],
   ),
-  warnings: (set, old) => [
-    ...workloadWarnings(set, old),
-    ...getObjects(set, 'spec', 'volumeClaimTemplates').flatMap((claim, at) => {
+  warnings: (object, old) => [
+    ...workloadWarnings(object, old),
+    ...getObjects(object, 'spec', 'volumeClaimTemplates').flatMap((claim, index) => {
       // kube-apiserver's path includes `.Spec` only on update.
-      const path = `spec.volumeClaimTemplates[${at}]${old === undefined ? '' : '.Spec'}`;
+      const path = `spec.volumeClaimTemplates[${index}]${old === undefined ? '' : '.Spec'}`;
       return fractionalPvcWarnings(getObject(claim, 'spec'), path);
     }),
   ],

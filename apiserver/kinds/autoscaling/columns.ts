@@ -25,14 +25,14 @@ function formatMetric(metric: JsonObject, measured: JsonObject | undefined): str
   const source = objectAt(metric, field);
   const currentValues = getObject(measured, field, 'current');
   const target = objectAt(source, 'target');
-  const byName = type === 'Resource' || type === 'ContainerResource';
-  const prefix = byName ? `${scalarAt(source, 'name')}: ` : '';
+  const isResourceMetric = type === 'Resource' || type === 'ContainerResource';
+  const prefix = isResourceMetric ? `${scalarAt(source, 'name')}: ` : '';
   if (isSet(target, 'averageValue') || type === 'Pods') {
     const suffix = type === 'Object' || type === 'External' ? ' (avg)' : '';
     const current = scalarAt(currentValues, 'averageValue') || '<unknown>';
     return `${prefix}${current}/${scalarAt(target, 'averageValue')}${suffix}`;
   }
-  if (!byName)
+  if (!isResourceMetric)
     return `${scalarAt(currentValues, 'value') || '<unknown>'}/${scalarOr('0', target, 'value')}`;
   const current = isSet(currentValues, 'averageUtilization')
     ? `${getInt(currentValues, 'averageUtilization')}%`

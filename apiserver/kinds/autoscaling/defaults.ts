@@ -1,25 +1,25 @@
 // Defaults for an autoscaling/v2 HPA. Without metrics, it targets 80% CPU utilization.
 import { cloneJson } from '../../apimachinery/json/json.js';
-import { defaultObject, defaults, each } from '../validation/defaults.js';
+import { defaultObject, defaults, itemDefaults } from '../validation/defaults.js';
 import { isEmpty } from '../validation/field-accessors.js';
 import { canonicalQuantity } from '../validation/quantities.js';
 
 const averageUtilization = 80;
 
-const source = defaults({
+const metricSourceDefaults = defaults({
   target: defaults({ value: canonicalQuantity, averageValue: canonicalQuantity }),
 });
-const sources = each({
-  object: source,
-  pods: source,
-  resource: source,
-  external: source,
-  containerResource: source,
+const metricDefaults = itemDefaults({
+  object: metricSourceDefaults,
+  pods: metricSourceDefaults,
+  resource: metricSourceDefaults,
+  external: metricSourceDefaults,
+  containerResource: metricSourceDefaults,
 });
 
 const periodSeconds = 15;
 
-const cpu = {
+const cpuMetric = {
   type: 'Resource',
   resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
 };
@@ -27,7 +27,7 @@ const cpu = {
 export const hpaDefaults = defaults({
   spec: defaultObject({
     minReplicas: 1,
-    metrics: (metrics) => sources(isEmpty(metrics) ? [cloneJson(cpu)] : metrics),
+    metrics: (metrics) => metricDefaults(isEmpty(metrics) ? [cloneJson(cpuMetric)] : metrics),
     behavior: defaults({
       scaleUp: defaultObject({
         stabilizationWindowSeconds: 0,

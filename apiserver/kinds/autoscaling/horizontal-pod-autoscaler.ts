@@ -7,10 +7,10 @@ import {
   createUpdateValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -89,24 +89,24 @@ const externalTarget = objectValidator(
   ),
 );
 
-const metric = struct({ name: mustBeNonEmpty('must specify a metric name', pathSegment) });
+const metric = evenIfUnset({ name: mustBeNonEmpty('must specify a metric name', pathSegment) });
 
 const metricSources = {
   object: objectValidator({
-    describedObject: struct(crossVersionReference),
+    describedObject: evenIfUnset(crossVersionReference),
     metric,
-    target: struct(objectTarget),
+    target: evenIfUnset(objectTarget),
   }),
-  pods: objectValidator({ metric, target: struct(podsTarget) }),
+  pods: objectValidator({ metric, target: evenIfUnset(podsTarget) }),
   resource: objectValidator({
     name: mustBeNonEmpty('must specify a resource name'),
-    target: struct(resourceTarget),
+    target: evenIfUnset(resourceTarget),
   }),
-  external: objectValidator({ metric, target: struct(externalTarget) }),
+  external: objectValidator({ metric, target: evenIfUnset(externalTarget) }),
   containerResource: objectValidator({
     name: mustBeNonEmpty('must specify a resource name'),
     container: mustBeNonEmpty('must specify a container'),
-    target: struct(resourceTarget),
+    target: evenIfUnset(resourceTarget),
   }),
 };
 
@@ -136,7 +136,7 @@ const scalingRules = objectValidator({
   stabilizationWindowSeconds: [atLeast(0, 'must be greater than or equal to zero'), atMost(3600)],
   tolerance: ifSet(quantityNotNegative),
   selectPolicy: ifSet(oneOf('Disabled', 'Max', 'Min')),
-  policies: mustBeNonEmpty('must specify at least one Policy', list(scalingPolicy)),
+  policies: mustBeNonEmpty('must specify at least one Policy', eachItem(scalingPolicy)),
 });
 
 const hpaSpec = objectValidator(
@@ -149,9 +149,9 @@ const hpaSpec = objectValidator(
     if (max < (getOptionalInt(spec, 'minReplicas') ?? max))
       ctx.invalid('maxReplicas', max, 'must be greater than or equal to `minReplicas`');
     const scaleToZeroTypes = ['Object', 'External'];
-    const isZero = getOptionalInt(spec, 'minReplicas') === 0;
+    const scalesToZero = getOptionalInt(spec, 'minReplicas') === 0;
     if (
-      isZero &&
+      scalesToZero &&
       !getObjects(spec, 'metrics').some((item) =>
         scaleToZeroTypes.includes(getString(item, 'type')),
       )
@@ -162,8 +162,8 @@ const hpaSpec = objectValidator(
       );
   },
   {
-    scaleTargetRef: struct(crossVersionReference),
-    metrics: list(
+    scaleTargetRef: evenIfUnset(crossVersionReference),
+    metrics: eachItem(
       objectValidator({ type: mustBeNonEmpty('must specify a metric source type') }, checkSource),
     ),
     behavior: { scaleUp: scalingRules, scaleDown: scalingRules },
@@ -171,7 +171,7 @@ const hpaSpec = objectValidator(
 );
 
 /** Every scalable kind except ReplicationController belongs to a named API group. */
-const targetHasGroup = struct(
+const targetHasGroup = evenIfUnset(
   objectValidator((target, ctx) => {
     const version = getString(target, 'apiVersion');
     if (getString(target, 'kind') !== 'ReplicationController' && !version.includes('/'))
@@ -183,7 +183,7 @@ const targetPath = ['spec', 'scaleTargetRef'] as const;
 
 const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, ctx) => {
   const target = getObject(hpa, ...targetPath);
-  const old = getObject(ctx.scope, ...targetPath);
+  const old = getObject(ctx.old, ...targetPath);
   if (['apiVersion', 'kind'].some((field) => getString(target, field) !== getString(old, field)))
     ctx.check(targetPath.join('.'), target, targetHasGroup);
 };
@@ -210,9 +210,9 @@ export const horizontalPodAutoscaler: Kind = {
   prepareForStatusUpdate: mutateAsV2((hpa, old) => {
     copyField(hpa, old, 'spec');
   }),
-  validate: validateAsV2(createValidator({ spec: struct(hpaSpec) })),
+  validate: validateAsV2(createValidator({ spec: evenIfUnset(hpaSpec) })),
   validateCreate: validateAsV2(
-    createValidator({ spec: struct({ scaleTargetRef: targetHasGroup }) }),
+    createValidator({ spec: evenIfUnset({ scaleTargetRef: targetHasGroup }) }),
   ),
   validateUpdate: validateAsV2(createUpdateValidator(checkChangedTargetHasGroup)),
   validateStatusUpdate: validateAsV2(

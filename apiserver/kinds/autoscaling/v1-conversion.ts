@@ -129,7 +129,7 @@ const cpuMetric = (side: Side, averageUtilization: Json | undefined): JsonObject
  * Returns undefined for invalid JSON, so that a malformed annotation is dropped as in
  * kube-apiserver.
  */
-function parse(json: Json | undefined): Json | undefined {
+function parseJsonOrUndefined(json: Json | undefined): Json | undefined {
   if (typeof json !== 'string') return undefined;
   try {
     return JSON.parse(json) as Json; // Safe because JSON.parse returns only JSON values.
@@ -225,7 +225,7 @@ export const hpaToStored = (object: KubeObject): KubeObject => ({
 export function hpaFromV1(object: JsonObject): KubeObject {
   const metadata: KubeObject['metadata'] = getObject(object, 'metadata') ?? {};
   const readAnnotation = (key: keyof typeof annotationKeys): Json | undefined =>
-    parse(metadata.annotations?.[annotationKeys[key]]);
+    parseJsonOrUndefined(metadata.annotations?.[annotationKeys[key]]);
   const spec = getObject(object, 'spec');
   const status = getObject(object, 'status');
   return {

@@ -22,10 +22,10 @@ import {
   createUpdateValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
   unique,
 } from '../validation/validators.js';
 import {
@@ -63,7 +63,7 @@ const spec = objectValidator({
     else if (!isCertificateRequest(Buffer.from(block.content, 'base64')))
       ctx.invalid('', value ?? null, 'x509: malformed certificate request');
   },
-  usages: mustBeNonEmpty(list(unique)),
+  usages: mustBeNonEmpty(eachItem(unique)),
   signerName: [
     signerName,
     stringWhere(
@@ -83,7 +83,7 @@ const conditionsOfType = (request: JsonObject, type: string): readonly JsonObjec
 
 const approvalTypes = ['Approved', 'Denied'] as const;
 const terminalTypes = [...approvalTypes, 'Failed'] as const;
-const isTerminal = (type: string): boolean => terminalTypes.some((it) => it === type);
+const isTerminal = (type: string): boolean => terminalTypes.some((terminal) => terminal === type);
 
 /**
  * Fills in missing condition timestamps. A condition whose status has not changed keeps its
@@ -134,7 +134,7 @@ const checkConditions: ObjectValidator<KubeObject> = (request, ctx) => {
       'Approved and Denied conditions are mutually exclusive',
     );
   for (const type of terminalTypes)
-    if (conditionsOfType(request, type).length < conditionsOfType(ctx.scope, type).length)
+    if (conditionsOfType(request, type).length < conditionsOfType(ctx.old, type).length)
       ctx.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`);
 };
 
@@ -167,12 +167,12 @@ function prepareForStatusUpdate(
 
 const checkNoApprovalAdded: ObjectValidator<KubeObject> = (request, ctx) => {
   for (const type of approvalTypes)
-    if (conditionsOfType(request, type).length > conditionsOfType(ctx.scope, type).length)
+    if (conditionsOfType(request, type).length > conditionsOfType(ctx.old, type).length)
       ctx.forbidden('status.conditions', `updates may not add a condition of type "${type}"`);
 };
 
 const checkCertificate: ObjectValidator<KubeObject> = (request, ctx) => {
-  const before = getString(ctx.scope, 'status', 'certificate');
+  const before = getString(ctx.old, 'status', 'certificate');
   const after = getString(request, 'status', 'certificate');
   if (after === before) return;
   const error = validateIssuedCertificate(after);
@@ -182,9 +182,11 @@ const checkCertificate: ObjectValidator<KubeObject> = (request, ctx) => {
 };
 
 function formatCsrStatus(request: JsonObject): string {
-  const has = (type: string): boolean => findCondition(request, type) !== undefined;
-  const states = [has('Denied') ? 'Denied' : has('Approved') ? 'Approved' : 'Pending'];
-  if (has('Failed')) states.push('Failed');
+  const hasCondition = (type: string): boolean => findCondition(request, type) !== undefined;
+  const states = [
+    hasCondition('Denied') ? 'Denied' : hasCondition('Approved') ? 'Approved' : 'Pending',
+  ];
+  if (hasCondition('Failed')) states.push('Failed');
   if (scalarAt(request, 'status', 'certificate') !== '') states.push('Issued');
   return states.join(',');
 }
@@ -205,14 +207,14 @@ export const certificateSigningRequest: Kind = {
   ],
   selectableFields: { 'spec.signerName': '' },
 
-  name: 'path-segment',
+  nameFormat: 'path-segment',
   prepareForCreate,
   hasImmutableSpec: true,
   prepareForUpdate: (request, old) => {
     copyField(request, old, 'spec');
     keepStatus(request, old);
   },
-  validate: createValidator({ spec: struct(spec) }),
+  validate: createValidator({ spec: evenIfUnset(spec) }),
   prepareForStatusUpdate,
   validateStatusUpdate: createUpdateValidator(
     checkConditions,

@@ -148,7 +148,7 @@ export const integerColumn = (name: string, description: string, cell: Cell | st
   });
 
 /** Creates a column that is shown only with `-o wide`. */
-export const wide = (name: string, description: string, cell: Cell | string): Column =>
+export const wideColumn = (name: string, description: string, cell: Cell | string): Column =>
   column(name, description, cell, { wide: true });
 
 export const nameColumn: Column = column(
@@ -188,11 +188,11 @@ export function podTemplateColumns(
         .map((container) => scalarAt(container, field))
         .join(',');
   const columns = [
-    wide('Containers', 'Names of the containers in the pod template.', containerCell('name')),
-    wide('Images', 'Images of the containers in the pod template.', containerCell('image')),
+    wideColumn('Containers', 'Names of the containers in the pod template.', containerCell('name')),
+    wideColumn('Images', 'Images of the containers in the pod template.', containerCell('image')),
   ];
   if (selector !== undefined)
-    columns.push(wide('Selector', 'Label selector for the pods.', selector));
+    columns.push(wideColumn('Selector', 'Label selector for the pods.', selector));
   return columns;
 }
 

@@ -5,7 +5,7 @@ const unitSeconds = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
 type Unit = keyof typeof unitSeconds;
 
 /** Each entry gives the units for durations shorter than `below` seconds. */
-const ranges: readonly (readonly [below: number, unit: Unit, rest?: Unit])[] = [
+const ranges: readonly (readonly [below: number, unit: Unit, minorUnit?: Unit])[] = [
   [2 * unitSeconds.m, 's'],
   [10 * unitSeconds.m, 'm', 's'],
   [3 * unitSeconds.h, 'm'],

@@ -40,10 +40,10 @@ export const frozenWhenImmutable =
   (...fields: readonly string[]): ObjectValidator<KubeObject> =>
   (object, ctx) => {
     const detail = 'field is immutable when `immutable` is set';
-    if (!getBool(ctx.scope, 'immutable')) return;
+    if (!getBool(ctx.old, 'immutable')) return;
     if (!getBool(object, 'immutable')) ctx.forbidden('immutable', detail);
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], ctx.scope[field])) ctx.forbidden(field, detail);
+      if (!semanticDeepEqual(object[field], ctx.old[field])) ctx.forbidden(field, detail);
   };
 
 export const configMap: Kind = {

@@ -2,13 +2,13 @@
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, joinTruncated, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { defaults, each, whenEmpty } from '../validation/defaults.js';
+import { defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   type FieldValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../validation/validators.js';
@@ -29,7 +29,7 @@ const address = objectValidator(
 
 /** A port name is required if the subset has more than one port. */
 const portsValidator = (name: FieldValidator): FieldValidator =>
-  list({ name, port: portNumber, appProtocol: ifSet(qualifiedName) });
+  eachItem({ name, port: portNumber, appProtocol: ifSet(qualifiedName) });
 const singlePort = portsValidator(ifNonEmpty(dnsLabel));
 const multiplePorts = portsValidator(mustBeNonEmpty(dnsLabel));
 
@@ -39,8 +39,8 @@ const subset = objectValidator(
       ctx.required('', 'must specify `addresses` or `notReadyAddresses`');
   },
   {
-    addresses: list(address),
-    notReadyAddresses: list(address),
+    addresses: eachItem(address),
+    notReadyAddresses: eachItem(address),
     ports: (ports, ctx) => {
       (Array.isArray(ports) && ports.length > 1 ? multiplePorts : singlePort)(ports, ctx);
     },
@@ -78,8 +78,8 @@ export const endpoints: Kind = {
   ),
 
   applyDefaults: defaults({
-    subsets: each({ ports: each({ protocol: whenEmpty('TCP') }) }),
+    subsets: itemDefaults({ ports: itemDefaults({ protocol: whenEmpty('TCP') }) }),
   }),
-  validate: createValidator({ subsets: list(subset) }),
+  validate: createValidator({ subsets: eachItem(subset) }),
   allowCreateOnUpdate: true,
 };

@@ -3,12 +3,12 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { compareQuantities, formatQuantity, type Quantity } from '../../apimachinery/quantity.js';
 import type { Kind } from '../kind.js';
 import type { StrategyContext } from '../resource.js';
-import { defaults, each } from '../validation/defaults.js';
+import { defaults, itemDefaults } from '../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
@@ -43,7 +43,7 @@ function defaultContainerLimits(limit: JsonObject): void {
 
 const standardTypes = ['Pod', 'Container', 'PersistentVolumeClaim'];
 
-const limitType = firstError(
+const limitType = stopAtFirstError(
   qualifiedName,
   stringWhere(
     (type) => type.includes('/') || standardTypes.includes(type),
@@ -82,12 +82,12 @@ const checkStorageLimit: ObjectValidator = (limit, ctx) => {
  * error on, the list whose value is reported, and the names of the first two in the message.
  */
 const orderConstraints: readonly [
-  LimitListName,
-  LimitListName,
-  LimitListName,
-  LimitListName,
-  string,
-  string,
+  low: LimitListName,
+  high: LimitListName,
+  reportedList: LimitListName,
+  reportedValueList: LimitListName,
+  lowName: string,
+  highName: string,
 ][] = [
   ['min', 'max', 'min', 'min', 'min', 'max'],
   ['min', 'defaultRequest', 'defaultRequest', 'defaultRequest', 'min', 'default request'],
@@ -114,22 +114,31 @@ const checkOrders: ObjectValidator = (limit, ctx) => {
 
 function checkOrder(
   name: string,
-  value: (list: LimitListName) => Quantity | undefined,
+  quantityIn: (list: LimitListName) => Quantity | undefined,
   ctx: ValidationContext,
 ): void {
   for (const [low, high, reportedList, reportedValueList, lowName, highName] of orderConstraints) {
-    const [a, b, c] = [value(low), value(high), value(reportedValueList)];
-    if (a === undefined || b === undefined || compareQuantities(a, b) <= 0) continue;
+    const [lowValue, highValue, reportedValue] = [
+      quantityIn(low),
+      quantityIn(high),
+      quantityIn(reportedValueList),
+    ];
+    if (
+      lowValue === undefined ||
+      highValue === undefined ||
+      compareQuantities(lowValue, highValue) <= 0
+    )
+      continue;
     ctx.invalid(
       `${reportedList}[${name}]`,
-      formatQuantity(c ?? a),
-      `${lowName} value ${formatQuantity(a)} is greater than ${highName} value ${formatQuantity(b)}`,
+      formatQuantity(reportedValue ?? lowValue),
+      `${lowName} value ${formatQuantity(lowValue)} is greater than ${highName} value ${formatQuantity(highValue)}`,
     );
   }
   ctx.check(`maxLimitRequestRatio[${name}]`, undefined, (_value, ctx) => {
-    checkRatio(value('maxLimitRequestRatio'), value('min'), value('max'), ctx);
+    checkRatio(quantityIn('maxLimitRequestRatio'), quantityIn('min'), quantityIn('max'), ctx);
   });
-  const [defaultLimit, request] = [value('default'), value('defaultRequest')];
+  const [defaultLimit, request] = [quantityIn('default'), quantityIn('defaultRequest')];
   if (defaultLimit === undefined || request === undefined || allowsOvercommit(name)) return;
   if (compareQuantities(defaultLimit, request) !== 0)
     ctx.invalid(
@@ -177,12 +186,12 @@ export const limitRange: Kind = {
   prepareForCreate: defaultName,
   applyDefaults: defaults({
     spec: defaults({
-      limits: each(
+      limits: itemDefaults(
         Object.fromEntries(lists.map((list) => [list, canonicalResourceList])),
         defaultContainerLimits,
       ),
     }),
   }),
-  validate: createValidator({ spec: { limits: list(limit) } }),
+  validate: createValidator({ spec: { limits: eachItem(limit) } }),
   allowCreateOnUpdate: true,
 };

@@ -6,9 +6,9 @@ import type { Kind } from '../kind.js';
 import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   reportAtList,
-  list,
+  eachItem,
   type ObjectValidator,
 } from '../validation/validators.js';
 import {
@@ -52,7 +52,7 @@ function prepareForUpdate(namespace: KubeObject, old: KubeObject): void {
 
 const standardFinalizers = ['kubernetes', 'orphan', 'foregroundDeletion'];
 
-const finalizerName = all(
+const finalizerName = allOf(
   qualifiedName,
   stringWhere(
     (name) => name.includes('/') || standardFinalizers.includes(name),
@@ -65,7 +65,7 @@ const finalizerName = all(
  * forever.
  */
 export const validateNamespaceFinalizers = createValidator({
-  spec: { finalizers: list(finalizerName) },
+  spec: { finalizers: eachItem(finalizerName) },
 });
 
 const checkPhase: ObjectValidator = (namespace, ctx) => {
@@ -87,13 +87,13 @@ export const namespace: Kind = {
   columns: withNameAndAge(column('Status', 'Active or Terminating.', 'status.phase')),
   selectableFields: { 'status.phase': '' },
 
-  name: 'dns-label',
+  nameFormat: 'dns-label',
   applyDefaults: (namespace) => {
     labelWithName(namespace);
     statusDefaults(namespace);
   },
   prepareForCreate,
   prepareForUpdate,
-  validate: createValidator({ spec: { finalizers: list(reportAtList(finalizerName)) } }),
+  validate: createValidator({ spec: { finalizers: eachItem(reportAtList(finalizerName)) } }),
   validateStatusUpdate: createValidator(checkPhase),
 };

@@ -12,17 +12,17 @@ import {
   scalarAt,
   stringCell,
   scalarOr,
-  wide,
+  wideColumn,
 } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaultObject, defaults, omitEmpty, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
-  all,
+  allOf,
   objectValidator,
   isRepeated,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -38,7 +38,7 @@ import {
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { keepStatus } from '../validation/status.js';
-import { format, listWhere, cidr, qualifiedName } from '../validation/value-validators.js';
+import { stringFormat, listWhere, cidr, qualifiedName } from '../validation/value-validators.js';
 import { cidrFamily } from '../networking/service-cidr.js';
 
 const nodeDefaults = defaults({
@@ -63,7 +63,7 @@ const nodeDefaults = defaults({
 const taint = objectValidator(
   {
     key: qualifiedName,
-    value: format((value) => {
+    value: stringFormat((value) => {
       const errors = validateLabelValue(value);
       return errors.length > 0 ? [errors.join(';')] : [];
     }),
@@ -74,10 +74,10 @@ const taint = objectValidator(
       ctx.duplicate('', taint, 'taints must be unique by key and effect pair');
   },
 );
-const taints = list(taint);
+const taints = eachItem(taint);
 
-const podCidrs = all(
-  list(all(cidr, unique)),
+const podCidrs = allOf(
+  eachItem(allOf(cidr, unique)),
   listWhere(
     (cidrs) =>
       cidrs.length < 2 || (cidrs.length === 2 && new Set(cidrs.map(cidrFamily)).size === 2),
@@ -125,7 +125,7 @@ const nodeFields = objectValidator(
 );
 const validate = createValidator(nodeFields);
 
-const addresses = list(
+const addresses = eachItem(
   objectValidator((address, ctx) => {
     if (isRepeated(`${getString(address, 'type')}/${getString(address, 'address')}`, ctx))
       ctx.duplicate('', address);
@@ -134,7 +134,7 @@ const addresses = list(
 
 const validateUpdate = createUpdateValidator((node, ctx) => {
   const spec = getObject(node, 'spec');
-  const oldSpec = getObject(ctx.scope, 'spec');
+  const oldSpec = getObject(ctx.old, 'spec');
   const immutableMessage = (field: string): string =>
     `node updates may not change ${field} except from "" to valid`;
   if (
@@ -199,11 +199,11 @@ export const node: Kind = {
     column('Roles', 'Roles of the node, from its labels.', formatNodeRoles),
     ageColumn,
     column('Version', 'Version of the kubelet.', 'status.nodeInfo.kubeletVersion'),
-    wide('Internal-IP', 'Address inside the cluster network.', nodeAddress('InternalIP')),
-    wide('External-IP', 'Address reachable from outside.', nodeAddress('ExternalIP')),
-    wide('OS-Image', 'Operating system of the node.', nodeInfo('osImage')),
-    wide('Kernel-Version', 'Kernel version and architecture of the node.', formatKernel),
-    wide(
+    wideColumn('Internal-IP', 'Address inside the cluster network.', nodeAddress('InternalIP')),
+    wideColumn('External-IP', 'Address reachable from outside.', nodeAddress('ExternalIP')),
+    wideColumn('OS-Image', 'Operating system of the node.', nodeInfo('osImage')),
+    wideColumn('Kernel-Version', 'Kernel version and architecture of the node.', formatKernel),
+    wideColumn(
       'Container-Runtime',
       'Runtime that runs the containers.',
       nodeInfo('containerRuntimeVersion'),

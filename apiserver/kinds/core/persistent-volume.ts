@@ -1,6 +1,6 @@
 // Strategy for PersistentVolume (PV). A PV has exactly one volume source, which is immutable.
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairCell, stringCell, wide, withNameAndAge } from '../columns/cells.js';
+import { column, pairCell, stringCell, wideColumn, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { StrategyContext } from '../resource.js';
 import {
@@ -32,7 +32,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
   immutableFields,
 } from '../validation/validators.js';
 import {
@@ -134,7 +134,7 @@ const expandSecret = 'controllerExpandSecretRef';
 
 const checkUpdate: ObjectValidator<KubeObject> = (volume, ctx) => {
   const spec = getObject(volume, 'spec');
-  const oldSpec = getObject(ctx.scope, 'spec');
+  const oldSpec = getObject(ctx.old, 'spec');
   const before = pickVolumeSource(oldSpec);
   const mayBeAdded = isSet(before, 'csi', expandSecret) ? [] : [`csi.${expandSecret}`];
   const after = withFieldsFrom(pickVolumeSource(spec), before, ...mayBeAdded);
@@ -196,7 +196,7 @@ export const persistentVolume: Kind = {
       stringCell('spec.volumeAttributesClassName', '<unset>'),
     ),
     column('Reason', 'Why the volume failed.', 'status.reason'),
-    wide('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
+    wideColumn('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
   ),
 
   applyDefaults: defaults({
@@ -215,7 +215,7 @@ export const persistentVolume: Kind = {
   },
   prepareForUpdate: keepStatus,
   prepareForStatusUpdate: updatePhaseTransitionTime,
-  validate: createValidator({ spec: struct(volumeSpec) }),
+  validate: createValidator({ spec: evenIfUnset(volumeSpec) }),
   validateUpdate: createUpdateValidator(checkUpdate),
   warnings: persistentVolumeWarnings,
 };

@@ -11,7 +11,7 @@ import {
   objectValidator,
   ifSet,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { isEmpty, isSet, getStringMap } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
@@ -54,7 +54,7 @@ export const replicationController: Kind = {
     }),
   }),
   ...withStatus({ replicas: 0 }),
-  validate: createValidator({ spec: struct(controllerSpec) }),
+  validate: createValidator({ spec: evenIfUnset(controllerSpec) }),
   validateStatusUpdate: validateReplicaStatus,
   warnings: workloadWarnings,
 };

@@ -19,7 +19,7 @@ import { canonicalResourceList, quantityEntries } from '../validation/quantities
 import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { withStatus } from '../validation/status.js';
-import { format, alwaysInvalid } from '../validation/value-validators.js';
+import { stringFormat, alwaysInvalid } from '../validation/value-validators.js';
 
 const podScopes = [
   'Terminating',
@@ -39,7 +39,7 @@ function isValidForScope(scope: string, resource: string): boolean {
   return computeNames.test(resource);
 }
 
-const quotaName = format(validateQuotaResourceName);
+const quotaName = stringFormat(validateQuotaResourceName);
 
 const quotaResourceList: FieldValidator = (list, ctx) => {
   for (const [name, quantity] of quantityEntries(isJsonObject(list) ? list : undefined))
@@ -115,7 +115,7 @@ const spec = objectValidator({ hard: quotaResourceList }, (spec, ctx) => {
   const names = Object.keys(getObject(spec, 'hard') ?? {})
     .filter(isStandardQuotaName)
     .sort();
-  scopeChecks(spec, ctx.with({ names, selector: getObject(spec, 'scopeSelector') }));
+  scopeChecks(spec, ctx.withScope({ names, selector: getObject(spec, 'scopeSelector') }));
 });
 
 const isLimit = (resource: string): boolean => resource.startsWith('limits.');
@@ -139,7 +139,7 @@ export const resourceQuota: Kind = {
     column(
       'Request',
       'Usage and hard limit of each resource, except limits.*.',
-      usageCell((it) => !isLimit(it)),
+      usageCell((resource) => !isLimit(resource)),
     ),
     column('Limit', 'Usage and hard limit of each limits.* resource.', usageCell(isLimit)),
   ),
@@ -152,7 +152,7 @@ export const resourceQuota: Kind = {
   validate: createValidator({ spec }),
   validateUpdate: createUpdateValidator((quota, ctx) => {
     const after = getStrings(quota, 'spec', 'scopes');
-    const before = getStrings(ctx.scope, 'spec', 'scopes');
+    const before = getStrings(ctx.old, 'spec', 'scopes');
     if ([...after].sort().join() !== [...before].sort().join())
       ctx.invalid('spec.scopes', [...after], 'field is immutable');
   }),

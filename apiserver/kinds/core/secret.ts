@@ -11,7 +11,7 @@ import { defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
-  keys,
+  eachKey,
   type ObjectValidator,
   immutableFields,
 } from '../validation/validators.js';
@@ -115,6 +115,6 @@ export const secret: Kind = {
     // An update that omits `type` keeps the existing one.
     if (getString(secret, 'type') === '') secret['type'] = getString(old, 'type');
   },
-  validate: createValidator({ data: keys(configMapKey) }, checkSize, checkTypeRequirements),
+  validate: createValidator({ data: eachKey(configMapKey) }, checkSize, checkTypeRequirements),
   validateUpdate: createUpdateValidator(immutableFields('type'), frozenWhenImmutable('data')),
 };

@@ -4,16 +4,16 @@ import { validateIpv4, validateIpv6 } from '../../apimachinery/ip.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { defaults, each } from '../validation/defaults.js';
+import { defaults, itemDefaults } from '../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
   ifSet,
   immutable,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   unique,
@@ -29,7 +29,7 @@ import {
 import {
   canonicalIp,
   dnsLabel,
-  format,
+  stringFormat,
   ip,
   maxItems,
   labels,
@@ -40,13 +40,13 @@ import {
 import { nonSpecialIp } from '../core/service/special-addresses.js';
 
 const ipValidator = (...familyChecks: readonly FieldValidator[]): FieldValidator =>
-  firstError(ip, canonicalIp, all(...familyChecks, nonSpecialIp));
+  stopAtFirstError(ip, canonicalIp, allOf(...familyChecks, nonSpecialIp));
 const anyIp = ipValidator();
 
 const addressValidators: Readonly<Record<string, FieldValidator>> = {
   FQDN: subdomain,
-  IPv4: ipValidator(format(validateIpv4)),
-  IPv6: ipValidator(format(validateIpv6)),
+  IPv4: ipValidator(stringFormat(validateIpv4)),
+  IPv6: ipValidator(stringFormat(validateIpv6)),
 };
 
 /** The scope is the slice's `addressType`. */
@@ -61,16 +61,16 @@ const topology: FieldValidator = (value, ctx) => {
 };
 
 const endpoint = objectValidator<string>({
-  addresses: [mustBeNonEmpty('must contain at least 1 address'), maxItems(100), list(address)],
+  addresses: [mustBeNonEmpty('must contain at least 1 address'), maxItems(100), eachItem(address)],
   nodeName: ifSet(subdomain),
   deprecatedTopology: topology,
   hostname: ifSet(dnsLabel),
   hints: {
-    forZones: firstError(maxItems(8), list({ name: [labelValue, unique] })),
-    forNodes: firstError(maxItems(8), list({ name: [subdomain, unique] })),
+    forZones: stopAtFirstError(maxItems(8), eachItem({ name: [labelValue, unique] })),
+    forNodes: stopAtFirstError(maxItems(8), eachItem({ name: [subdomain, unique] })),
   },
 });
-const endpoints = firstError(maxItems(1000), list(endpoint));
+const endpoints = stopAtFirstError(maxItems(1000), eachItem(endpoint));
 
 const port = objectValidator({
   name: [ifNonEmpty(dnsLabel), unique],
@@ -79,9 +79,11 @@ const port = objectValidator({
 
 const slice = objectValidator(
   (slice, ctx) => {
-    ctx.with(getString(slice, 'addressType')).check('endpoints', slice['endpoints'], endpoints);
+    ctx
+      .withScope(getString(slice, 'addressType'))
+      .check('endpoints', slice['endpoints'], endpoints);
   },
-  { ports: firstError(maxItems(20_000), list(port)) },
+  { ports: stopAtFirstError(maxItems(20_000), eachItem(port)) },
 );
 
 const formatPort = (port: JsonObject): string =>
@@ -105,7 +107,7 @@ export const endpointSlice: Kind = {
     ),
   ),
 
-  applyDefaults: defaults({ ports: each({ name: '', protocol: 'TCP' }) }),
+  applyDefaults: defaults({ ports: itemDefaults({ name: '', protocol: 'TCP' }) }),
   validate: createValidator(slice),
   validateUpdate: immutable('addressType'),
 };

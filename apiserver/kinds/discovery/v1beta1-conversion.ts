@@ -1,4 +1,5 @@
-// Old clusters store EndpointSlices as discovery.k8s.io/v1beta1, which has no `zone` field.
+// Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
+// field.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { asStringMap, getObjects } from '../validation/field-accessors.js';
 

@@ -3,10 +3,10 @@
 import { stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { validateCIdentifier } from '../../apimachinery/validation/names.js';
 import {
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -15,13 +15,13 @@ import { isEmpty, getStrings } from '../validation/field-accessors.js';
 import {
   maxBytes,
   csiDriverName,
-  format,
+  stringFormat,
   maxItems,
   qualifiedName,
   subdomain,
 } from '../validation/value-validators.js';
 
-const shortName = all(maxBytes(32), format(validateCIdentifier));
+const shortName = allOf(maxBytes(32), stringFormat(validateCIdentifier));
 
 /**
  * Validates an attribute or capacity name: `memory` if it is specific to the driver, or
@@ -51,7 +51,7 @@ export const poolName: FieldValidator = mustBeNonEmpty(maxBytes(253), (name, ctx
   for (const segment of stringOrEmpty(name).split('/')) subdomain(segment, ctx);
 });
 
-const conditions = [maxItems(4), list([qualifiedName, unique])] as const;
+const conditions = [maxItems(4), eachItem([qualifiedName, unique])] as const;
 
 const checkConditions: ObjectValidator = (device, ctx) => {
   const successConditions = getStrings(device, 'bindingConditions');

@@ -11,13 +11,13 @@ import { bindingConditions, poolName } from './device-attributes.js';
 import { nodeSelector } from '../core/pod/node-selector.js';
 import {
   createUpdateValidator,
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
   ifSet,
-  firstError,
+  stopAtFirstError,
   isRepeated,
-  list,
+  eachItem,
   mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
@@ -35,7 +35,7 @@ import {
   maxBytes,
   csiDriverName,
   dnsLabel,
-  format,
+  stringFormat,
   interfaceAddress,
   maxItems,
   oneOf,
@@ -67,7 +67,7 @@ export const requestNameRef =
 /** Validates a list of unique references to requests. */
 export const requestNameRefs = (requestNames: ReadonlySet<string>): FieldValidator => {
   const validateRef = requestNameRef(requestNames);
-  return list((name, ctx) => {
+  return eachItem((name, ctx) => {
     if (requestNames.has(stringOrEmpty(name))) unique(name, ctx);
     else validateRef(name, ctx);
   });
@@ -84,7 +84,7 @@ export const opaqueDeviceConfig = mustBeSet({
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const shareId = ifSet(
-  format((id) => {
+  stringFormat((id) => {
     if (uuid.test(id)) return [];
     if (uuid.test(id.toLowerCase()))
       return [
@@ -103,7 +103,7 @@ const deviceIdFields = {
 
 /** Validates an allocation result, which may only refer to requests of the claim. */
 function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator {
-  const result = all(
+  const result = allOf(
     { request: requestNameRef(requestNames), ...deviceIdFields },
     bindingConditions,
   );
@@ -111,8 +111,8 @@ function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator 
   const config = { source, requests: requestNameRefs(requestNames), opaque: opaqueDeviceConfig };
   return objectValidator({
     devices: {
-      results: firstError(maxItems(32), list(result)),
-      config: firstError(maxItems(64), list(config)),
+      results: stopAtFirstError(maxItems(32), eachItem(result)),
+      config: stopAtFirstError(maxItems(64), eachItem(config)),
     },
     nodeSelector: ifSet(nodeSelector),
   });
@@ -120,9 +120,10 @@ function allocationValidator(requestNames: ReadonlySet<string>): FieldValidator 
 
 /** An allocation is immutable, and can be removed only when the claim has no consumers. */
 const checkAllocation: ObjectValidator<KubeObject> = (claim, ctx) => {
-  const [next, before] = [claim, ctx.scope].map((each) => getObject(each, 'status', 'allocation'));
+  const next = getObject(claim, 'status', 'allocation');
+  const before = getObject(ctx.old, 'status', 'allocation');
   const oldIds = new Set(
-    getObjects(ctx.scope, 'status', 'reservedFor').map((consumer) => getString(consumer, 'uid')),
+    getObjects(ctx.old, 'status', 'reservedFor').map((consumer) => getString(consumer, 'uid')),
   );
   const consumers = getObjects(claim, 'status', 'reservedFor');
   if (consumers.length > 0 && next === undefined)
@@ -157,10 +158,8 @@ const allocatedDeviceIds = (claim: JsonObject): ReadonlySet<string> =>
 export function dropDeallocatedDeviceStatus(claim: KubeObject, old: KubeObject): void {
   const status = getObject(claim, 'status');
   if (status === undefined || !isSet(status, 'devices')) return;
-  const [allocated, oldIds] = [
-    allocatedDeviceIds(claim),
-    new Set(getObjects(old, 'status', 'devices').map(deviceId)),
-  ];
+  const allocated = allocatedDeviceIds(claim);
+  const oldIds = new Set(getObjects(old, 'status', 'devices').map(deviceId));
   const devices = getObjects(status, 'devices');
   const remaining = devices.filter(
     (device) => allocated.has(deviceId(device)) || !oldIds.has(deviceId(device)),
@@ -174,7 +173,7 @@ const maxDataBytes = 10 * 1024;
 
 const deviceStatus = objectValidator({
   ...deviceIdFields,
-  conditions: firstError(maxItems(8), metaConditions),
+  conditions: stopAtFirstError(maxItems(8), metaConditions),
   data: ifSet((data, ctx) => {
     if (Buffer.byteLength(stringifyJson(data ?? null)) > maxDataBytes)
       ctx.tooLong('', maxDataBytes);
@@ -183,7 +182,7 @@ const deviceStatus = objectValidator({
   networkData: {
     interfaceName: maxBytes(256),
     hardwareAddress: maxBytes(128),
-    ips: firstError(maxItems(16), list([interfaceAddress, unique])),
+    ips: stopAtFirstError(maxItems(16), eachItem([interfaceAddress, unique])),
   },
 });
 
@@ -194,10 +193,8 @@ const checkDevices: ObjectValidator<KubeObject> = (claim, ctx) => {
   const allocated = allocatedDeviceIds(claim);
   ctx.each('status.devices', getObjects(claim, 'status', 'devices'), (device, ctx) => {
     if (ctx.isFull) return;
-    const [id, displayId] = [
-      deviceId(device),
-      deviceId(device).split('\n').filter(Boolean).join('/'),
-    ];
+    const id = deviceId(device);
+    const displayId = id.split('\n').filter(Boolean).join('/');
     deviceStatus(device, ctx);
     if (!allocated.has(id)) ctx.invalid('', displayId, notAllocatedMessage);
     if (isRepeated(id, ctx)) ctx.duplicate('', displayId);
@@ -207,7 +204,7 @@ const checkDevices: ObjectValidator<KubeObject> = (claim, ctx) => {
 const reservedForFields = objectValidator<KubeObject>({
   reservedFor: [
     maxItems(256),
-    list(
+    eachItem(
       objectValidator({
         resource: mustBeNonEmpty(),
         name: mustBeNonEmpty(),

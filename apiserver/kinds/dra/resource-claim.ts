@@ -12,15 +12,15 @@ import {
 import { deviceAttributeName } from './device-attributes.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
-import { defaults, each, when, whenEmpty } from '../validation/defaults.js';
+import { defaults, itemDefaults, defaultIf, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
   ifSet,
   immutable,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   type ObjectValidator,
@@ -51,18 +51,18 @@ function formatClaimState(claim: JsonObject): string {
   return states.join(',');
 }
 
-const tolerations = each({ operator: whenEmpty('Equal') });
+const tolerations = itemDefaults({ operator: whenEmpty('Equal') });
 /** Defaults shared by exact requests and `firstAvailable` subrequests. */
 const requestDefaults = {
   allocationMode: whenEmpty('ExactCount'),
-  count: when(({ allocationMode }) => allocationMode === 'ExactCount', whenEmpty(1)),
+  count: defaultIf(({ allocationMode }) => allocationMode === 'ExactCount', whenEmpty(1)),
   tolerations,
 };
 const claimDefaults = defaults({
   devices: defaults({
-    requests: each({
+    requests: itemDefaults({
       exactly: defaults(requestDefaults),
-      firstAvailable: each(requestDefaults),
+      firstAvailable: itemDefaults(requestDefaults),
     }),
   }),
 });
@@ -73,7 +73,7 @@ const checkCount: ObjectValidator = (request, ctx) => {
   if (mode === 'All' && count !== 0)
     ctx.invalid('count', count, "must not be specified when allocationMode is 'All'");
 };
-const selectors = all(maxItems(32), list({ cel: mustBeSet() }));
+const selectors = allOf(maxItems(32), eachItem({ cel: mustBeSet() }));
 const effects = oneOf('NoExecute', 'NoSchedule', 'None');
 const deviceToleration = objectValidator(
   { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(effects) },
@@ -86,7 +86,7 @@ const deviceToleration = objectValidator(
 
 const deviceRequest = objectValidator(
   {
-    tolerations: list(deviceToleration),
+    tolerations: eachItem(deviceToleration),
     deviceClassName: ifNonEmpty(subdomain),
     allocationMode: oneOf('All', 'ExactCount'),
     selectors,
@@ -128,11 +128,11 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
     },
     checkAttribute,
   );
-  ctx.check('constraints', devices['constraints'], all(maxItems(32), list(constraint)));
+  ctx.check('constraints', devices['constraints'], allOf(maxItems(32), eachItem(constraint)));
   ctx.check(
     'config',
     devices['config'],
-    all(maxItems(32), list({ requests: requestRefs, opaque: opaqueDeviceConfig })),
+    allOf(maxItems(32), eachItem({ requests: requestRefs, opaque: opaqueDeviceConfig })),
   );
 };
 
@@ -141,14 +141,14 @@ const claimSpec = {
     {
       requests: [
         maxItems(32),
-        list(
+        eachItem(
           objectValidator(
             {
               name: [ifNonEmpty(dnsLabel), unique],
               exactly: deviceRequest,
               firstAvailable: [
                 maxItems(8),
-                list([{ name: [ifNonEmpty(dnsLabel), unique] }, deviceRequest]),
+                eachItem([{ name: [ifNonEmpty(dnsLabel), unique] }, deviceRequest]),
               ],
             },
             checkRequestUnion,
@@ -168,7 +168,7 @@ export const deviceClass: Kind = {
   validate: createValidator({
     spec: {
       selectors,
-      config: [maxItems(32), list({ opaque: opaqueDeviceConfig })],
+      config: [maxItems(32), eachItem({ opaque: opaqueDeviceConfig })],
       extendedResourceName: ifSet(
         stringWhere(isExtendedResource, 'must be a valid extended resource name'),
       ),
@@ -191,7 +191,7 @@ export const resourceClaim: Kind = {
   applyDefaults: defaults({
     spec: claimDefaults,
     status: defaults({
-      allocation: defaults({ devices: defaults({ results: each({ tolerations }) }) }),
+      allocation: defaults({ devices: defaults({ results: itemDefaults({ tolerations }) }) }),
     }),
   }),
 };

@@ -8,13 +8,13 @@ import { consumesCounters, sharedCounters, checkRequestPolicies } from './shared
 import type { Kind } from '../kind.js';
 import {
   createValidator,
-  all,
+  allOf,
   objectValidator,
   ifSet,
   immutable,
-  firstError,
-  keys,
-  list,
+  stopAtFirstError,
+  eachKey,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
@@ -44,12 +44,12 @@ const deviceSelectionMessage =
 const perDeviceOnlyMessage =
   '`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec';
 
-const setFields = (object: JsonObject, fields: readonly string[]): readonly string[] =>
+const fieldsThatAreSet = (object: JsonObject, fields: readonly string[]): readonly string[] =>
   fields.filter((field) => isSet(object, field) && object[field] !== false && object[field] !== '');
 
 /** Node selection is specified either once for the whole slice or for each device. */
 const checkNodeSelection: ObjectValidator = (spec, ctx) => {
-  const present = setFields(spec, sliceNodeFields);
+  const present = fieldsThatAreSet(spec, sliceNodeFields);
   if (present.length === 0) ctx.required('', sliceSelectionMessage);
   if (present.length > 1)
     ctx.invalid(
@@ -59,7 +59,7 @@ const checkNodeSelection: ObjectValidator = (spec, ctx) => {
     );
   const isPerDevice = getBool(spec, 'perDeviceNodeSelection');
   ctx.each('devices', getObjects(spec, 'devices'), (device) => {
-    const deviceFields = setFields(device, deviceNodeFields);
+    const deviceFields = fieldsThatAreSet(device, deviceNodeFields);
     if (!isPerDevice && deviceFields.length > 0) ctx.invalid('', null, perDeviceOnlyMessage);
     if (isPerDevice && deviceFields.length === 0) ctx.required('', deviceSelectionMessage);
     if (isPerDevice && deviceFields.length > 1)
@@ -108,7 +108,7 @@ const attribute = objectValidator(
   {
     string: ifSet(maxBytes(64)),
     version: ifSet(
-      firstError(
+      stopAtFirstError(
         maxBytes(64),
         stringWhere(isVersion, 'must be a string compatible with semver.org spec 2.0.0'),
       ),
@@ -138,13 +138,13 @@ const taint = {
   effect: mustBeNonEmpty(oneOf('NoExecute', 'NoSchedule', 'None')),
 };
 
-const device = all(
+const device = allOf(
   objectValidator(
     {
       name: [dnsLabel, unique],
-      attributes: keys(deviceAttributeName),
-      capacity: keys(deviceAttributeName),
-      taints: [maxItems(16), list(taint)],
+      attributes: eachKey(deviceAttributeName),
+      capacity: eachKey(deviceAttributeName),
+      taints: [maxItems(16), eachItem(taint)],
       consumesCounters,
     },
     checkAttributes,
@@ -159,13 +159,13 @@ const device = all(
  */
 const checkDevices: ObjectValidator = (spec, ctx) => {
   const advancedFields = ['taints', 'consumesCounters'];
-  const usesAdvancedFields = getObjects(spec, 'devices').some((each) =>
-    advancedFields.some((field) => getObjects(each, field).length > 0),
+  const usesAdvancedFields = getObjects(spec, 'devices').some((item) =>
+    advancedFields.some((field) => getObjects(item, field).length > 0),
   );
   ctx.check(
     'devices',
     spec['devices'],
-    firstError(maxItems(usesAdvancedFields ? 64 : 128), list(device)),
+    stopAtFirstError(maxItems(usesAdvancedFields ? 64 : 128), eachItem(device)),
   );
   if (isSet(spec, 'sharedCounters') && isSet(spec, 'devices'))
     ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
@@ -181,7 +181,7 @@ const spec = objectValidator(
       generation: atLeast(0, 'must be greater than or equal to zero'),
     },
     nodeName: ifSet(
-      firstError(
+      stopAtFirstError(
         stringWhere((name) => name !== '', 'must be either unset or set to a non-empty string'),
         subdomain,
       ),

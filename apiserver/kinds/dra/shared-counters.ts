@@ -12,9 +12,9 @@ import {
   type FieldValidator,
   objectValidator,
   ifSet,
-  firstError,
-  keys,
-  list,
+  stopAtFirstError,
+  eachKey,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -26,21 +26,21 @@ import { dnsLabel, maxItems } from '../validation/value-validators.js';
 const maxCounters = 32;
 
 const counters = mustBeNonEmpty(
-  firstError((value, ctx) => {
+  stopAtFirstError((value, ctx) => {
     const count = isJsonObject(value) ? Object.keys(value).length : 0;
     if (count === 0) ctx.required();
     if (count > maxCounters) ctx.tooMany('', count, maxCounters);
-  }, keys(dnsLabel)),
+  }, eachKey(dnsLabel)),
 );
 
 export const sharedCounters = [
   maxItems(8),
-  list({ name: mustBeNonEmpty(dnsLabel, unique), counters }),
+  eachItem({ name: mustBeNonEmpty(dnsLabel, unique), counters }),
 ] as const;
 
 export const consumesCounters = [
   maxItems(2),
-  list({ counterSet: mustBeNonEmpty(dnsLabel, unique), counters }),
+  eachItem({ counterSet: mustBeNonEmpty(dnsLabel, unique), counters }),
 ] as const;
 
 const formatValue = (value: Quantity): string => formatQuantity(value);
@@ -82,7 +82,9 @@ const validValuesValidator =
       return;
     }
     for (const [index, option] of options.entries()) {
-      const [field, formatted, before] = [`[${index}]`, formatValue(option), options[index - 1]];
+      const field = `[${index}]`;
+      const formatted = formatValue(option);
+      const before = options[index - 1];
       if (before !== undefined && isGreater(before, option))
         ctx.invalid(field, formatted, 'values must be sorted in ascending order');
       if (isGreater(option, total))
@@ -91,7 +93,9 @@ const validValuesValidator =
           formatted,
           `option is larger than capacity value: ${formatValue(total)}`,
         );
-      if (options.slice(0, index).some((each) => quantityValue(each) === quantityValue(option)))
+      if (
+        options.slice(0, index).some((earlier) => quantityValue(earlier) === quantityValue(option))
+      )
         ctx.duplicate(field, String(quantityValue(option)));
     }
     if (!options.some((option) => compareQuantities(option, defaultValue) === 0))

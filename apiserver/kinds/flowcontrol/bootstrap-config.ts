@@ -36,7 +36,7 @@ const serviceAccount = (name: string): JsonObject => ({
   serviceAccount: { name, namespace: 'kube-system' },
 });
 
-const resources = (
+const resourceRule = (
   verbs: readonly string[],
   apiGroup: string,
   names: readonly string[],
@@ -50,18 +50,16 @@ const resources = (
   namespaces: [namespace],
 });
 
-const everything: JsonObject = {
-  resourceRules: [resources(['*'], '*', ['*'], '*', true)],
+const allRequests: JsonObject = {
+  resourceRules: [resourceRule(['*'], '*', ['*'], '*', true)],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 };
 const allUsers = [group('system:unauthenticated'), group('system:authenticated')];
-const [manager, scheduler] = [
-  user('system:kube-controller-manager'),
-  user('system:kube-scheduler'),
-];
+const manager = user('system:kube-controller-manager');
+const scheduler = user('system:kube-scheduler');
 
 const schemas: Readonly<Record<string, Schema>> = {
-  exempt: [1, 'exempt', '', [group('system:masters')], everything],
+  exempt: [1, 'exempt', '', [group('system:masters')], allRequests],
   probes: [
     2,
     'exempt',
@@ -75,7 +73,7 @@ const schemas: Readonly<Record<string, Schema>> = {
     'ByUser',
     [manager, scheduler, serviceAccount('*')],
     {
-      resourceRules: [resources(['get', 'create', 'update'], 'coordination.k8s.io', ['leases'])],
+      resourceRules: [resourceRule(['get', 'create', 'update'], 'coordination.k8s.io', ['leases'])],
     },
   ],
   'system-node-high': [
@@ -85,30 +83,30 @@ const schemas: Readonly<Record<string, Schema>> = {
     [group('system:nodes')],
     {
       resourceRules: [
-        resources(['*'], '', ['nodes', 'nodes/status'], '*', true),
-        resources(['*'], 'coordination.k8s.io', ['leases']),
+        resourceRule(['*'], '', ['nodes', 'nodes/status'], '*', true),
+        resourceRule(['*'], 'coordination.k8s.io', ['leases']),
       ],
     },
   ],
-  'system-nodes': [500, 'system', 'ByUser', [group('system:nodes')], everything],
-  'kube-controller-manager': [800, 'workload-high', 'ByNamespace', [manager], everything],
-  'kube-scheduler': [800, 'workload-high', 'ByNamespace', [scheduler], everything],
+  'system-nodes': [500, 'system', 'ByUser', [group('system:nodes')], allRequests],
+  'kube-controller-manager': [800, 'workload-high', 'ByNamespace', [manager], allRequests],
+  'kube-scheduler': [800, 'workload-high', 'ByNamespace', [scheduler], allRequests],
   'kube-system-service-accounts': [
     900,
     'workload-high',
     'ByNamespace',
     [serviceAccount('*')],
-    everything,
+    allRequests,
   ],
   'service-accounts': [
     9000,
     'workload-low',
     'ByUser',
     [group('system:serviceaccounts')],
-    everything,
+    allRequests,
   ],
-  'global-default': [9900, 'global-default', 'ByUser', allUsers, everything],
-  'catch-all': [10_000, 'catch-all', 'ByUser', allUsers, everything],
+  'global-default': [9900, 'global-default', 'ByUser', allUsers, allRequests],
+  'catch-all': [10_000, 'catch-all', 'ByUser', allUsers, allRequests],
 };
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';

@@ -17,12 +17,12 @@ import {
   createValidator,
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeSet,
   mustBeNonEmpty,
   unique,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import {
   getBool,
@@ -86,7 +86,7 @@ const resourceRule = objectValidator(
   {
     namespaces: [
       wildcardAlone('namespaces'),
-      list((namespace, ctx) => {
+      eachItem((namespace, ctx) => {
         if (namespace !== '*') dnsLabel(namespace, ctx);
       }),
     ],
@@ -97,7 +97,7 @@ const resourceRule = objectValidator(
  * Patterns of invalid non-resource URLs, with their error messages. Only the first match is
  * reported. A lone `*` is valid and matches every path.
  */
-const invalidPathPatterns: readonly (readonly [found: RegExp, why: string])[] = [
+const invalidPathPatterns: readonly (readonly [pattern: RegExp, detail: string])[] = [
   [/^$/, 'must not be empty'],
   [/^[^/]/, 'must start with slash'],
   [/ /, 'must not contain white-space'],
@@ -116,7 +116,7 @@ const urlRule = objectValidator(ruleVerbs, {
   nonResourceURLs: mustBeNonEmpty(
     'nonResourceURLs must contain at least one value',
     wildcardAlone('non-resource URLs'),
-    list(urlPath),
+    eachItem(urlPath),
   ),
 });
 
@@ -155,14 +155,14 @@ const rule = objectValidator(
   {
     subjects: mustBeNonEmpty(
       'subjects must contain at least one value',
-      list(objectValidator(checkSubject)),
+      eachItem(objectValidator(checkSubject)),
     ),
   },
   (rule, ctx) => {
     if (isEmpty(rule['resourceRules']) && isEmpty(rule['nonResourceRules']))
       ctx.required('', 'at least one of resourceRules and nonResourceRules has to be non-empty');
   },
-  { resourceRules: list(resourceRule), nonResourceRules: list(urlRule) },
+  { resourceRules: eachItem(resourceRule), nonResourceRules: eachItem(urlRule) },
 );
 
 const schema = objectValidator(
@@ -176,16 +176,16 @@ const schema = objectValidator(
       );
   },
   {
-    spec: struct({
+    spec: evenIfUnset({
       matchingPrecedence: [
         atLeast(1, 'must be a positive value'),
         atMost(10_000, 'must not be greater than 10000'),
       ],
-      priorityLevelConfiguration: struct({
+      priorityLevelConfiguration: evenIfUnset({
         name: mustBeNonEmpty('must reference a priority level', subdomain),
       }),
       distinguisherMethod: { type: oneOf('ByNamespace', 'ByUser') },
-      rules: list(rule),
+      rules: eachItem(rule),
     }),
   },
   checkMandatorySpec('FlowSchema'),
@@ -217,6 +217,6 @@ export const flowSchema: Kind = {
   ...withStatus(),
   validate: createValidator(schema),
   validateStatusUpdate: createValidator({
-    status: { conditions: list({ type: [unique, mustBeNonEmpty()] }) },
+    status: { conditions: eachItem({ type: [unique, mustBeNonEmpty()] }) },
   }),
 };

@@ -8,10 +8,10 @@ import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeSet,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
   unique,
 } from '../validation/validators.js';
 import { getInt, isSet, getString } from '../validation/field-accessors.js';
@@ -59,7 +59,7 @@ const limited = objectValidator(
     borrowingLimitPercent: atLeast(0, 'if specified, must be a non-negative integer'),
   },
   {
-    limitResponse: struct(
+    limitResponse: evenIfUnset(
       objectValidator(
         { type: oneOf('Queue', 'Reject') },
         dependingOn('type', {
@@ -144,6 +144,6 @@ export const priorityLevel: Kind = {
   ...withStatus(),
   validate: createValidator(level),
   validateStatusUpdate: createValidator({
-    status: { conditions: list({ type: [unique, mustBeNonEmpty()] }) },
+    status: { conditions: eachItem({ type: [unique, mustBeNonEmpty()] }) },
   }),
 };

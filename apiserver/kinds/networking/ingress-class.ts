@@ -11,7 +11,7 @@ import {
   objectValidator,
   mustBeSet,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { isSet, getString } from '../validation/field-accessors.js';
 import { maxBytes, dnsLabel, domainPath, oneOf } from '../validation/value-validators.js';
@@ -39,7 +39,7 @@ function formatParameters(ingressClass: JsonObject): string {
 const validateControllerUnchanged = createUpdateValidator((ingressClass, ctx) => {
   const getController = (object: JsonObject): string => getString(object, 'spec', 'controller');
   const controller = getController(ingressClass);
-  if (controller !== getController(ctx.scope))
+  if (controller !== getController(ctx.old))
     ctx.invalid('spec.controller', controller, 'field is immutable');
 });
 
@@ -53,6 +53,6 @@ export const ingressClass: Kind = {
   applyDefaults: defaults({
     spec: defaults({ parameters: defaults({ scope: 'Cluster' }) }),
   }),
-  validate: createValidator({ spec: struct(spec) }),
+  validate: createValidator({ spec: evenIfUnset(spec) }),
   validateUpdate: validateControllerUnchanged,
 };

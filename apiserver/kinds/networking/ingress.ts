@@ -7,18 +7,18 @@ import {
 import { column, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  reportAbove,
+  reportLevelsUp,
   createValidator,
   type FieldValidator,
   objectValidator,
   ifSet,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -33,7 +33,7 @@ import {
 import { withStatus } from '../validation/status.js';
 import {
   dnsLabel,
-  format,
+  stringFormat,
   pathSegment,
   portName,
   portNumber,
@@ -50,7 +50,7 @@ export const typedObjectReference = objectValidator({
 });
 
 /** Requires either a port name or a port number. Errors are reported on the backend. */
-const portNameOrNumber: ObjectValidator = reportAbove(1, (service, ctx) => {
+const portNameOrNumber: ObjectValidator = reportLevelsUp(1, (service, ctx) => {
   const port = getObject(service, 'port');
   const isNamed = getString(port, 'name') !== '';
   const isNumbered = getInt(port, 'number') !== 0;
@@ -60,13 +60,13 @@ const portNameOrNumber: ObjectValidator = reportAbove(1, (service, ctx) => {
 
 const service = objectValidator(
   { name: mustBeNonEmpty(dnsLabel) },
-  firstError(objectValidator(portNameOrNumber), {
+  stopAtFirstError(objectValidator(portNameOrNumber), {
     port: { name: ifNonEmpty(portName), number: ifNonEmpty(portNumber) },
   }),
 );
 
-const backend = struct(
-  firstError(
+const backend = evenIfUnset(
+  stopAtFirstError(
     objectValidator((backend, ctx) => {
       const isService = isSet(backend, 'service');
       const isResource = isSet(backend, 'resource');
@@ -78,9 +78,9 @@ const backend = struct(
   ),
 );
 
-const httpPath = format(validateHttpPath);
+const httpPath = stringFormat(validateHttpPath);
 
-const path = firstError(
+const path = stopAtFirstError(
   { pathType: mustBeSet('pathType must be specified') },
   objectValidator(
     (path, ctx) => {
@@ -98,7 +98,7 @@ const host: FieldValidator = (value, ctx) => {
   const hasWildcard = typeof value === 'string' && value.includes('*');
   (hasWildcard ? wildcardSubdomain : subdomain)(value, ctx);
 };
-const wildcardSubdomain = format(validateWildcardDns1123Subdomain);
+const wildcardSubdomain = stringFormat(validateWildcardDns1123Subdomain);
 
 const spec = objectValidator(
   (spec, ctx) => {
@@ -107,15 +107,18 @@ const spec = objectValidator(
   },
   {
     defaultBackend: ifSet(backend),
-    rules: list({ host: ifNonEmpty(notIp, host), http: { paths: mustBeNonEmpty(list(path)) } }),
-    tls: list({ hosts: list(host), secretName: ifNonEmpty(subdomain) }),
+    rules: eachItem({
+      host: ifNonEmpty(notIp, host),
+      http: { paths: mustBeNonEmpty(eachItem(path)) },
+    }),
+    tls: eachItem({ hosts: eachItem(host), secretName: ifNonEmpty(subdomain) }),
     ingressClassName: ifSet(subdomain),
   },
 );
 
 const status = objectValidator({
   loadBalancer: {
-    ingress: list(loadBalancerIngress),
+    ingress: eachItem(loadBalancerIngress),
   },
 });
 
@@ -155,7 +158,7 @@ export const ingress: Kind = {
   ),
 
   ...withStatus({ loadBalancer: {} }),
-  validate: createValidator({ spec: struct(spec) }),
+  validate: createValidator({ spec: evenIfUnset(spec) }),
   validateCreate: createValidator((ingress, ctx) => {
     const annotation = getStringMap(ingress, 'metadata', 'annotations')[classAnnotation];
     const name = getOptionalString(ingress, 'spec', 'ingressClassName');

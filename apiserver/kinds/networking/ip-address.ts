@@ -9,7 +9,7 @@ import {
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { isSet } from '../validation/field-accessors.js';
 import {
@@ -29,7 +29,7 @@ const parent = objectValidator({
 
 const address = objectValidator({
   metadata: { name: ip },
-  spec: struct({ parentRef: mustBeSet(parent) }),
+  spec: evenIfUnset({ parentRef: mustBeSet(parent) }),
 });
 
 function formatParentRef(address: JsonObject): string {
@@ -49,7 +49,7 @@ export const ipAddress: Kind = {
   shortNames: ['ip'],
   columns: [nameColumn, column('ParentRef', 'Object that uses the address.', formatParentRef)],
 
-  name: 'path-segment',
+  nameFormat: 'path-segment',
   validate: createValidator(address),
   // The name must be canonical, or two objects could own the same address.
   validateCreate: createValidator({ metadata: { name: canonicalIp } }),

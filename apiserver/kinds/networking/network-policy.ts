@@ -2,12 +2,12 @@
 import { cidrContains, parseCidr } from '../../apimachinery/ip.js';
 import { column, selectorCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { defaultObject, defaults, each, whenEmpty } from '../validation/defaults.js';
+import { defaultObject, defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
 } from '../validation/validators.js';
 import {
@@ -65,12 +65,12 @@ const peer = objectValidator(
 
 const spec = objectValidator({
   podSelector: labelSelector,
-  ingress: list({ ports: list(port), from: list(peer) }),
-  egress: list({ ports: list(port), to: list(peer) }),
+  ingress: eachItem({ ports: eachItem(port), from: eachItem(peer) }),
+  egress: eachItem({ ports: eachItem(port), to: eachItem(peer) }),
   policyTypes: listWhere((types) => types.length <= 2, 'may not specify more than two policyTypes'),
 });
 
-const ruleDefaults = each({ ports: each({ protocol: 'TCP' }) });
+const ruleDefaults = itemDefaults({ ports: itemDefaults({ protocol: 'TCP' }) });
 
 export const networkPolicy: Kind = {
   shortNames: ['netpol'],

@@ -7,9 +7,9 @@ import type { Kind } from '../kind.js';
 import {
   createValidator,
   createUpdateValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { getStrings } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
@@ -25,7 +25,7 @@ export const cidrFamily = (range: Json): number | undefined =>
 const cidrs = mustBeNonEmpty(
   'at least one CIDR required',
   maxItems(2),
-  list(cidr),
+  eachItem(cidr),
   listWhere(
     (cidrs) => cidrs.length !== 2 || new Set(cidrs.map(cidrFamily)).size === 2,
     'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/96',
@@ -40,11 +40,11 @@ export const serviceCidr: Kind = {
   ),
 
   ...withStatus(),
-  validate: createValidator({ spec: struct({ cidrs }) }),
-  validateCreate: createValidator({ spec: struct({ cidrs: list(canonicalCidr) }) }),
+  validate: createValidator({ spec: evenIfUnset({ cidrs }) }),
+  validateCreate: createValidator({ spec: evenIfUnset({ cidrs: eachItem(canonicalCidr) }) }),
   validateUpdate: createUpdateValidator((next, ctx) => {
     const after = getStrings(next, 'spec', 'cidrs');
-    const before = getStrings(ctx.scope, 'spec', 'cidrs');
+    const before = getStrings(ctx.old, 'spec', 'cidrs');
     // A range of the second IP family may be added later.
     if (after.length !== before.length && !(before.length === 1 && after.length === 2)) {
       ctx.invalid('spec.cidrs', [...after], 'field is immutable');

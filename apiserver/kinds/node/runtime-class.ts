@@ -7,12 +7,12 @@ import { toleration } from '../core/pod/scheduling.js';
 import { defaults } from '../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
   immutable,
   isRepeated,
-  list,
+  eachItem,
 } from '../validation/validators.js';
 import { getStringMap } from '../validation/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
@@ -29,7 +29,7 @@ const runtime = objectValidator({
   overhead: objectValidator((overhead, ctx) => {
     resourceLimits(overhead['podFixed'], ctx);
   }),
-  scheduling: { nodeSelector: labels, tolerations: list(all(toleration, uniqueToleration)) },
+  scheduling: { nodeSelector: labels, tolerations: eachItem(allOf(toleration, uniqueToleration)) },
 });
 
 export const runtimeClass: Kind = {

@@ -44,7 +44,7 @@ export const podDisruptionBudget: Kind = {
     ),
   ),
 
-  name: 'path-segment',
+  nameFormat: 'path-segment',
   ...withStatus(Object.fromEntries(counters.map((key) => [key, 0]))),
   validate: createValidator({ spec }),
   validateStatusUpdate: (budget, old) => [

@@ -1,5 +1,6 @@
-// An empty selector selects no Pods in a policy/v1beta1 budget, and all Pods in v1. kube-apiserver
-// expresses the meaning of the other version with a label that no Pod has.
+// Converts PodDisruptionBudgets that old clusters stored as policy/v1beta1. An empty selector
+// selects no Pods in v1beta1, and all Pods in v1. kube-apiserver expresses the meaning of the other
+// version with a label that no Pod has.
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { asStringMap, getObjects } from '../validation/field-accessors.js';
 

@@ -1,19 +1,25 @@
 // Strategies for RoleBinding and ClusterRoleBinding.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { column, pairCell, scalarAt, wide, withNameAndAge } from '../columns/cells.js';
+import { column, pairCell, scalarAt, wideColumn, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
-import { defaultObject, defaults, each, when, whenEmpty } from '../validation/defaults.js';
+import {
+  defaultObject,
+  defaults,
+  itemDefaults,
+  defaultIf,
+  whenEmpty,
+} from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { getObject, getObjects, semanticDeepEqual } from '../validation/field-accessors.js';
 import { oneOf, pathSegment, subdomain } from '../validation/value-validators.js';
@@ -37,12 +43,12 @@ const subject = (isNamespaced: boolean): FieldValidator =>
 
 const binding = (isNamespaced: boolean): FieldValidator =>
   objectValidator({
-    roleRef: struct({
+    roleRef: evenIfUnset({
       apiGroup: oneOf(group),
       kind: isNamespaced ? oneOf('Role', 'ClusterRole') : oneOf('ClusterRole'),
       name: mustBeNonEmpty(pathSegment),
     }),
-    subjects: list(subject(isNamespaced)),
+    subjects: eachItem(subject(isNamespaced)),
   });
 
 /**
@@ -50,7 +56,7 @@ const binding = (isNamespaced: boolean): FieldValidator =>
  * role.
  */
 const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, ctx) => {
-  if (!semanticDeepEqual(binding['roleRef'], ctx.scope['roleRef']))
+  if (!semanticDeepEqual(binding['roleRef'], ctx.old['roleRef']))
     ctx.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
 };
 
@@ -75,16 +81,20 @@ function subjectsCell(kind: 'User' | 'Group' | 'ServiceAccount'): (binding: Json
 const bindingKind = (isNamespaced: boolean): Kind => ({
   columns: withNameAndAge(
     column('Role', 'Role that is granted.', pairCell('roleRef', ['kind', 'name'])),
-    wide('Users', 'Users it is granted to.', subjectsCell('User')),
-    wide('Groups', 'Groups it is granted to.', subjectsCell('Group')),
-    wide('ServiceAccounts', 'Service accounts it is granted to.', subjectsCell('ServiceAccount')),
+    wideColumn('Users', 'Users it is granted to.', subjectsCell('User')),
+    wideColumn('Groups', 'Groups it is granted to.', subjectsCell('Group')),
+    wideColumn(
+      'ServiceAccounts',
+      'Service accounts it is granted to.',
+      subjectsCell('ServiceAccount'),
+    ),
   ),
 
-  name: 'path-segment',
+  nameFormat: 'path-segment',
   applyDefaults: defaults({
     roleRef: defaultObject({ apiGroup: whenEmpty(group) }),
-    subjects: each({
-      apiGroup: when(({ kind }) => kind === 'User' || kind === 'Group', whenEmpty(group)),
+    subjects: itemDefaults({
+      apiGroup: defaultIf(({ kind }) => kind === 'User' || kind === 'Group', whenEmpty(group)),
     }),
   }),
   validate: createValidator(binding(isNamespaced)),

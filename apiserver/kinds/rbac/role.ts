@@ -4,7 +4,7 @@ import {
   createValidator,
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
 } from '../validation/validators.js';
 import { isEmpty, getStrings } from '../validation/field-accessors.js';
@@ -36,13 +36,13 @@ const resourceRule = objectValidator({
 const aggregationRule = objectValidator({
   clusterRoleSelectors: mustBeNonEmpty(
     'at least one clusterRoleSelector required if aggregationRule is non-nil',
-    list(labelSelector),
+    eachItem(labelSelector),
   ),
 });
 
 const roleKind = (isNamespaced: boolean): Kind => ({
-  name: 'path-segment',
-  validate: createValidator({ rules: list(policyRule(isNamespaced)), aggregationRule }),
+  nameFormat: 'path-segment',
+  validate: createValidator({ rules: eachItem(policyRule(isNamespaced)), aggregationRule }),
   allowCreateOnUpdate: true,
 });
 

@@ -47,7 +47,7 @@ function validateSystemClass(name: string, value: number, isDefault: boolean): s
 }
 
 const checkValueUnchanged: ObjectValidator<KubeObject> = (priority, ctx) => {
-  if (getInt(priority, 'value') !== getInt(ctx.scope, 'value'))
+  if (getInt(priority, 'value') !== getInt(ctx.old, 'value'))
     ctx.forbidden('value', 'may not be changed in an update.');
 };
 

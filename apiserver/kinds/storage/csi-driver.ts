@@ -10,7 +10,7 @@ import {
   objectValidator,
   ifSet,
   immutable,
-  list,
+  eachItem,
   unique,
 } from '../validation/validators.js';
 import {
@@ -28,7 +28,7 @@ const driver = objectValidator(
   {
     metadata: { name: csiDriverName },
     spec: {
-      tokenRequests: list({
+      tokenRequests: eachItem({
         audience: unique,
         expirationSeconds: ifSet(
           atLeast(600, 'may not specify a duration less than 10 minutes'),
@@ -39,7 +39,7 @@ const driver = objectValidator(
         atLeast(10, 'must be greater than or equal to 10 seconds'),
       ),
       fsGroupPolicy: ifSet(oneOf('File', 'None', 'ReadWriteOnceWithFSType')),
-      volumeLifecycleModes: list(reportAtList(oneOf('Persistent', 'Ephemeral'))),
+      volumeLifecycleModes: eachItem(reportAtList(oneOf('Persistent', 'Ephemeral'))),
     },
   },
   (driver, ctx) => {
@@ -116,9 +116,8 @@ export const csiDriver: Kind = {
     if (!equalJson(next['spec'], old['spec'])) next.metadata.generation = generation + 1;
   },
   warnings: (next, old) => {
-    const [requests, before] = [next, old].map(
-      (each) => getObject(each, 'spec')?.['tokenRequests'],
-    );
+    const requests = getObject(next, 'spec')?.['tokenRequests'];
+    const before = getObject(old, 'spec')?.['tokenRequests'];
     const isNew = !isEmpty(requests) && !semanticDeepEqual(requests, before);
     return isNew && !isSet(next, 'spec', 'serviceAccountTokenInSecrets')
       ? [tokenLoggingWarning]

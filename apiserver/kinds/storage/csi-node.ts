@@ -3,12 +3,12 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { countCell, integerColumn, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import {
-  reportAbove,
+  reportLevelsUp,
   createValidator,
   createUpdateValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -35,7 +35,7 @@ const driver = objectValidator(
     ],
     allocatable: { count: ifSet(notNegative) },
     // Errors are reported on the driver entry, not on the key.
-    topologyKeys: list(reportAbove(2, mustBeNonEmpty(qualifiedName))),
+    topologyKeys: eachItem(reportLevelsUp(2, mustBeNonEmpty(qualifiedName))),
   },
   (driver, ctx) => {
     const seen = new Set<string>();
@@ -49,9 +49,7 @@ const driver = objectValidator(
 /** Drivers may be added or removed, but only `allocatable` may change in an existing entry. */
 const checkDriverUpdates: ObjectValidator<KubeObject> = (node, ctx) => {
   const getDrivers = (object: JsonObject) => getObjects(object, 'spec', 'drivers');
-  const before = new Map(
-    getDrivers(ctx.scope).map((driver) => [getString(driver, 'name'), driver]),
-  );
+  const before = new Map(getDrivers(ctx.old).map((driver) => [getString(driver, 'name'), driver]));
   ctx.each('spec.drivers', getDrivers(node), (driver) => {
     const oldDriver = before.get(getString(driver, 'name'));
     if (
@@ -68,7 +66,7 @@ export const csiNode: Kind = {
     integerColumn('Drivers', 'Number of drivers on the node.', countCell('spec.drivers')),
   ),
 
-  validate: createValidator({ spec: { drivers: list(driver) } }),
+  validate: createValidator({ spec: { drivers: eachItem(driver) } }),
   validateUpdate: createUpdateValidator(checkDriverUpdates),
   allowUnconditionalUpdate: false,
 };

@@ -11,7 +11,7 @@ import {
   createUpdateValidator,
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   immutableFields,
@@ -26,7 +26,7 @@ import {
   asStringMap,
 } from '../validation/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
-import { format, qualifiedName } from '../validation/value-validators.js';
+import { stringFormat, qualifiedName } from '../validation/value-validators.js';
 
 const maxParametersBytes = 256 * 1024;
 const maxParameters = 512;
@@ -51,13 +51,13 @@ export const updatesForbidden =
   (...fields: readonly string[]): ObjectValidator<KubeObject> =>
   (object, ctx) => {
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], ctx.scope[field]))
+      if (!semanticDeepEqual(object[field], ctx.old[field]))
         ctx.forbidden(field, `updates to ${field} are forbidden.`);
   };
 
 const topology = objectValidator({
-  matchLabelExpressions: list({
-    values: mustBeNonEmpty(list(unique)),
+  matchLabelExpressions: eachItem({
+    values: mustBeNonEmpty(eachItem(unique)),
     key: [qualifiedName, unique],
   }),
 });
@@ -69,14 +69,15 @@ const uniqueTerms: FieldValidator = (value, ctx) => {
   ctx.items(value, (term, ctx) => {
     const expressions = isJsonObject(term) ? term['matchLabelExpressions'] : undefined;
     const termKey = isEmpty(expressions) ? '' : stringifyJson(expressions ?? '');
-    if (seen.size === seen.add(termKey).size) ctx.duplicate('matchLabelExpressions', '');
+    if (seen.has(termKey)) ctx.duplicate('matchLabelExpressions', '');
+    seen.add(termKey);
   });
 };
 
 const storageClassFields = objectValidator({
-  provisioner: mustBeNonEmpty(format((name) => validateQualifiedName(name.toLowerCase()))),
+  provisioner: mustBeNonEmpty(stringFormat((name) => validateQualifiedName(name.toLowerCase()))),
   parameters: storageParameters,
-  allowedTopologies: [list(topology), uniqueTerms],
+  allowedTopologies: [eachItem(topology), uniqueTerms],
 });
 
 function topologyWarnings(storageClass: KubeObject): string[] {

@@ -8,16 +8,16 @@ import {
   objectValidator,
   ifSet,
   immutable,
-  firstError,
+  stopAtFirstError,
   ifNonEmpty,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../validation/validators.js';
 import { getBool, isSet } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
 
-const source = firstError(
+const source = stopAtFirstError(
   objectValidator((source, ctx) => {
     const isNamed = isSet(source, 'persistentVolumeName');
     const detail = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
@@ -33,7 +33,7 @@ const source = firstError(
 
 const spec = objectValidator({
   attacher: csiDriverName,
-  source: struct(source),
+  source: evenIfUnset(source),
   nodeName: ifNonEmpty(subdomain),
 });
 
@@ -54,7 +54,7 @@ export const volumeAttachment: Kind = {
     spec: defaults({ source: defaults({ inlineVolumeSpec: volumeSourceDefaults }) }),
   }),
   ...withStatus({ attached: false }),
-  validate: createValidator({ spec: struct(spec) }),
+  validate: createValidator({ spec: evenIfUnset(spec) }),
   validateUpdate: immutable('spec'),
   validateStatusUpdate: createValidator({ status: { attachError: error, detachError: error } }),
   allowUnconditionalUpdate: false,

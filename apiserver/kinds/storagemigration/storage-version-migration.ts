@@ -10,7 +10,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
   immutableFields,
 } from '../validation/validators.js';
 import { getObject, getObjects, getString } from '../validation/field-accessors.js';
@@ -47,7 +47,7 @@ const checkStatus: ObjectValidator<JsonObject> = (migration, ctx) => {
   ctx.enter('status');
   ctx.check('conditions', status?.['conditions'], metaConditions);
   ctx.leave();
-  const before = getString(ctx.scope, 'status', 'resourceVersion');
+  const before = getString(ctx.old, 'status', 'resourceVersion');
   if (before !== '' && before !== version) ctx.invalid(field, version, 'field is immutable');
   const conditions: Json = status?.['conditions'] ?? null;
   const reject = (detail: string): void => {
@@ -59,7 +59,7 @@ const checkStatus: ObjectValidator<JsonObject> = (migration, ctx) => {
   if (hasSucceeded === true && hasFailed === true)
     reject('Both success and failed conditions cannot be true at the same time');
   for (const { type, name } of terminalConditions)
-    if (isConditionTrue(ctx.scope, type) && !isConditionTrue(migration, type))
+    if (isConditionTrue(ctx.old, type) && !isConditionTrue(migration, type))
       reject(`${name} condition cannot be set to false once it is true`);
 };
 
@@ -78,8 +78,8 @@ export const storageVersionMigration: Kind = {
   ],
   ...withStatus(),
   validate: createValidator({
-    spec: struct({
-      resource: struct({
+    spec: evenIfUnset({
+      resource: evenIfUnset({
         resource: mustBeNonEmpty('resource is required to be set', dns1035Label),
         group: ifNonEmpty(subdomain),
       }),

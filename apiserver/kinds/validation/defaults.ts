@@ -7,7 +7,7 @@
 //   });
 //   const container = defaults({
 //     resources: defaultObject({ limits }), // A struct in Go, created if unset.
-//     env: each(variable),                  // Applies to every list item.
+//     env: itemDefaults(variable),          // Applies to every list item.
 //     livenessProbe: probe,
 //     imagePullPolicy: whenEmpty(({ image }) => policyOf(image)), // Reads sibling fields.
 //   });
@@ -50,7 +50,7 @@ export function defaultObject(...specs: readonly DefaultsSpec[]): Defaulter {
 }
 
 /** Applies the defaults to every item of a list. */
-export function each(...specs: readonly DefaultsSpec[]): Defaulter {
+export function itemDefaults(...specs: readonly DefaultsSpec[]): Defaulter {
   const fill = compileDefaults(specs);
   return skipsAbsent((value) => {
     if (Array.isArray(value)) for (const item of value) fill(item);
@@ -62,11 +62,11 @@ export function each(...specs: readonly DefaultsSpec[]): Defaulter {
 const maxLargeItems = 10_000;
 
 /**
- * Like `each`, for items that grow a lot when defaulted. Limits the list length first, because a
- * request body can hold half a million `{}` items and every pass over them is expensive.
+ * Like `itemDefaults`, for items that grow a lot when defaulted. Limits the list length first,
+ * because a request body can hold half a million `{}` items and every pass over them is expensive.
  */
-export function eachLarge(...specs: readonly DefaultsSpec[]): Defaulter {
-  const fill = each(...specs);
+export function largeItemDefaults(...specs: readonly DefaultsSpec[]): Defaulter {
+  const fill = itemDefaults(...specs);
   return skipsAbsent((value) => {
     if (Array.isArray(value)) throwIfTooManyItems(value.length, maxLargeItems);
     return fill(value);
@@ -154,7 +154,7 @@ export function whenEmpty(spec: Json | ((parent: JsonObject) => Json | undefined
 }
 
 /** Applies the default only if the predicate is true for the parent object. */
-export function when(
+export function defaultIf(
   predicate: (parent: JsonObject) => boolean,
   spec: Json | FieldDefaulter,
 ): FieldDefaulter {

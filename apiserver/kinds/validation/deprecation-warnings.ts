@@ -67,7 +67,7 @@ export function annotationWarnings(
   return warnings;
 }
 
-type DeprecatedSource = readonly [field: string, shown: string, since: string];
+type DeprecatedSource = readonly [field: string, reportedName: string, since: string];
 
 /** Deprecated volume sources that both PersistentVolumes and Pods can use. */
 const deprecatedSources: readonly DeprecatedSource[] = [
@@ -92,8 +92,8 @@ const volumeSourceWarnings = (
   path: string,
   sources = deprecatedSources,
 ): string[] =>
-  sources.flatMap(([field, formatted, since]) =>
-    isSet(volume, field) ? [`${path}.${formatted}: ${since}`] : [],
+  sources.flatMap(([field, reportedName, since]) =>
+    isSet(volume, field) ? [`${path}.${reportedName}: ${since}`] : [],
   );
 
 const deprecatedPodSources = new Map(

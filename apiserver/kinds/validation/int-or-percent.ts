@@ -3,9 +3,9 @@
 import type { Json } from '../../apimachinery/kube-object.js';
 import { validatePercent } from '../../apimachinery/validation/names.js';
 import { skipsAbsent } from './validators.js';
-import { format, notNegative } from './value-validators.js';
+import { stringFormat, notNegative } from './value-validators.js';
 
-const percent = format(validatePercent);
+const percent = stringFormat(validatePercent);
 
 export const intOrPercent = skipsAbsent((value, ctx) => {
   (typeof value === 'string' ? percent : notNegative)(value, ctx);

@@ -1,5 +1,5 @@
-// A kubelet client CSR is approved automatically if its requester may `create` one of these
-// subresources of certificatesigningrequests.
+// Decides which permission lets a kubelet client CSR be approved automatically: the requester must
+// be allowed to `create` one of these subresources of certificatesigningrequests.
 import type { CertificateRequest } from '../../pki/csr.js';
 
 export type CsrApprovalSubresource = 'selfnodeclient' | 'nodeclient';

@@ -3,23 +3,23 @@ import { validateConditionReason } from '../../apimachinery/validation/names.js'
 import {
   createValidator,
   objectValidator,
-  list,
+  eachItem,
   mustBeSet,
   mustBeNonEmpty,
   unique,
 } from './validators.js';
-import { atLeast, maxBytes, format, oneOf, qualifiedName } from './value-validators.js';
+import { atLeast, maxBytes, stringFormat, oneOf, qualifiedName } from './value-validators.js';
 
 const condition = objectValidator({
   type: [unique, qualifiedName],
   status: oneOf('False', 'True', 'Unknown'),
   observedGeneration: atLeast(0, 'must be greater than or equal to zero'),
   lastTransitionTime: mustBeSet(),
-  reason: mustBeNonEmpty(format(validateConditionReason), maxBytes(1024)),
+  reason: mustBeNonEmpty(stringFormat(validateConditionReason), maxBytes(1024)),
   message: maxBytes(32 * 1024),
 });
 
-export const metaConditions = list(condition);
+export const metaConditions = eachItem(condition);
 
 /** A `validateStatusUpdate` function for kinds that only need their conditions checked. */
 export const validateStatusConditions = createValidator({ status: { conditions: metaConditions } });

@@ -10,21 +10,21 @@ export interface Ratchet {
   /**
    * The condition under which the error is tolerated:
    * - `untouched`: the field named by the first capture group of `field` is unchanged.
-   * - `kept`: the old object had the same value in some matching field.
-   * - `as often`: the old object had the same error at least as often, possibly in other list
+   * - `sameValue`: the old object had the same value in some matching field.
+   * - `sameErrorCount`: the old object had the same error at least as often, possibly in other list
    *   items.
-   * - `known`: the old object had any matching error.
+   * - `anyOldError`: the old object had any matching error.
    */
-  readonly toleratedIf: 'untouched' | 'kept' | 'as often' | 'known';
-  /** With `known`: an old error on any field that matches this pattern is enough. */
+  readonly toleratedIf: 'untouched' | 'sameValue' | 'sameErrorCount' | 'anyOldError';
+  /** With `anyOldError`: an old error on any field that matches this pattern is enough. */
   readonly oldErrorField?: RegExp;
 }
 
 const untouched = (field: RegExp): Ratchet => ({ field, toleratedIf: 'untouched' });
-const sameValue = (field: RegExp): Ratchet => ({ field, toleratedIf: 'kept' });
+const sameValue = (field: RegExp): Ratchet => ({ field, toleratedIf: 'sameValue' });
 const previouslyInvalid = (field: RegExp, message?: RegExp): Ratchet => ({
   field,
-  toleratedIf: 'known',
+  toleratedIf: 'anyOldError',
   ...(message && { message }),
 });
 
@@ -45,28 +45,28 @@ const commonRatchets: readonly Ratchet[] = [
   previouslyInvalid(/\.annotations\[controller\.kubernetes\.io\/pod-deletion-cost\]$/),
 ];
 
-const name = untouched(/^(metadata\.name)$/);
+const unchangedName = untouched(/^(metadata\.name)$/);
 
-const webhooks: readonly Ratchet[] = [
+const webhookRatchets: readonly Ratchet[] = [
   untouched(/^(webhooks\[\d+\]\.matchConditions)\b/),
   previouslyInvalid(/^webhooks\[\d+\]\.(sideEffects|admissionReviewVersions)$/),
   previouslyInvalid(/^webhooks\[\d+\]\.name$/, /^Duplicate/),
 ];
-const policy: readonly Ratchet[] = [untouched(/^(spec\.matchConditions)\b/)];
+const policyRatchets: readonly Ratchet[] = [untouched(/^(spec\.matchConditions)\b/)];
 
 const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   Pod: [sameValue(/^status\.(podIPs|hostIPs)\b/)],
-  ReplicationController: [name],
-  ReplicaSet: [name],
-  Deployment: [name],
-  DaemonSet: [name],
+  ReplicationController: [unchangedName],
+  ReplicaSet: [unchangedName],
+  Deployment: [unchangedName],
+  DaemonSet: [unchangedName],
   StatefulSet: [
-    name,
+    unchangedName,
     untouched(/^(spec\.(?:serviceName|volumeClaimTemplates))\b/),
-    { field: /^spec\.template\b/, toleratedIf: 'known', oldErrorField: /^spec\b/ },
+    { field: /^spec\.template\b/, toleratedIf: 'anyOldError', oldErrorField: /^spec\b/ },
   ],
   CronJob: [
-    name,
+    unchangedName,
     previouslyInvalid(/^spec\.schedule$/, /cannot use TZ/),
     untouched(/^(spec\.timeZone)$/),
   ],
@@ -84,7 +84,7 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
     previouslyInvalid(/^spec\.tls\[\d+\]\.secretName$/),
     previouslyInvalid(/^spec\.rules\[\d+\]\.http\b/),
   ],
-  NetworkPolicy: [name, sameValue(/\.ipBlock\.(cidr|except\[\d+\])$/)],
+  NetworkPolicy: [unchangedName, sameValue(/\.ipBlock\.(cidr|except\[\d+\])$/)],
   PersistentVolumeClaim: [previouslyInvalid(/^spec\.dataSource(Ref)?\.apiGroup$/)],
   HorizontalPodAutoscaler: [
     previouslyInvalid(/^spec\.minReplicas$/),
@@ -97,17 +97,17 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
     previouslyInvalid(/^status\.conditions\b/),
     untouched(/^(status\.certificate)$/),
   ],
-  ValidatingWebhookConfiguration: webhooks,
-  MutatingWebhookConfiguration: webhooks,
-  ValidatingAdmissionPolicy: policy,
-  MutatingAdmissionPolicy: policy,
+  ValidatingWebhookConfiguration: webhookRatchets,
+  MutatingWebhookConfiguration: webhookRatchets,
+  ValidatingAdmissionPolicy: policyRatchets,
+  MutatingAdmissionPolicy: policyRatchets,
 };
 
 /**
  * The ratchet for objects that are being deleted. A client that removes the last finalizer should
  * not have to fix the object first, and may not be able to.
  */
-export const terminatingRatchet: Ratchet = { field: /^/, toleratedIf: 'as often' };
+export const terminatingRatchet: Ratchet = { field: /^/, toleratedIf: 'sameErrorCount' };
 
 /** Returns the ratchets of a built-in kind. */
 export const ratchetsForKind = (kind: string): readonly Ratchet[] => [

@@ -15,7 +15,7 @@ import {
   validateResourceName,
   isIntegerResource,
 } from './resource-names.js';
-import { format } from './value-validators.js';
+import { stringFormat } from './value-validators.js';
 
 /** Requires a non-negative quantity, and an integer for resources that cannot be divided. */
 export function checkResourceQuantity(
@@ -50,8 +50,8 @@ export const resourceList = (validateName: FieldValidator): FieldValidator =>
     }
   });
 
-export const resourceName = format(validateResourceName);
-export const containerResourceName = format(validateContainerResourceName);
+export const resourceName = stringFormat(validateResourceName);
+export const containerResourceName = stringFormat(validateContainerResourceName);
 
 function isMultipleOfPage(name: string, quantity: Quantity): boolean {
   const page = asQuantity(name.slice('hugepages-'.length));

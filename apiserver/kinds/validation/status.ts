@@ -6,11 +6,11 @@ import { createUpdateValidator, objectValidator } from './validators.js';
 import { getObject, copyField, getInt, getOptionalInt } from './field-accessors.js';
 import { notNegative } from './value-validators.js';
 
-/** `zero` holds the counters that are serialized even when they are 0. */
+/** `zeroCounters` holds the counters that are serialized even when they are 0. */
 export const clearStatus =
-  (zero: JsonObject = {}) =>
+  (zeroCounters: JsonObject = {}) =>
   (object: KubeObject): void => {
-    object['status'] = { ...zero };
+    object['status'] = { ...zeroCounters };
   };
 
 export function keepStatus(object: KubeObject, old: KubeObject): void {
@@ -19,14 +19,14 @@ export function keepStatus(object: KubeObject, old: KubeObject): void {
 
 /** Returns `prepareForCreate` and `prepareForUpdate` for a kind that only needs status handling. */
 export const withStatus = (
-  zero: JsonObject = {},
+  zeroCounters: JsonObject = {},
 ): Pick<Strategy, 'prepareForCreate' | 'prepareForUpdate'> => ({
-  prepareForCreate: clearStatus(zero),
+  prepareForCreate: clearStatus(zeroCounters),
   prepareForUpdate: keepStatus,
 });
 
 /** A counter, the counter that it must not exceed, and the error message. */
-type CounterBound = readonly [field: string, whole: string, why: string];
+type CounterBound = readonly [field: string, boundField: string, detail: string];
 
 /**
  * Builds a validator for a workload's status counters. No counter may be negative or exceed its
@@ -44,7 +44,7 @@ export function statusCountersValidator(
       if (getInt(status, field) > getInt(status, total))
         ctx.invalid(`status.${field}`, getInt(status, field), detail);
     const collisions = getInt(status, 'collisionCount');
-    const before = getOptionalInt(ctx.scope, 'status', 'collisionCount');
+    const before = getOptionalInt(ctx.old, 'status', 'collisionCount');
     if (status !== undefined && before !== undefined && collisions < before)
       ctx.invalid('status.collisionCount', collisions, 'cannot be decremented');
   });

@@ -1,6 +1,7 @@
 // Tracks the current field path during validation and collects field errors. Field arguments are
-// relative to that path: at `spec.ports[1]`, `at.required('name')` reports `spec.ports[1].name`,
-// and '' reports the path itself. The path string is built only when an error is reported.
+// relative to that path: at `spec.ports[1]`, `ctx.required('name')` reports
+// `spec.ports[1].name`, and '' reports the path itself. The path string is built only when an error
+// is reported.
 import {
   duplicate,
   type FieldError,
@@ -33,8 +34,13 @@ export class ValidationContext<Scope = unknown> {
     this.#steps = steps;
   }
 
+  /** The scope of an update validator, which is the object (or its spec) before the update. */
+  get old(): Scope {
+    return this.scope;
+  }
+
   /** Returns a context with the same path and error list but a different scope. */
-  with<Inner>(scope: Inner): ValidationContext<Inner> {
+  withScope<Inner>(scope: Inner): ValidationContext<Inner> {
     return new ValidationContext(scope, this.#root, this.errors, this.#steps);
   }
 

@@ -7,10 +7,10 @@
 //   const container = objectValidator(
 //     {
 //       name: mustBeNonEmpty(dnsLabel),
-//       ports: list(containerPort),          // A named type.
+//       ports: eachItem(containerPort),      // A named type.
 //       securityContext: { runAsUser: uid }, // An inline type.
 //     },
-//     checkMounts, // A cross-field check: (object, at) => void.
+//     checkMounts, // A cross-field check: (object, ctx) => void.
 //   );
 //
 // An array applies several validators to one field. Errors are reported in table order, in
@@ -29,7 +29,7 @@ import {
 import { isZero, semanticDeepEqual, valueAt } from './field-accessors.js';
 import { ValidationContext } from './validation-context.js';
 
-/** Validates one value and reports errors to `at`, which points at that value. */
+/** Validates one value and reports errors to `ctx`, which points at that value. */
 export interface FieldValidator<Scope = unknown> {
   (value: Json | undefined, ctx: ValidationContext<Scope>): void;
   /** If true, the validator is not called for unset fields. Most fields are unset. */
@@ -62,14 +62,14 @@ export function objectValidator<Scope = unknown>(
   const validator: FieldValidator<Scope> = (object, ctx) => {
     if (!isJsonObject(object)) return;
     const { bits, steps } = (plan ??= compilePlan(parts));
-    let present = always;
+    let present = alwaysMask;
     if (bits.size > 0) for (const field in object) present |= bits.get(field) ?? 0;
     for (const { field, check, mask } of steps) {
       if ((mask & present) === 0) continue;
       if (field === undefined) check(object, ctx);
       else {
         const value = object[field];
-        if (value !== undefined || mask === always) ctx.check(field, value, check);
+        if (value !== undefined || mask === alwaysMask) ctx.check(field, value, check);
       }
     }
   };
@@ -101,7 +101,7 @@ interface Step<Scope> {
 }
 
 /** The mask of a step that runs for every object. The bits of fields are the 29 above it. */
-const always = 1;
+const alwaysMask = 1;
 
 function compilePlan<Scope>(parts: readonly ObjectPart<Scope>[]): Plan<Scope> {
   const bits = new Map<string, number>();
@@ -115,13 +115,17 @@ function compilePlan<Scope>(parts: readonly ObjectPart<Scope>[]): Plan<Scope> {
     if (typeof part !== 'function')
       for (const [field, spec] of Object.entries(part)) {
         const check = toValidator(spec);
-        steps.push({ field, check, mask: check.skipsAbsent === true ? addBit(0, field) : always });
+        steps.push({
+          field,
+          check,
+          mask: check.skipsAbsent === true ? addBit(0, field) : alwaysMask,
+        });
       }
     else if (part.parts) part.parts.forEach(add);
     else {
       // Safe because it is only called with objects.
       const check = part as FieldValidator<Scope>;
-      steps.push({ field: undefined, check, mask: part.triggers?.reduce(addBit, 0) ?? always });
+      steps.push({ field: undefined, check, mask: part.triggers?.reduce(addBit, 0) ?? alwaysMask });
     }
   };
   parts.forEach(add);
@@ -134,25 +138,27 @@ export const skipsAbsent = <Scope>(validator: FieldValidator<Scope>): FieldValid
 
 export function toValidator<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   if (typeof spec === 'function') return spec;
-  return isSpecArray(spec) ? all(...spec) : objectValidator(spec);
+  return isSpecArray(spec) ? allOf(...spec) : objectValidator(spec);
 }
 
 const isSpecArray = <Scope>(spec: ValidatorSpec<Scope>): spec is readonly ValidatorSpec<Scope>[] =>
   Array.isArray(spec);
 
 /** Runs every validator, like an array in a field table. */
-export function all<Scope>(...specs: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
+export function allOf<Scope>(...specs: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
   const validators = specs.map(toValidator);
   const [only] = validators;
   if (only !== undefined && validators.length === 1) return only;
   const validator: FieldValidator<Scope> = (value, ctx) => {
-    for (const each of validators) each(value, ctx);
+    for (const validate of validators) validate(value, ctx);
   };
-  return validators.every((each) => each.skipsAbsent === true) ? skipsAbsent(validator) : validator;
+  return validators.every((validate) => validate.skipsAbsent === true)
+    ? skipsAbsent(validator)
+    : validator;
 }
 
 /** Runs the validators in order and stops after the first one that reports an error. */
-export function firstError<Scope>(
+export function stopAtFirstError<Scope>(
   ...specs: readonly ValidatorSpec<Scope>[]
 ): FieldValidator<Scope> {
   const validators = specs.map(toValidator);
@@ -176,7 +182,7 @@ export function mustBeNonEmpty<Scope = unknown>(
   ...args: readonly (string | ValidatorSpec<Scope>)[]
 ): FieldValidator<Scope> {
   const detail = args.find((arg) => typeof arg === 'string');
-  const validate = all(...args.filter((arg) => typeof arg !== 'string'));
+  const validate = allOf(...args.filter((arg) => typeof arg !== 'string'));
   return (value, ctx) => {
     if (isZero(value)) ctx.required('', detail);
     else validate(value, ctx);
@@ -185,7 +191,7 @@ export function mustBeNonEmpty<Scope = unknown>(
 
 /** Runs the validators unless the field is unset or a zero value. */
 export function ifNonEmpty<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
-  const validate = all(...args);
+  const validate = allOf(...args);
   return skipsAbsent((value, ctx) => {
     if (!isZero(value)) validate(value, ctx);
   });
@@ -193,7 +199,7 @@ export function ifNonEmpty<Scope>(...args: readonly ValidatorSpec<Scope>[]): Fie
 
 /** Runs the validators if the field is set, even to a zero value. Use it for Go pointer fields. */
 export function ifSet<Scope>(...args: readonly ValidatorSpec<Scope>[]): FieldValidator<Scope> {
-  const validate = all(...args);
+  const validate = allOf(...args);
   return skipsAbsent((value, ctx) => {
     if (!isAbsent(value)) validate(value, ctx);
   });
@@ -204,7 +210,7 @@ export function mustBeSet<Scope = unknown>(
   ...args: readonly (string | ValidatorSpec<Scope>)[]
 ): FieldValidator<Scope> {
   const detail = args.find((arg) => typeof arg === 'string');
-  const validate = all(...args.filter((arg) => typeof arg !== 'string'));
+  const validate = allOf(...args.filter((arg) => typeof arg !== 'string'));
   return (value, ctx) => {
     if (isAbsent(value)) ctx.required('', detail);
     else validate(value, ctx);
@@ -212,7 +218,7 @@ export function mustBeSet<Scope = unknown>(
 }
 
 /** Validates an unset object as an empty one. Use it for non-pointer Go structs. */
-export function struct<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
+export function evenIfUnset<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const validate = toValidator(spec);
   return (value, ctx) => {
     validate(isJsonObject(value) ? value : {}, ctx);
@@ -220,7 +226,7 @@ export function struct<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope>
 }
 
 /** Validates every item of a list. */
-export function list<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
+export function eachItem<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const item = toValidator(spec);
   return skipsAbsent((value, ctx) => {
     if (Array.isArray(value) && value.length > 0) ctx.items(value, item);
@@ -228,7 +234,7 @@ export function list<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
 }
 
 /** Validates every key of a map. Errors are reported on the entry, such as `data[key]`. */
-export const keys = <Scope>(key: FieldValidator<Scope>): FieldValidator<Scope> =>
+export const eachKey = <Scope>(key: FieldValidator<Scope>): FieldValidator<Scope> =>
   skipsAbsent((value, ctx) => {
     if (!isJsonObject(value)) return;
     for (const name of Object.keys(value)) {
@@ -245,7 +251,8 @@ export function isRepeated(value: Json = '', ctx: ValidationContext): boolean {
   ctx.seen ??= new Map<string, Set<Json | undefined>>();
   const seen = ctx.seen.get(step) ?? new Set();
   ctx.seen.set(step, seen);
-  return seen.size === seen.add(value).size;
+  const countBefore = seen.size;
+  return seen.add(value).size === countBefore;
 }
 
 /** Requires the value to be unique among the items of the enclosing list. */
@@ -276,7 +283,7 @@ export const reportAs =
   };
 
 /** Reports errors `steps` levels above the value, as kube-apiserver does for some fields. */
-export const reportAbove =
+export const reportLevelsUp =
   <Value, Scope>(steps: number, check: (value: Value, ctx: ValidationContext<Scope>) => void) =>
   (value: Value, ctx: ValidationContext<Scope>): void => {
     const removed = ctx.leaveAll(steps);
@@ -287,7 +294,7 @@ export const reportAbove =
 /** Reports the errors of a list item on the list itself. */
 export const reportAtList = <Value, Scope>(
   check: (value: Value, ctx: ValidationContext<Scope>) => void,
-) => reportAbove(1, check);
+) => reportLevelsUp(1, check);
 
 /** Builds a strategy's `validate` function from field tables and cross-field checks. */
 export function createValidator(
@@ -303,7 +310,7 @@ export function createValidator(
 
 /**
  * Builds a strategy's `validateUpdate` or `validateStatusUpdate` function. The validators receive
- * the old object as `at.scope`.
+ * the old object as `ctx.old`.
  */
 export const createUpdateValidator =
   (...validators: readonly ObjectValidator<KubeObject>[]) =>
@@ -314,18 +321,18 @@ export const createUpdateValidator =
   };
 
 /** A field path, optionally paired with the path that kube-apiserver reports for it. */
-type ImmutablePath = string | readonly [path: string, shown: string];
+type ImmutablePath = string | readonly [path: string, reportedPath: string];
 
 /** Rejects changes to the fields at these paths, such as `spec.selector`. */
 export function immutableFields(...fields: readonly ImmutablePath[]): ObjectValidator<KubeObject> {
   const entries = fields.map((field) => {
     const [path, reportedPath] = typeof field === 'string' ? [field, field] : field;
-    return { keys: path.split('.'), shown: reportedPath };
+    return { keys: path.split('.'), reportedPath };
   });
   return (object, ctx) => {
-    for (const { keys, shown: reportedPath } of entries) {
+    for (const { keys, reportedPath } of entries) {
       const value = valueAt(object, keys);
-      if (!semanticDeepEqual(value, valueAt(ctx.scope, keys)))
+      if (!semanticDeepEqual(value, valueAt(ctx.old, keys)))
         ctx.invalid(reportedPath, value ?? null, 'field is immutable');
     }
   };
@@ -335,8 +342,6 @@ export function immutableFields(...fields: readonly ImmutablePath[]): ObjectVali
 export const immutable = (...fields: readonly ImmutablePath[]) =>
   createUpdateValidator(immutableFields(...fields));
 
-// Runs validators in sequence, with the option to stop early after an error.
-
 export interface ValidationStep<Scope> {
   readonly rule: ObjectValidator<Scope>;
   /**
@@ -345,6 +350,7 @@ export interface ValidationStep<Scope> {
   readonly stopsOnError?: true;
 }
 
+/** Runs validators in sequence, with the option to stop early after an error. */
 export const shortCircuit =
   <Scope>(...steps: readonly ValidationStep<Scope>[]): ObjectValidator<Scope> =>
   (object, ctx) => {

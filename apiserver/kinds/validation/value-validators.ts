@@ -12,12 +12,12 @@ import { validateAnnotations, validateLabels } from '../../apimachinery/validati
 import * as names from '../../apimachinery/validation/names.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
-import { all, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
+import { allOf, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
 import { asStringMap } from './field-accessors.js';
 import { isNegative, asQuantity } from './quantities.js';
 
 /** Builds a string validator from a function that returns error messages. */
-export function format(check: names.NameCheck): FieldValidator {
+export function stringFormat(check: names.NameCheck): FieldValidator {
   const validator: FieldValidator = (value, ctx) => {
     if (ctx.isFull) return;
     for (const detail of check(stringOrEmpty(value))) ctx.invalid('', stringOrEmpty(value), detail);
@@ -25,21 +25,21 @@ export function format(check: names.NameCheck): FieldValidator {
   return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
 
-export const dnsLabel = format(names.validateDns1123Label);
-export const dns1035Label = format(names.validateDns1035Label);
-export const subdomain = format(names.validateDns1123Subdomain);
-export const qualifiedName = format(names.validateQualifiedName);
-export const domainPath = format(names.validateDomainPrefixedPath);
-export const pathSegment = format(names.validatePathSegment);
-export const labelValue = format(names.validateLabelValue);
-export const portName = format(names.validatePortName);
-export const envVarName = format(names.validateEnvVarName);
-export const configMapKey = format(names.validateConfigMapKey);
-export const ip = format(validateIp);
-export const cidr = format(validateCidr);
-export const canonicalIp = format(validateCanonicalIp);
-export const canonicalCidr = format(validateCanonicalCidr);
-export const interfaceAddress = format(validateInterfaceAddress);
+export const dnsLabel = stringFormat(names.validateDns1123Label);
+export const dns1035Label = stringFormat(names.validateDns1035Label);
+export const subdomain = stringFormat(names.validateDns1123Subdomain);
+export const qualifiedName = stringFormat(names.validateQualifiedName);
+export const domainPath = stringFormat(names.validateDomainPrefixedPath);
+export const pathSegment = stringFormat(names.validatePathSegment);
+export const labelValue = stringFormat(names.validateLabelValue);
+export const portName = stringFormat(names.validatePortName);
+export const envVarName = stringFormat(names.validateEnvVarName);
+export const configMapKey = stringFormat(names.validateConfigMapKey);
+export const ip = stringFormat(validateIp);
+export const cidr = stringFormat(validateCidr);
+export const canonicalIp = stringFormat(validateCanonicalIp);
+export const canonicalCidr = stringFormat(validateCanonicalCidr);
+export const interfaceAddress = stringFormat(validateInterfaceAddress);
 
 /**
  * Creates a factory for validators that consist of a predicate and an error message. An unset field
@@ -125,10 +125,10 @@ export const maxItems = (max: number): FieldValidator =>
   });
 
 /** Validates the name under which a CSI driver registers. */
-export const csiDriverName = all(
+export const csiDriverName = allOf(
   mustBeNonEmpty(),
   maxBytes(63),
-  format((name) => names.validateDns1123Subdomain(name.toLowerCase())),
+  stringFormat((name) => names.validateDns1123Subdomain(name.toLowerCase())),
 );
 
 export const quantityNotNegative: FieldValidator = (value, ctx) => {

@@ -1,9 +1,9 @@
 // Validates the `matchConditions` of webhooks and admission policies. Their expressions are
 // compiled in cel-validation.ts.
 import {
-  all,
+  allOf,
   type FieldValidator,
-  list,
+  eachItem,
   mustBeNonEmpty,
   unique,
 } from '../../validation/validators.js';
@@ -16,7 +16,7 @@ export const nonBlankExpression =
     if (typeof value !== 'string' || value.trim() === '') ctx.required('', detail);
   };
 
-export const matchConditions = all(
+export const matchConditions = allOf(
   maxItems(64),
-  list({ expression: nonBlankExpression(), name: [mustBeNonEmpty(qualifiedName), unique] }),
+  eachItem({ expression: nonBlankExpression(), name: [mustBeNonEmpty(qualifiedName), unique] }),
 );

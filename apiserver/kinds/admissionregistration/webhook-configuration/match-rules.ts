@@ -3,7 +3,7 @@
 import {
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
@@ -19,14 +19,14 @@ const checkResources: ObjectValidator = (rule, ctx) => {
     const slash = resource.indexOf('/');
     if (slash < 0) return;
     const name = resource.slice(0, slash);
-    const sub = resource.slice(slash + 1);
+    const subresource = resource.slice(slash + 1);
     const rejectEntry = (pattern: string): void => {
       ctx.invalid('', resource, `if '${pattern}' is present, must not specify ${resource}`);
     };
     if (wildcardResources.has(name)) rejectEntry(`${name}/*`);
-    if (wildcardSubresources.has(sub)) rejectEntry(`*/${sub}`);
-    if (sub === '*') wildcardResources.add(name);
-    if (name === '*') wildcardSubresources.add(sub);
+    if (wildcardSubresources.has(subresource)) rejectEntry(`*/${subresource}`);
+    if (subresource === '*') wildcardResources.add(name);
+    if (name === '*') wildcardSubresources.add(subresource);
   });
   const rejectList = (detail: string): void => {
     ctx.invalid('resources', [...resources], detail);
@@ -41,10 +41,10 @@ export const matchRule = objectValidator(
   {
     operations: mustBeNonEmpty(
       wildcardAlone('operations'),
-      list(oneOf('*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE')),
+      eachItem(oneOf('*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE')),
     ),
     apiGroups: mustBeNonEmpty(wildcardAlone('API groups')),
-    apiVersions: mustBeNonEmpty(wildcardAlone('API versions'), list(mustBeNonEmpty())),
+    apiVersions: mustBeNonEmpty(wildcardAlone('API versions'), eachItem(mustBeNonEmpty())),
     resources: mustBeNonEmpty(),
     scope: ifSet(oneOf('*', 'Cluster', 'Namespaced')),
   },

@@ -5,7 +5,7 @@ import {
   type FieldValidator,
   objectValidator,
   ifSet,
-  firstError,
+  stopAtFirstError,
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
@@ -37,7 +37,7 @@ const service = objectValidator({
   path: ifNonEmpty(stringWhere((path) => path.startsWith('/'), "must start with a '/'")),
 });
 
-export const webhookClientConfig = firstError(
+export const webhookClientConfig = stopAtFirstError(
   objectValidator((client, ctx) => {
     if (isSet(client, 'url') === isSet(client, 'service'))
       ctx.required('', 'exactly one of url or service is required');

@@ -1,19 +1,19 @@
 // Strategies for MutatingWebhookConfiguration and ValidatingWebhookConfiguration.
 import { countCell, integerColumn, withNameAndAge } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
-import { defaults, each } from '../../validation/defaults.js';
+import { defaults, itemDefaults } from '../../validation/defaults.js';
 import {
   createValidator,
-  all,
+  allOf,
   objectValidator,
   ifSet,
-  firstError,
+  stopAtFirstError,
   isRepeated,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
-  struct,
+  evenIfUnset,
   unique,
 } from '../../validation/validators.js';
 import {
@@ -33,7 +33,7 @@ import { webhookClientConfig } from './webhook-client.js';
 const acceptedReviewVersions = ['v1', 'v1beta1'];
 const acceptedVersionList = acceptedReviewVersions.join(', ');
 
-const fullyQualifiedName = firstError(
+const fullyQualifiedName = stopAtFirstError(
   subdomain,
   stringWhere(
     (name) => name.split('.').length >= 3,
@@ -41,8 +41,8 @@ const fullyQualifiedName = firstError(
   ),
 );
 
-const reviewVersions = all(
-  list((version, ctx) => {
+const reviewVersions = allOf(
+  eachItem((version, ctx) => {
     if (isRepeated(version, ctx)) ctx.invalid('', version, 'duplicate version');
     else dns1035Label(version, ctx);
   }),
@@ -55,12 +55,12 @@ const reviewVersions = all(
 const webhook = objectValidator(
   {
     name: mustBeNonEmpty(fullyQualifiedName),
-    rules: list(matchRule),
+    rules: eachItem(matchRule),
     sideEffects: mustBeSet('must specify one of None, NoneOnDryRun', oneOf('None', 'NoneOnDryRun')),
     timeoutSeconds: ifSet(between(1, 30, 'the timeout value must be between 1 and 30 seconds')),
     namespaceSelector: labelSelector,
     objectSelector: labelSelector,
-    clientConfig: struct(webhookClientConfig),
+    clientConfig: evenIfUnset(webhookClientConfig),
     matchConditions,
     admissionReviewVersions: mustBeNonEmpty(
       `must specify one of ${acceptedVersionList}`,
@@ -76,7 +76,7 @@ const webhookKind = (isMutating: boolean): Kind => ({
   columns: withNameAndAge(integerColumn('Webhooks', 'Number of webhooks.', countCell('webhooks'))),
 
   applyDefaults: defaults({
-    webhooks: each(
+    webhooks: itemDefaults(
       {
         failurePolicy: 'Fail',
         matchPolicy: 'Equivalent',
@@ -86,12 +86,12 @@ const webhookKind = (isMutating: boolean): Kind => ({
       },
       isMutating ? { reinvocationPolicy: 'Never' } : {},
       {
-        rules: each({ scope: '*' }),
+        rules: itemDefaults({ scope: '*' }),
         clientConfig: defaults({ service: defaults({ port: 443 }) }),
       },
     ),
   }),
-  validate: createValidator({ webhooks: list(webhook) }),
+  validate: createValidator({ webhooks: eachItem(webhook) }),
   rules: webhookExpressionErrors,
   allowUnconditionalUpdate: false,
 });

@@ -22,12 +22,12 @@ import {
   objectValidator,
   ifSet,
   ifNonEmpty,
-  struct,
+  evenIfUnset,
 } from '../../validation/validators.js';
 import { getObject, getBool, getOptionalBool } from '../../validation/field-accessors.js';
 import { withStatus } from '../../validation/status.js';
 import {
-  format,
+  stringFormat,
   notNegative,
   alwaysInvalid,
   stringWhere,
@@ -37,14 +37,14 @@ import { isTimeZone, validateSchedule } from './schedule.js';
 /** The controller appends `-` and ten digits to form the name of each Job. */
 const maxNameLength = 52;
 
-const schedule = format((text) => {
+const schedule = stringFormat((text) => {
   const error = validateSchedule(text);
   return error === undefined ? [] : [error];
 });
 
 const zonePart = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
-const timeZone = format((zone) => {
+const timeZone = stringFormat((zone) => {
   const isPart = (part: string): boolean =>
     part !== '.' && part !== '..' && !part.startsWith('-') && zonePart.test(part);
   if (zone === '') return ['timeZone must be nil or non-empty string'];
@@ -60,8 +60,8 @@ const cronJobSpec = objectValidator({
   successfulJobsHistoryLimit: notNegative,
   failedJobsHistoryLimit: notNegative,
   timeZone: ifSet(timeZone),
-  jobTemplate: struct({
-    spec: struct(
+  jobTemplate: evenIfUnset({
+    spec: evenIfUnset(
       objectValidator(
         jobSpec,
         { selector: ifSet(alwaysInvalid('`selector` will be auto-generated')) },
@@ -125,7 +125,7 @@ export const cronJob: Kind = {
     }),
   }),
   ...withStatus(),
-  validate: createValidator({ spec: struct(cronJobSpec) }),
+  validate: createValidator({ spec: evenIfUnset(cronJobSpec) }),
   validateCreate: createValidator(createOnlyChecks),
   warnings: (cron) =>
     templateWarnings(

@@ -53,18 +53,18 @@ export function validateSchedule(schedule: string): string | undefined {
 /** Returns an error message if the schedule is invalid. */
 export function parseSchedule(schedule: string): Schedule | string {
   if (schedule === '') return 'empty spec string';
-  const [, zone = '', rest = schedule] = /^(?:CRON_)?TZ=([^ ]*) +(.*)$/s.exec(schedule) ?? [];
+  const [, zone = '', expression = schedule] = /^(?:CRON_)?TZ=([^ ]*) +(.*)$/s.exec(schedule) ?? [];
   const timeZone = zone === '' || zone === 'Local' ? undefined : zone;
   if (timeZone !== undefined && !isTimeZone(timeZone))
     return `provided bad location ${zone}: unknown time zone ${zone}`;
-  if (rest.startsWith(everyPrefix)) {
-    const duration = rest.slice(everyPrefix.length);
+  if (expression.startsWith(everyPrefix)) {
+    const duration = expression.slice(everyPrefix.length);
     const everyMs = parseGoDuration(duration);
     if (everyMs !== undefined) return { timeZone, everyMs };
-    return `failed to parse duration ${rest}: time: ${durationError(duration)}`;
+    return `failed to parse duration ${expression}: time: ${durationError(duration)}`;
   }
-  const expanded = rest.startsWith('@') ? descriptors.get(rest) : rest;
-  if (expanded === undefined) return `unrecognized descriptor: ${rest}`;
+  const expanded = expression.startsWith('@') ? descriptors.get(expression) : expression;
+  if (expanded === undefined) return `unrecognized descriptor: ${expression}`;
   const texts = expanded.match(/\S+/g) ?? [];
   if (texts.length !== fields.length)
     return `expected exactly ${fields.length} fields, found ${texts.length}: [${texts.join(' ')}]`;

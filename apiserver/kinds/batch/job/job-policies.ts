@@ -4,7 +4,7 @@ import {
   type FieldValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -60,22 +60,22 @@ const failureRule = objectValidator<JobScope>(
     onExitCodes: objectValidator({ containerName: ifSet(containerName) }, checkExitCodes),
     onPodConditions: [
       maxItems(20),
-      list({ type: qualifiedName, status: oneOf('False', 'True', 'Unknown') }),
+      eachItem({ type: qualifiedName, status: oneOf('False', 'True', 'Unknown') }),
     ],
   },
   (rule, ctx) => {
     const hasCodes = isSet(rule, 'onExitCodes');
     const hasConditions = getObjects(rule, 'onPodConditions').length > 0;
-    const what = 'OnExitCodes and OnPodConditions is';
+    const subject = 'OnExitCodes and OnPodConditions is';
     if (hasCodes && hasConditions)
-      ctx.invalidWithoutValue('', `specifying both ${what} not supported`);
+      ctx.invalidWithoutValue('', `specifying both ${subject} not supported`);
     if (!hasCodes && !hasConditions)
-      ctx.invalidWithoutValue('', `specifying one of ${what} required`);
+      ctx.invalidWithoutValue('', `specifying one of ${subject} required`);
   },
 );
 
 const maxRules = 20;
-const podFailurePolicy = objectValidator({ rules: [maxItems(maxRules), list(failureRule)] });
+const podFailurePolicy = objectValidator({ rules: [maxItems(maxRules), eachItem(failureRule)] });
 
 const successRule = objectValidator<JobScope>((rule, ctx) => {
   const completions = getInt(ctx.scope.spec, 'completions');
@@ -88,11 +88,11 @@ const successRule = objectValidator<JobScope>((rule, ctx) => {
     ctx.invalid('succeededIndexes', indexes, `error parsing succeededIndexes: ${intervals}`);
   if (count === undefined) return;
   ctx.check('succeededCount', count, notNegative);
-  const reject = (max: number, what: string): void => {
+  const reject = (max: number, subject: string): void => {
     ctx.invalid(
       'succeededCount',
       count,
-      `must be less than or equal to ${max} (the number of ${what})`,
+      `must be less than or equal to ${max} (the number of ${subject})`,
     );
   };
   if (count > completions) reject(completions, 'specified completions');
@@ -109,7 +109,7 @@ const successPolicy = objectValidator<JobScope>(
     rules: [
       mustBeNonEmpty('at least one rules must be specified'),
       maxItems(maxRules),
-      list(successRule),
+      eachItem(successRule),
     ],
   },
 );
@@ -121,6 +121,6 @@ export const checkJobPolicies: ObjectValidator = (spec, ctx) => {
   const containers = [...getObjects(pod, 'containers'), ...getObjects(pod, 'initContainers')];
   policies(
     spec,
-    ctx.with({ spec, containers: new Set(containers.map((item) => getString(item, 'name'))) }),
+    ctx.withScope({ spec, containers: new Set(containers.map((item) => getString(item, 'name'))) }),
   );
 };

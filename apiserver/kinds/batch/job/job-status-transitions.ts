@@ -28,7 +28,7 @@ export const hasJobCondition = (
   );
 
 export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, ctx) => {
-  const [status, old] = [getJobStatus(job), getJobStatus(ctx.scope)];
+  const [status, old] = [getJobStatus(job), getJobStatus(ctx.old)];
   const spec = getObject(job, 'spec');
   const wasRemoved = (type: JobConditionType): boolean =>
     hasJobCondition(old, type) && !hasJobCondition(status, type);

@@ -33,13 +33,13 @@ const derivedInputs: Readonly<Record<string, (status: JsonObject) => boolean>> =
   isFinished,
   isComplete: (status) => hasJobCondition(status, 'Complete'),
   isFailed: (status) => hasJobCondition(status, 'Failed'),
-  isToFail: (status) => hasJobCondition(status, 'FailureTarget'),
-  isToSucceed: (status) => hasJobCondition(status, 'SuccessCriteriaMet'),
+  isFailureTarget: (status) => hasJobCondition(status, 'FailureTarget'),
+  isSuccessCriteriaMet: (status) => hasJobCondition(status, 'SuccessCriteriaMet'),
 };
 
 interface StatusRule {
   /** The rule runs if one of these inputs changed. An empty list means that it always runs. */
-  readonly about: readonly string[];
+  readonly triggers: readonly string[];
   /**
    * The field to report, with its value unless it is `conditions`. If unset, the error is Required.
    */
@@ -53,7 +53,7 @@ const mutuallyExclusive = (
   other: JobConditionType,
   triggers: readonly string[] = [],
 ): StatusRule => ({
-  about: triggers,
+  triggers,
   field: 'conditions',
   check: (status) =>
     hasJobCondition(status, one) &&
@@ -66,7 +66,7 @@ const requiresCondition = (
   other: JobConditionType,
   triggers: readonly string[],
 ): StatusRule => ({
-  about: triggers,
+  triggers,
   field: 'conditions',
   check: (status) =>
     hasJobCondition(status, one) &&
@@ -75,14 +75,14 @@ const requiresCondition = (
 });
 
 const zeroWhenFinished = (field: string): StatusRule => ({
-  about: ['isFinished', field],
+  triggers: ['isFinished', field],
   field,
   check: (status) =>
     isFinished(status) && getInt(status, field) > 0 && `${field}>0 is invalid for finished job`,
 });
 
 const validIndexes = (field: string): StatusRule => ({
-  about: [field],
+  triggers: [field],
   field,
   check: (status, spec) => {
     const intervals = parseStatusIndexes(status, field, spec);
@@ -108,9 +108,9 @@ const uncountedPods = (status: JsonObject): readonly (readonly [list: string, ui
 
 const rules: readonly StatusRule[] = [
   mutuallyExclusive('Complete', 'Failed', ['isComplete', 'isFailed']),
-  mutuallyExclusive('Complete', 'FailureTarget', ['isComplete', 'isToFail']),
+  mutuallyExclusive('Complete', 'FailureTarget', ['isComplete', 'isFailureTarget']),
   {
-    about: ['isComplete', 'completionTime'],
+    triggers: ['isComplete', 'completionTime'],
     field: 'completionTime',
     check: (status) => {
       const isComplete = hasJobCondition(status, 'Complete');
@@ -121,17 +121,17 @@ const rules: readonly StatusRule[] = [
     },
   },
   {
-    about: ['startTime', 'completionTime'],
+    triggers: ['startTime', 'completionTime'],
     field: 'completionTime',
     check: (status) =>
       Date.parse(getString(status, 'completionTime')) <
         Date.parse(getString(status, 'startTime')) && 'must be equal to or after `startTime`',
   },
   requiresCondition('Failed', 'FailureTarget', ['isFailed', 'failedIndexes']),
-  requiresCondition('Complete', 'SuccessCriteriaMet', ['isComplete', 'isToSucceed']),
+  requiresCondition('Complete', 'SuccessCriteriaMet', ['isComplete', 'isSuccessCriteriaMet']),
   zeroWhenFinished('active'),
   {
-    about: ['isFinished', 'startTime'],
+    triggers: ['isFinished', 'startTime'],
     field: 'startTime',
     check: (status, spec) =>
       isFinished(status) &&
@@ -140,7 +140,7 @@ const rules: readonly StatusRule[] = [
       'startTime is required for finished job',
   },
   {
-    about: ['isFinished', 'uncountedTerminatedPods'],
+    triggers: ['isFinished', 'uncountedTerminatedPods'],
     field: 'uncountedTerminatedPods',
     check: (status) =>
       isFinished(status) &&
@@ -150,7 +150,7 @@ const rules: readonly StatusRule[] = [
   validIndexes('completedIndexes'),
   validIndexes('failedIndexes'),
   {
-    about: ['completedIndexes'],
+    triggers: ['completedIndexes'],
     field: 'completedIndexes',
     check: (status, spec) =>
       getString(status, 'completedIndexes') !== '' &&
@@ -158,7 +158,7 @@ const rules: readonly StatusRule[] = [
       'cannot set non-empty completedIndexes when non-indexed completion mode',
   },
   {
-    about: ['failedIndexes'],
+    triggers: ['failedIndexes'],
     field: 'failedIndexes',
     check: (status, spec) =>
       isSet(status, 'failedIndexes') &&
@@ -166,7 +166,7 @@ const rules: readonly StatusRule[] = [
       'cannot set non-null failedIndexes when backoffLimitPerIndex is null',
   },
   {
-    about: ['completedIndexes', 'failedIndexes'],
+    triggers: ['completedIndexes', 'failedIndexes'],
     field: 'failedIndexes',
     check: (status, spec) => {
       const completed = parseStatusIndexes(status, 'completedIndexes', spec);
@@ -178,7 +178,7 @@ const rules: readonly StatusRule[] = [
   },
   zeroWhenFinished('terminating'),
   {
-    about: ['ready', 'active'],
+    triggers: ['ready', 'active'],
     field: 'ready',
     check: (status) =>
       getInt(status, 'ready') > getInt(status, 'active') &&
@@ -187,7 +187,7 @@ const rules: readonly StatusRule[] = [
   mutuallyExclusive('SuccessCriteriaMet', 'Failed'),
   mutuallyExclusive('SuccessCriteriaMet', 'FailureTarget'),
   {
-    about: [],
+    triggers: [],
     field: 'conditions',
     check: (status, spec) =>
       isSet(spec, 'successPolicy') &&
@@ -198,12 +198,12 @@ const rules: readonly StatusRule[] = [
 ];
 
 const checkStatusRules: ObjectValidator<KubeObject> = (job, ctx) => {
-  const [status, old] = [getJobStatus(job), getJobStatus(ctx.scope)];
+  const [status, old] = [getJobStatus(job), getJobStatus(ctx.old)];
   const hasChanged = (input: string): boolean => {
-    const readInput = derivedInputs[input] ?? ((one: JsonObject) => one[input]);
+    const readInput = derivedInputs[input] ?? ((jobStatus: JsonObject) => jobStatus[input]);
     return !semanticDeepEqual(readInput(status), readInput(old));
   };
-  for (const { about: triggers, field, check } of rules) {
+  for (const { triggers, field, check } of rules) {
     if (triggers.length > 0 && !triggers.some(hasChanged)) continue;
     const detail = check(status, getObject(job, 'spec') ?? {});
     if (typeof detail === 'string') reportError(ctx, status, field, detail);

@@ -7,13 +7,19 @@ import { column, workloadWideColumns, scalarOr, withNameAndAge } from '../../col
 import type { Kind } from '../../kind.js';
 import { defaultLabelsFromTemplate, templateDefaults } from '../../core/pod/defaults.js';
 import { workloadWarnings } from '../../core/pod/warnings.js';
-import { defaultObject, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
+import {
+  defaultObject,
+  defaults,
+  itemDefaults,
+  defaultIf,
+  whenEmpty,
+} from '../../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
   objectValidator,
   mustBeSet,
-  struct,
+  evenIfUnset,
   type ObjectValidator,
   immutableFields,
 } from '../../validation/validators.js';
@@ -49,7 +55,7 @@ const maxInt32 = 2 ** 31 - 1;
 /** Defaults for a JobSpec that also apply inside a CronJob. */
 export const jobTemplateDefaults = defaults({
   podFailurePolicy: defaults({
-    rules: each({ onPodConditions: each({ status: whenEmpty('True') }) }),
+    rules: itemDefaults({ onPodConditions: itemDefaults({ status: whenEmpty('True') }) }),
   }),
   template: templateDefaults,
 });
@@ -58,7 +64,7 @@ const jobDefaults = defaults({
   spec: defaultObject(
     {
       // `completions` defaults to 1 only if `parallelism` is unset too.
-      completions: when((spec) => !isSet(spec, 'parallelism'), 1),
+      completions: defaultIf((spec) => !isSet(spec, 'parallelism'), 1),
       parallelism: 1,
       backoffLimit: (limit, spec) =>
         limit ?? (isSet(spec, 'backoffLimitPerIndex') ? maxInt32 : backoffLimit),
@@ -140,7 +146,7 @@ const checkCompletions: ObjectValidator<KubeObject> = (job, ctx) => {
     return;
   }
   const completions = getOptionalInt(spec, 'completions');
-  const isUnchanged = completions === getOptionalInt(ctx.scope, 'spec', 'completions');
+  const isUnchanged = completions === getOptionalInt(ctx.old, 'spec', 'completions');
   if (completions === undefined || isUnchanged || completions === getInt(spec, 'parallelism'))
     return;
   const detail = 'can only be modified in tandem with spec.parallelism';
@@ -149,8 +155,8 @@ const checkCompletions: ObjectValidator<KubeObject> = (job, ctx) => {
 
 const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
   const template = getObject(job, 'spec', 'template');
-  const old = getObject(ctx.scope, 'spec', 'template');
-  if (!allowsTemplateUpdate(ctx.scope)) {
+  const old = getObject(ctx.old, 'spec', 'template');
+  if (!allowsTemplateUpdate(ctx.old)) {
     if (!semanticDeepEqual(template, old))
       ctx.invalid('spec.template', template ?? null, 'field is immutable');
     return;
@@ -230,7 +236,7 @@ export const job: Kind = {
   prepareForUpdate: keepStatus,
   validate: createValidator(
     checkGeneratedSelector,
-    { spec: struct([jobSpec, selectingSpec]) },
+    { spec: evenIfUnset([jobSpec, selectingSpec]) },
     checkPodNames,
   ),
   validateUpdate: createUpdateValidator(

@@ -1,7 +1,7 @@
 // Table columns and selectable fields for Events. They accept both the core/v1 field names
 // (`involvedObject`, `message`) and the events.k8s.io/v1 names (`regarding`, `note`).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { column, objectAt, scalarAt, wide } from '../../columns/cells.js';
+import { column, objectAt, scalarAt, wideColumn } from '../../columns/cells.js';
 import { formatAge } from '../../columns/duration.js';
 import type { Kind } from '../../kind.js';
 import type { Column } from '../../resource.js';
@@ -56,15 +56,15 @@ export const eventColumns: readonly Column[] = [
   column('Type', 'Normal or Warning.', 'type'),
   column('Reason', 'Short, machine-readable reason for the event.', 'reason'),
   column('Object', 'Object that the event is about.', eventObject),
-  wide('Subobject', 'Part of the object the event is about.', (event) =>
+  wideColumn('Subobject', 'Part of the object the event is about.', (event) =>
     scalarAt(involvedObject(event), 'fieldPath'),
   ),
-  wide('Source', 'Component that reported the event.', eventSource),
+  wideColumn('Source', 'Component that reported the event.', eventSource),
   column('Message', 'Human-readable description of the event.', (event) =>
     (scalarAt(event, 'message') || scalarAt(event, 'note')).trim(),
   ),
-  wide('First Seen', 'Time since the event was first seen.', firstSeen),
-  wide('Count', 'How often the event was seen.', eventCount),
+  wideColumn('First Seen', 'Time since the event was first seen.', firstSeen),
+  wideColumn('Count', 'How often the event was seen.', eventCount),
   column('Name', 'Name of the event.', 'metadata.name', { format: 'name', wide: true }),
 ];
 

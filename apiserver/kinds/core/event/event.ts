@@ -5,7 +5,7 @@ import type { Kind } from '../../kind.js';
 import {
   createValidator,
   createUpdateValidator,
-  all,
+  allOf,
   type FieldValidator,
   objectValidator,
   ifSet,
@@ -27,7 +27,7 @@ const maxCharacters = (max: number): FieldValidator =>
       ctx.invalid('', '', `can have at most ${max} characters`);
   });
 
-const shortRequiredString = all(mustBeNonEmpty(), maxCharacters(128));
+const shortRequiredString = allOf(mustBeNonEmpty(), maxCharacters(128));
 
 /** Field names that differ between the two API groups. */
 interface EventFieldNames {

@@ -7,7 +7,7 @@ import {
   mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../../validation/validators.js';
 import { getObject, getString } from '../../validation/field-accessors.js';
 import {
@@ -84,4 +84,4 @@ const templateMeta = objectValidator({ annotations, labels }, (meta, ctx) => {
       ctx.check(field, meta[field], forbidden('cannot be set'));
 });
 
-export const pvcTemplate = objectValidator({ metadata: templateMeta, spec: struct(pvcSpec) });
+export const pvcTemplate = objectValidator({ metadata: templateMeta, spec: evenIfUnset(pvcSpec) });

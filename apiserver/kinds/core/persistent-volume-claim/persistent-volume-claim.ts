@@ -16,7 +16,7 @@ import {
   scalarAt,
   stringCell,
   scalarOr,
-  wide,
+  wideColumn,
   withNameAndAge,
 } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
@@ -28,7 +28,7 @@ import {
   createUpdateValidator,
   objectValidator,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
   immutableFields,
 } from '../../validation/validators.js';
 import {
@@ -77,8 +77,8 @@ function isSettingStorageClass(pvc: JsonObject, old: JsonObject): boolean {
  * it. It may only be replaced by `spec.storageClassName`.
  */
 const checkAnnotatedClass: ObjectValidator<KubeObject> = (pvc, ctx) => {
-  const [next, old] = [annotatedClass(pvc), annotatedClass(ctx.scope)];
-  if ((next ?? '') === (old ?? '') || (next === undefined && isSettingStorageClass(pvc, ctx.scope)))
+  const [next, old] = [annotatedClass(pvc), annotatedClass(ctx.old)];
+  if ((next ?? '') === (old ?? '') || (next === undefined && isSettingStorageClass(pvc, ctx.old)))
     return;
   ctx.invalid(`metadata.annotations.${storageClassAnnotation}`, next ?? '', 'field is immutable');
 };
@@ -98,13 +98,13 @@ function withoutMutable(pvc: JsonObject, old: JsonObject): JsonObject {
 const checkVolumeModeUnchanged = immutableFields(['spec.volumeMode', 'volumeMode']);
 
 const checkUpdate: ObjectValidator<KubeObject> = (pvc, ctx) => {
-  const oldSpec = getObject(ctx.scope, 'spec');
+  const oldSpec = getObject(ctx.old, 'spec');
   checkAnnotatedClass(pvc, ctx);
-  const rest = withoutMutable(pvc, ctx.scope);
-  if (!semanticDeepEqual(rest, oldSpec))
+  const immutablePart = withoutMutable(pvc, ctx.old);
+  if (!semanticDeepEqual(immutablePart, oldSpec))
     ctx.forbidden(
       'spec',
-      `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${formatDiff(oldSpec, rest)}`,
+      `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${formatDiff(oldSpec, immutablePart)}`,
     );
   checkSize(pvc, ctx);
   checkVolumeModeUnchanged(pvc, ctx);
@@ -114,9 +114,9 @@ const checkUpdate: ObjectValidator<KubeObject> = (pvc, ctx) => {
 /** Once a VolumeAttributesClass is applied to the volume, it can be replaced but not removed. */
 const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const name = 'volumeAttributesClassName';
-  const [next, old] = [getObject(pvc, 'spec')?.[name], getObject(ctx.scope, 'spec')?.[name]];
+  const [next, old] = [getObject(pvc, 'spec')?.[name], getObject(ctx.old, 'spec')?.[name]];
   const current = 'currentVolumeAttributesClassName';
-  if (next === old || !isSet(ctx.scope, 'status', current)) return;
+  if (next === old || !isSet(ctx.old, 'status', current)) return;
   const description = next === undefined ? 'nil' : next === '' ? 'empty string' : undefined;
   if (description !== undefined)
     ctx.forbidden(
@@ -130,11 +130,11 @@ const checkAttributesClass: ObjectValidator<KubeObject> = (pvc, ctx) => {
  */
 const checkSize: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const requested = getObject(pvc, 'spec', 'resources', 'requests')?.['storage'];
-  const oldRequested = getObject(ctx.scope, 'spec', 'resources', 'requests')?.['storage'];
+  const oldRequested = getObject(ctx.old, 'spec', 'resources', 'requests')?.['storage'];
   if (quantitiesEqual(requested, oldRequested)) return;
   const [after, before] = [asQuantity(requested), asQuantity(oldRequested)];
   const capacity =
-    asQuantity(getObject(ctx.scope, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
+    asQuantity(getObject(ctx.old, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
   if (after === undefined || before === undefined || capacity === undefined) return;
   if (compareQuantities(after, before) < 0 && compareQuantities(after, capacity) <= 0)
     ctx.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
@@ -189,7 +189,7 @@ export const persistentVolumeClaim: Kind = {
       'Requested VolumeAttributesClass.',
       stringCell('spec.volumeAttributesClassName', '<unset>'),
     ),
-    wide('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
+    wideColumn('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
   ),
 
   applyDefaults: defaults({ spec: pvcSpecDefaults }),
@@ -201,7 +201,7 @@ export const persistentVolumeClaim: Kind = {
     keepStatus(pvc, old);
     normalizeDataSources(getOrCreateObject(pvc, 'spec'));
   },
-  validate: createValidator({ spec: struct(pvcSpec) }),
+  validate: createValidator({ spec: evenIfUnset(pvcSpec) }),
   validateUpdate: createUpdateValidator(checkUpdate),
   validateStatusUpdate: createValidator({ status: objectValidator(checkExpansion) }),
   warnings: (pvc) => [

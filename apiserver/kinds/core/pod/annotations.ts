@@ -13,7 +13,7 @@ import {
 } from '../../validation/validators.js';
 import { getObject, getString, getStringMap } from '../../validation/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
-import { format, stringWhere } from '../../validation/value-validators.js';
+import { stringFormat, stringWhere } from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';
 import { allContainers } from './validation-context.js';
 import { containersWithPaths } from './spec.js';
@@ -50,7 +50,7 @@ const seccomp: FieldValidator = (value, ctx) => {
   else ctx.invalid('', profile, 'must be a valid seccomp profile');
 };
 
-const appArmor = format((profile) =>
+const appArmor = stringFormat((profile) =>
   ['', 'runtime/default', 'unconfined'].includes(profile) ||
   profile.startsWith(localhostProfilePrefix)
     ? []
@@ -110,7 +110,10 @@ export const annotationsMatchFields: ObjectValidator = (pod, ctx) => {
   if (!hasProfileAnnotation(pod)) return;
   const annotations = getStringMap(pod, 'metadata', 'annotations');
   const context = getObject(pod, 'spec', 'securityContext');
-  const spec = ctx.with({ annotations, appArmorProfile: getObject(context, 'appArmorProfile') });
+  const spec = ctx.withScope({
+    annotations,
+    appArmorProfile: getObject(context, 'appArmorProfile'),
+  });
   spec.check('spec', pod['spec'], (value, specContext) => {
     checkProfileMatches(
       'seccomp',

@@ -1,6 +1,12 @@
 // Table columns for Pods. The Ready, Status and Restarts cells are computed in status-columns.ts.
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
-import { column, findCondition, stringCell, wide, withNameAndAge } from '../../columns/cells.js';
+import {
+  column,
+  findCondition,
+  stringCell,
+  wideColumn,
+  withNameAndAge,
+} from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
 import { getObjects, getString } from '../../validation/field-accessors.js';
 import {
@@ -31,14 +37,18 @@ export const podColumns: readonly Column[] = withNameAndAge(
     'Number of container restarts and time since the last one.',
     formatPodRestarts,
   ),
-  wide('IP', 'First address of the pod.', formatPodIp),
-  wide('Node', 'Node the pod is bound to.', stringCell('spec.nodeName', '<none>')),
-  wide(
+  wideColumn('IP', 'First address of the pod.', formatPodIp),
+  wideColumn('Node', 'Node the pod is bound to.', stringCell('spec.nodeName', '<none>')),
+  wideColumn(
     'Nominated Node',
     'Node on which the scheduler is preempting other pods for this one.',
     stringCell('status.nominatedNodeName', '<none>'),
   ),
-  wide('Readiness Gates', 'Satisfied readiness gates out of the total.', formatReadinessGates),
+  wideColumn(
+    'Readiness Gates',
+    'Satisfied readiness gates out of the total.',
+    formatReadinessGates,
+  ),
 );
 
 /** Marks the row of a finished Pod as Completed, so that clients can hide it. */

@@ -8,8 +8,8 @@ import {
   ifAnySet,
   objectValidator,
   ifSet,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
@@ -42,7 +42,7 @@ import { isSidecar, type PodScope } from './validation-context.js';
 import { containerSecurity } from './security-context.js';
 
 const containerPort = objectValidator({
-  name: ifNonEmpty(firstError(portName, unique)),
+  name: ifNonEmpty(stopAtFirstError(portName, unique)),
   containerPort: mustBeNonEmpty(portNumber),
   hostPort: ifNonEmpty(portNumber),
 });
@@ -84,14 +84,14 @@ const container = objectValidator<PodScope>(
   {
     name: mustBeNonEmpty(dnsLabel),
     image: mustBeNonEmpty(podImage),
-    ports: list(containerPort),
-    env: list(envVar),
-    envFrom: list(envFromSource),
+    ports: eachItem(containerPort),
+    env: eachItem(envVar),
+    envFrom: eachItem(envFromSource),
   },
   checkMounts,
   {
     resources: containerResources,
-    resizePolicy: list(resizePolicy),
+    resizePolicy: eachItem(resizePolicy),
     securityContext: containerSecurity,
   },
   { name: uniqueContainerName },
@@ -110,7 +110,7 @@ const restartRules = objectValidator(
   {
     restartPolicyRules: [
       maxItems(20),
-      list({
+      eachItem({
         action: oneOf('Restart', 'RestartAllContainers'),
         exitCodes: mustBeNonEmpty('must be specified', {
           operator: oneOf('In', 'NotIn'),
@@ -145,7 +145,9 @@ const hostNetworkPort = objectValidator<PodScope>((port, ctx) => {
   if (hostPort === getInt(port, 'containerPort') || (!ctx.scope.isPod && hostPort === 0)) return;
   ctx.invalid('hostPort', hostPort, 'must match `containerPort` when `hostNetwork` is true');
 });
-const hostNetworkPorts = objectValidator({ containers: list({ ports: list(hostNetworkPort) }) });
+const hostNetworkPorts = objectValidator({
+  containers: eachItem({ ports: eachItem(hostNetworkPort) }),
+});
 
 const probesAndLifecycle = { lifecycle, ...probes };
 
@@ -207,7 +209,7 @@ const ephemeralContainer = objectValidator<EphemeralScope>(
       if (!isEmpty(container[field])) ctx.check(field, container[field], forbiddenInEphemeral);
   },
   {
-    volumeMounts: list({
+    volumeMounts: eachItem({
       subPath: ifNonEmpty(forbiddenInEphemeral),
       subPathExpr: ifNonEmpty(forbiddenInEphemeral),
     }),
@@ -218,23 +220,25 @@ const checkEphemeral: ObjectValidator<PodScope> = ifAnySet(['ephemeralContainers
   const containers = getObjects(spec, 'ephemeralContainers');
   if (containers.length === 0) return;
   const targets = new Set<Json | undefined>(ctx.scope.containerNames);
-  const inner = ctx.with({ ...ctx.scope, isPod: true, targets });
-  inner.each('ephemeralContainers', containers, (container) => {
-    ephemeralContainer(container, inner);
+  const ephemeralCtx = ctx.withScope({ ...ctx.scope, isPod: true, targets });
+  ephemeralCtx.each('ephemeralContainers', containers, (container) => {
+    ephemeralContainer(container, ephemeralCtx);
   });
 });
 
 export const containers = objectValidator<PodScope>(
   {
-    containers: mustBeNonEmpty(list(objectValidator(container, probesAndLifecycle, restartRules))),
+    containers: mustBeNonEmpty(
+      eachItem(objectValidator(container, probesAndLifecycle, restartRules)),
+    ),
   },
   {
-    containers: list(
+    containers: eachItem(
       objectValidator((container, ctx) => {
         checkHostPorts(container, ctx.scope.hostPorts, ctx);
       }),
     ),
-    initContainers: list(initContainer),
+    initContainers: eachItem(initContainer),
   },
   checkEphemeral,
   ifAnySet(['hostNetwork'], (spec, ctx) => {

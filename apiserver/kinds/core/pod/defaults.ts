@@ -9,11 +9,11 @@ import {
 import {
   defaultObject,
   defaults,
-  each,
-  eachLarge,
+  itemDefaults,
+  largeItemDefaults,
   type FieldDefaulter,
   omitEmpty,
-  when,
+  defaultIf,
   whenEmpty,
 } from '../../validation/defaults.js';
 import {
@@ -45,13 +45,13 @@ const probe = defaults({
 
 const resourceDefaults = { limits: canonicalResourceList, requests: canonicalResourceList };
 
-const containers = eachLarge({
+const containers = largeItemDefaults({
   imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(stringOrEmpty(image))),
   terminationMessagePath: whenEmpty('/dev/termination-log'),
   terminationMessagePolicy: whenEmpty('File'),
   resources: defaultObject(resourceDefaults),
-  ports: each({ protocol: whenEmpty('TCP') }),
-  env: each({
+  ports: itemDefaults({ protocol: whenEmpty('TCP') }),
+  env: itemDefaults({
     valueFrom: defaults(fieldRefDefaults, { fileKeyRef: defaults({ optional: false }) }),
   }),
   livenessProbe: probe,
@@ -76,7 +76,7 @@ const podSpecDefaults = defaultObject({
   containers,
   initContainers: containers,
   ephemeralContainers: containers,
-  volumes: each(volumeDefaults),
+  volumes: itemDefaults(volumeDefaults),
   overhead: canonicalResourceList,
   resources: defaults(resourceDefaults),
 });
@@ -102,11 +102,15 @@ const requestsFromLimits: FieldDefaulter = (requests, { limits }) =>
   isJsonObject(limits)
     ? addMissingResources(isJsonObject(requests) ? requests : {}, limits)
     : requests;
-const containerRequestDefaults = each({ resources: defaults({ requests: requestsFromLimits }) });
+const containerRequestDefaults = itemDefaults({
+  resources: defaults({ requests: requestsFromLimits }),
+});
 
-const hostPortDefaults = when(
+const hostPortDefaults = defaultIf(
   (spec) => getBool(spec, 'hostNetwork'),
-  each({ ports: each({ hostPort: whenEmpty(({ containerPort }) => containerPort ?? 0) }) }),
+  itemDefaults({
+    ports: itemDefaults({ hostPort: whenEmpty(({ containerPort }) => containerPort ?? 0) }),
+  }),
 );
 
 /** Replaces a negative grace period with one second. Templates keep the negative value. */

@@ -51,6 +51,7 @@ const fieldRef = (allowed: readonly string[]): FieldValidator =>
   objectValidator((reference, ctx) => {
     const field = getString(reference, 'fieldPath');
     const version = getString(reference, 'apiVersion');
+    // A path may end in a subscript, as in `metadata.labels['app']`.
     const bracket = field.endsWith("']") ? field.lastIndexOf("['") : -1;
     const base = bracket < 0 ? field : field.slice(0, bracket);
     const key = field.slice(bracket + 2, -2);
@@ -82,7 +83,12 @@ const byteDivisors = ['1', ...scales.map((scale) => `1${scale}`)];
  * Each entry has a resource pattern, its name in error messages, its allowed divisors, and how the
  * message lists them.
  */
-const divisors: readonly (readonly [RegExp, string, readonly string[], shown: string])[] = [
+const divisors: readonly (readonly [
+  resource: RegExp,
+  name: string,
+  allowed: readonly string[],
+  allowedText: string,
+])[] = [
   [/\.cpu$/, 'cpu', ['1m', '1'], '1m and 1'],
   [/\.memory$/, 'memory', byteDivisors, byteDivisors.join(', ')],
   [/\.ephemeral-storage$/, 'local ephemeral storage', byteDivisors, byteDivisors.join(', ')],
@@ -94,8 +100,10 @@ const checkDivisor: ObjectValidator = (reference, ctx) => {
   if (divisor === '' || divisor === '0') return;
   const resource = getString(reference, 'resource');
   const entry = divisors.find(([pattern]) => pattern.test(resource));
-  if (entry === undefined || entry[2].includes(divisor)) return;
-  const detail = `only divisor's values ${entry[3]} are supported with the ${entry[1]} resource`;
+  if (entry === undefined) return;
+  const [, name, allowed, allowedText] = entry;
+  if (allowed.includes(divisor)) return;
+  const detail = `only divisor's values ${allowedText} are supported with the ${name} resource`;
   ctx.invalid('divisor', resource, detail);
 };
 

@@ -6,7 +6,7 @@ import {
   ifAnySet,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
@@ -20,7 +20,7 @@ import {
 import {
   maxBytes,
   dnsLabel,
-  format,
+  stringFormat,
   ip,
   listWhere,
   subdomain,
@@ -40,7 +40,7 @@ export const hostnameFields = objectValidator(
     hostnameOverride: ifSet(subdomain, maxBytes(64)),
   },
   checkOverride,
-  { hostAliases: list({ ip, hostnames: list(subdomain) }) },
+  { hostAliases: eachItem({ ip, hostnames: eachItem(subdomain) }) },
 );
 
 const maxNameservers = 3;
@@ -50,22 +50,22 @@ const maxSearchListLength = 2048;
 const atMostItems = (max: number, noun: string): FieldValidator =>
   listWhere((items) => items.length <= max, `must not have more than ${max} ${noun}`);
 
-const searchDomain = format(validateDns1123SubdomainWithUnderscore);
+const searchDomain = stringFormat(validateDns1123SubdomainWithUnderscore);
 
 const dnsConfig = objectValidator({
-  nameservers: [atMostItems(maxNameservers, 'nameservers'), list(ip)],
+  nameservers: [atMostItems(maxNameservers, 'nameservers'), eachItem(ip)],
   searches: [
     atMostItems(maxSearchPaths, 'search paths'),
     listWhere(
       (searches) => searches.map(stringOrEmpty).join(' ').length <= maxSearchListLength,
       `must not have more than ${maxSearchListLength} characters (including spaces) in the search list`,
     ),
-    list((value, ctx) => {
+    eachItem((value, ctx) => {
       const search = stringOrEmpty(value);
       if (search !== '.') searchDomain(search.endsWith('.') ? search.slice(0, -1) : search, ctx);
     }),
   ],
-  options: list(
+  options: eachItem(
     objectValidator((option, ctx) => {
       if (getString(option, 'name') === '') ctx.required('', 'must not be empty');
     }),

@@ -23,9 +23,9 @@ export function mergeLabelKeys(pod: JsonObject): void {
   for (const kind of ['podAffinity', 'podAntiAffinity'])
     for (const list of affinityLists)
       for (const term of getObjects(affinity, kind, list)) {
-        const inner = getObject(term, 'podAffinityTerm') ?? term;
-        addExpressions(inner, 'matchLabelKeys', 'In', labels);
-        addExpressions(inner, 'mismatchLabelKeys', 'NotIn', labels);
+        const affinityTerm = getObject(term, 'podAffinityTerm') ?? term;
+        addExpressions(affinityTerm, 'matchLabelKeys', 'In', labels);
+        addExpressions(affinityTerm, 'mismatchLabelKeys', 'NotIn', labels);
       }
   for (const constraint of constraints) addExpressions(constraint, 'matchLabelKeys', 'In', labels);
 }

@@ -2,7 +2,7 @@
 import {
   type FieldValidator,
   objectValidator,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
@@ -53,21 +53,21 @@ const checkFieldRequirement: ObjectValidator = (requirement, ctx) => {
       "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
     );
   if (key !== 'metadata.name') ctx.invalid('key', key, 'not a valid field selector key');
-  else ctx.check('values', requirement['values'], list(subdomain));
+  else ctx.check('values', requirement['values'], eachItem(subdomain));
 };
 
 const labelRequirement = objectValidator(checkOperator, { key: qualifiedName });
 
 const termValidator = (expression: FieldValidator): FieldValidator =>
   objectValidator({
-    matchExpressions: list(expression),
-    matchFields: list(objectValidator(checkFieldRequirement)),
+    matchExpressions: eachItem(expression),
+    matchFields: eachItem(objectValidator(checkFieldRequirement)),
   });
 
 export const nodeSelector = objectValidator({
   nodeSelectorTerms: mustBeNonEmpty(
     'must have at least one node selector term',
-    list(termValidator(objectValidator(labelRequirement, { values: list(labelValue) }))),
+    eachItem(termValidator(objectValidator(labelRequirement, { values: eachItem(labelValue) }))),
   ),
 });
 

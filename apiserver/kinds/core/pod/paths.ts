@@ -1,5 +1,5 @@
 // Validates paths within volumes, which must be relative and must not contain `..`.
-import { format } from '../../validation/value-validators.js';
+import { stringFormat } from '../../validation/value-validators.js';
 
 function backstepErrors(path: string): string[] {
   return path.includes('..') && path.split('/').includes('..') ? ["must not contain '..'"] : [];
@@ -10,11 +10,11 @@ const escapeErrors = (path: string): string[] => [
   ...backstepErrors(path),
 ];
 
-export const pathWithoutBacksteps = format(backstepErrors);
-export const descendingPath = format(escapeErrors);
+export const pathWithoutBacksteps = stringFormat(backstepErrors);
+export const descendingPath = stringFormat(escapeErrors);
 
 /** Names that start with `..` are reserved for the kubelet. */
-export const localPath = format((path) => [
+export const localPath = stringFormat((path) => [
   ...escapeErrors(path),
   ...(path.startsWith('..') && !path.startsWith('../') ? ["must not start with '..'"] : []),
 ]);

@@ -12,7 +12,7 @@ import {
   type FieldValidator,
   ifAnySet,
   objectValidator,
-  firstError,
+  stopAtFirstError,
   type ObjectValidator,
 } from '../../validation/validators.js';
 import {
@@ -143,7 +143,7 @@ const podLevelName: FieldValidator = (value, ctx) => {
 
 const podLevelResources = objectValidator(
   noneOf(['claims'], 'claims may not be set for Resources at pod-level'),
-  resourceRequirements(firstError(resourceName, podLevelName)),
+  resourceRequirements(stopAtFirstError(resourceName, podLevelName)),
 );
 
 export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (spec, ctx) => {

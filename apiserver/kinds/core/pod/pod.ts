@@ -17,8 +17,8 @@ import {
   createValidator,
   createUpdateValidator,
   objectValidator,
-  list,
-  struct,
+  eachItem,
+  evenIfUnset,
 } from '../../validation/validators.js';
 import { podDefaults } from './defaults.js';
 import { mergeLabelKeys } from './label-keys.js';
@@ -32,9 +32,9 @@ import { checkAnnotationsUpdate, checkPodUpdate } from './update.js';
 import { podWarnings } from './warnings.js';
 
 const noTokenProjections = objectValidator({
-  volumes: list({
+  volumes: eachItem({
     projected: {
-      sources: list(
+      sources: eachItem(
         objectValidator(
           noneOf(
             ['serviceAccountToken'],
@@ -52,7 +52,7 @@ const noTokenProjections = objectValidator({
  */
 const podFields = objectValidator(podAnnotations('metadata.annotations'), (pod, ctx) => {
   const identity: PodIdentity = { isPod: true, name: getString(pod, 'metadata', 'name') };
-  ctx.with(identity).check('spec', pod['spec'], struct(podSpec));
+  ctx.withScope(identity).check('spec', pod['spec'], evenIfUnset(podSpec));
   if (getString(pod, 'spec', 'serviceAccountName') === '')
     ctx.check('spec', pod['spec'], noTokenProjections);
   const isStatic = Object.hasOwn(getStringMap(pod, 'metadata', 'annotations'), mirrorAnnotation);

@@ -6,14 +6,14 @@ import {
   reportAtList,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
 import { getInt, getOptionalInt } from '../../validation/field-accessors.js';
 import {
   atLeast,
   between,
-  format,
+  stringFormat,
   notNegative,
   port,
   portNumber,
@@ -21,14 +21,14 @@ import {
 } from '../../validation/value-validators.js';
 import type { PodScope } from './validation-context.js';
 
-const headerName = format(validateHttpHeaderName);
+const headerName = stringFormat(validateHttpHeaderName);
 
 const actions = {
   exec: objectValidator({ command: mustBeNonEmpty() }),
   httpGet: objectValidator({
     path: mustBeNonEmpty(),
     port,
-    httpHeaders: list(
+    httpHeaders: eachItem(
       objectValidator(
         reportAtList((header: JsonObject, ctx) => {
           headerName(header['name'], ctx);

@@ -3,11 +3,11 @@ import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { invalid } from '../../../apimachinery/validation/field-error.js';
 import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import {
-  reportAbove,
+  reportLevelsUp,
   type FieldValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
@@ -18,7 +18,7 @@ import { signerName } from '../../validation/signer-name.js';
 import {
   atLeast,
   atMost,
-  format,
+  stringFormat,
   labelSelector,
   alwaysInvalid,
 } from '../../validation/value-validators.js';
@@ -28,7 +28,7 @@ import { downwardFile, fileMode, keyToPath } from './volume-files.js';
 interface ProjectionScope {
   /** The field path of the volume, on which path conflicts are reported. */
   readonly volume: string;
-  readonly taken: Set<string>;
+  readonly usedPaths: Set<string>;
 }
 
 function reservePath(
@@ -37,9 +37,9 @@ function reservePath(
   { errors, scope }: ValidationContext<ProjectionScope>,
 ): void {
   if (path === '') return;
-  if (scope.taken.has(path))
+  if (scope.usedPaths.has(path))
     errors.push(invalid(scope.volume, reportedValue, 'conflicting duplicate paths'));
-  scope.taken.add(path);
+  scope.usedPaths.add(path);
 }
 
 const uniquePath: FieldValidator<ProjectionScope> = (value, ctx) => {
@@ -65,13 +65,13 @@ const serviceAccountToken = objectValidator(
       atMost(maxTokenSeconds, 'may not specify a duration larger than 2^32 seconds'),
     ],
   },
-  reportAbove(3, objectValidator({ path: mustBeNonEmpty(localPath) })),
+  reportLevelsUp(3, objectValidator({ path: mustBeNonEmpty(localPath) })),
 );
 
 const namedBundle = objectValidator({
   name: mustBeNonEmpty(
     'must be a valid object name',
-    format((name) => (name.includes(':') ? [] : validateDns1123Subdomain(name))),
+    stringFormat((name) => (name.includes(':') ? [] : validateDns1123Subdomain(name))),
   ),
   labelSelector: ifSet(alwaysInvalid('labelSelector must be unset if name is specified')),
 });
@@ -112,7 +112,7 @@ const sources = {
   secret: keyedFiles,
   configMap: keyedFiles,
   downwardAPI: objectValidator<ProjectionScope>({
-    items: list(reportAbove(2, objectValidator(downwardFile, { path: uniquePath }))),
+    items: eachItem(reportLevelsUp(2, objectValidator(downwardFile, { path: uniquePath }))),
   }),
   serviceAccountToken,
   clusterTrustBundle: objectValidator<ProjectionScope>(checkBundle, {
@@ -126,9 +126,9 @@ const projection = objectValidator<ProjectionScope>(sources, (source, ctx) => {
   if (kinds.length > 1) ctx.forbidden('', 'may not specify more than 1 volume type per source');
 });
 
-const projections = list(projection);
+const projections = eachItem(projection);
 
 export const projectedVolume = objectValidator({ defaultMode: fileMode }, (volume, ctx) => {
-  const directory = { volume: ctx.path(), taken: new Set<string>() };
-  ctx.with(directory).check('sources', volume['sources'], projections);
+  const directory = { volume: ctx.path(), usedPaths: new Set<string>() };
+  ctx.withScope(directory).check('sources', volume['sources'], projections);
 });

@@ -49,29 +49,33 @@ function resizeContainer(requested: JsonObject, old: JsonObject | undefined): Js
   return container;
 }
 
-/** Validates the new Pod. The old Pod is the scope. */
+/** Validates the new Pod. `ctx.old` is the old Pod. */
 type ResizeValidator = ObjectValidator<KubeObject>;
 
 const ignore = (): boolean => true;
 const cpuAndMemory: DiffIgnore = { cpu: ignore, memory: ignore };
-const mutable: DiffIgnore = { requests: cpuAndMemory, limits: cpuAndMemory, claims: ignore };
+const resizableFields: DiffIgnore = {
+  requests: cpuAndMemory,
+  limits: cpuAndMemory,
+  claims: ignore,
+};
 
 const checkResizable: ResizeValidator = (_pod, ctx) => {
-  if (isSet(ctx.scope, 'metadata', 'annotations', mirrorAnnotation))
+  if (isSet(ctx.old, 'metadata', 'annotations', mirrorAnnotation))
     ctx.forbidden('[]', 'static pods cannot be resized');
-  else if (getString(ctx.scope, 'spec', 'os', 'name') === 'windows')
+  else if (getString(ctx.old, 'spec', 'os', 'name') === 'windows')
     ctx.forbidden('[]', 'windows pods cannot be resized');
 };
 
 const checkQosUnchanged: ResizeValidator = (pod, ctx) => {
-  const before = computeQosClass(getObject(ctx.scope, 'spec') ?? {});
+  const before = computeQosClass(getObject(ctx.old, 'spec') ?? {});
   if (computeQosClass(getObject(pod, 'spec') ?? {}) !== before)
     ctx.invalid('spec', before, 'Pod QOS Class may not change as a result of resizing');
 };
 
 /** A kubelet that supports resizing reports `resources` in its container statuses. */
 const checkNodeSupportsResize: ResizeValidator = (_pod, ctx) => {
-  const running = getObjects(ctx.scope, 'status', 'containerStatuses').find((status) =>
+  const running = getObjects(ctx.old, 'status', 'containerStatuses').find((status) =>
     isSet(status, 'state', 'running'),
   );
   if (running !== undefined && !isSet(running, 'resources'))
@@ -95,7 +99,7 @@ function checkNoResourceRemoved(
 
 const checkPodLevelResize: ResizeValidator = (pod, ctx) => {
   const next = getObject(pod, 'spec') ?? {};
-  const old = getObject(ctx.scope, 'spec') ?? {};
+  const old = getObject(ctx.old, 'spec') ?? {};
   if (!isSet(old, 'resources')) return;
   if (!isSet(next, 'resources'))
     ctx.forbidden('spec.resources', 'pod-level resources cannot be removed');
@@ -103,7 +107,7 @@ const checkPodLevelResize: ResizeValidator = (pod, ctx) => {
     ctx.check('spec', next, (spec) => {
       checkNoResourceRemoved(spec, old, 'pod-level resource', ctx);
     });
-    if (formatDiff(old['resources'], next['resources'], mutable) !== '')
+    if (formatDiff(old['resources'], next['resources'], resizableFields) !== '')
       ctx.forbidden('spec', 'only cpu and memory resources are mutable at pod-level');
   }
 };
@@ -115,15 +119,15 @@ function eachWithOld(
   ctx: ValidationContext<KubeObject>,
   check: (next: JsonObject, old: JsonObject) => void,
 ): void {
-  const before = getObjects(ctx.scope, 'spec', list);
-  ctx.each(`spec.${list}`, getObjects(pod, 'spec', list), (next, _at, index) => {
+  const before = getObjects(ctx.old, 'spec', list);
+  ctx.each(`spec.${list}`, getObjects(pod, 'spec', list), (next, _ctx, index) => {
     check(next, before[index] ?? {});
   });
 }
 
 const checkContainersUnchanged: ResizeValidator = (pod, ctx) => {
   for (const list of lists) {
-    if (getObjects(pod, 'spec', list).length !== getObjects(ctx.scope, 'spec', list).length)
+    if (getObjects(pod, 'spec', list).length !== getObjects(ctx.old, 'spec', list).length)
       ctx.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
     else
       eachWithOld(list, pod, ctx, (next, old) => {
@@ -142,8 +146,8 @@ const checkNoContainerResourceRemoved: ResizeValidator = (pod, ctx) => {
 
 const checkOnlyResourcesChanged: ResizeValidator = (pod, ctx) => {
   const hasOtherChanges = (next: JsonObject, old: JsonObject): boolean =>
-    formatDiff(old, next, { resources: mutable }) !== '';
-  const before = getObjects(ctx.scope, 'spec', 'containers');
+    formatDiff(old, next, { resources: resizableFields }) !== '';
+  const before = getObjects(ctx.old, 'spec', 'containers');
   for (const [index, next] of getObjects(pod, 'spec', 'containers').entries())
     if (hasOtherChanges(next, before[index] ?? {}))
       ctx.forbidden('spec', 'only cpu and memory resources are mutable');

@@ -7,11 +7,11 @@ import {
   ifAnySet,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   reportAs,
-  struct,
+  evenIfUnset,
   uniqueBy,
 } from '../../validation/validators.js';
 import {
@@ -31,14 +31,15 @@ import {
 } from '../../validation/value-validators.js';
 import { nodeSelector, preferredTerm } from './node-selector.js';
 
-const keys = list(qualifiedName);
+const labelKeyNames = eachItem(qualifiedName);
 
 /** Label keys are merged into `labelSelector`, so the selector must be set. */
 const labelKeys =
   (field: string): ObjectValidator =>
   (term, ctx) => {
     if (getStrings(term, field).length === 0) return;
-    if (getObject(term, 'labelSelector') !== undefined) ctx.check(field, term[field], keys);
+    if (getObject(term, 'labelSelector') !== undefined)
+      ctx.check(field, term[field], labelKeyNames);
     else ctx.forbidden(field, 'must not be specified when labelSelector is not set');
   };
 
@@ -84,7 +85,7 @@ const podAffinityTerm = objectValidator(
   {
     labelSelector,
     namespaceSelector: labelSelector,
-    namespaces: reportAs('namespace', list(reportAtList(dnsLabel))),
+    namespaces: reportAs('namespace', eachItem(reportAtList(dnsLabel))),
   },
   labelKeys('matchLabelKeys'),
   labelKeys('mismatchLabelKeys'),
@@ -98,14 +99,14 @@ const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 const podAffinity = objectValidator({
-  [requiredField]: list(podAffinityTerm),
-  [preferredField]: list({ weight, podAffinityTerm: struct(podAffinityTerm) }),
+  [requiredField]: eachItem(podAffinityTerm),
+  [preferredField]: eachItem({ weight, podAffinityTerm: evenIfUnset(podAffinityTerm) }),
 });
 
 export const affinity = objectValidator({
   nodeAffinity: {
     [requiredField]: nodeSelector,
-    [preferredField]: list({ weight, preference: preferredTerm }),
+    [preferredField]: eachItem({ weight, preference: preferredTerm }),
   },
   podAffinity,
   podAntiAffinity: podAffinity,
@@ -172,7 +173,7 @@ export const checkTopologySpread: ObjectValidator = ifAnySet(
     const last = new Map(
       constraints.map((constraint, index) => [constraintKey(constraint), index]),
     );
-    ctx.each('topologySpreadConstraints', constraints, (constraint, _at, index) => {
+    ctx.each('topologySpreadConstraints', constraints, (constraint, _ctx, index) => {
       const domain = constraintKey(constraint);
       spreadDomain(constraint, ctx);
       if (last.get(domain) !== index)
@@ -183,10 +184,10 @@ export const checkTopologySpread: ObjectValidator = ifAnySet(
 );
 
 export const gateFields = {
-  schedulingGates: list(
+  schedulingGates: eachItem(
     objectValidator((gate, ctx) => {
       qualifiedName(gate['name'], ctx);
     }, uniqueBy('name')),
   ),
-  readinessGates: list({ conditionType: qualifiedName }),
+  readinessGates: eachItem({ conditionType: qualifiedName }),
 };

@@ -7,8 +7,8 @@ import {
   ifAnySet,
   objectValidator,
   ifSet,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
@@ -62,7 +62,7 @@ const localAppArmor = objectValidator({
   localhostProfile: [
     mustBeSet(
       missingProfileMessage,
-      firstError(
+      stopAtFirstError(
         stringWhere((path) => path.trim() === path, 'must not be padded with whitespace'),
         mustBeNonEmpty(missingProfileMessage),
       ),
@@ -106,10 +106,10 @@ const podContext = objectValidator<PodScope>({
   fsGroup: userOrGroupId,
   runAsUser: userOrGroupId,
   runAsGroup: userOrGroupId,
-  supplementalGroups: list(userOrGroupId),
+  supplementalGroups: eachItem(userOrGroupId),
   // kube-apiserver accepts `MountOption` only with the SELinuxMount feature gate.
   seLinuxChangePolicy: ifSet(oneOf('Recursive')),
-  sysctls: list({ name: [mustBeNonEmpty(firstError(sysctl, unique)), notHostSysctl] }),
+  sysctls: eachItem({ name: [mustBeNonEmpty(stopAtFirstError(sysctl, unique)), notHostSysctl] }),
   ...profiles,
 });
 

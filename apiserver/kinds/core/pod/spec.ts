@@ -3,8 +3,8 @@ import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   objectValidator,
   ifSet,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
@@ -26,7 +26,7 @@ import { checkHostProcess } from './windows.js';
 const claimSources = ['resourceClaimName', 'resourceClaimTemplateName'];
 
 const resourceClaim = objectValidator(
-  { name: mustBeNonEmpty(firstError(unique, dnsLabel)) },
+  { name: mustBeNonEmpty(stopAtFirstError(unique, dnsLabel)) },
   (claim, ctx) => {
     const count = claimSources.filter((field) => isSet(claim, field)).length;
     const names = claimSources.map((field) => `\`${field}\``);
@@ -35,7 +35,7 @@ const resourceClaim = objectValidator(
   },
   { resourceClaimName: ifSet(subdomain), resourceClaimTemplateName: ifSet(subdomain) },
 );
-const resourceClaims = list(resourceClaim);
+const resourceClaims = eachItem(resourceClaim);
 
 /** Runs after volumes and resource claims are validated, because these fields refer to them. */
 const remainingFields = objectValidator<PodScope>(
@@ -56,7 +56,7 @@ const remainingFields = objectValidator<PodScope>(
     activeDeadlineSeconds: ifSet(between(1, 2 ** 31 - 1)),
   },
   hostnameFields,
-  { tolerations: list(toleration), overhead: resourceLimits },
+  { tolerations: eachItem(toleration), overhead: resourceLimits },
   osSpecificFields,
 );
 
@@ -75,7 +75,7 @@ const checkSpecFields: ObjectValidator<PodIdentity> = (spec, ctx) => {
     containerNames: new Set(),
     hostPorts: new Set(),
   };
-  remainingFields(spec, ctx.with(scope));
+  remainingFields(spec, ctx.withScope(scope));
 };
 
 export const podSpec = objectValidator(

@@ -49,7 +49,9 @@ const isRunningAndReady = (status: JsonObject): boolean =>
 export function formatPodReady(pod: JsonObject): string {
   const { sidecars, isInitialized } = getInitProgress(pod);
   const ready = [
-    ...sidecars.filter((it) => getBool(it, 'started') && getBool(it, 'ready') && !hasSucceeded(it)),
+    ...sidecars.filter(
+      (status) => getBool(status, 'started') && getBool(status, 'ready') && !hasSucceeded(status),
+    ),
     ...(isInitialized
       ? getObjects(pod, 'status', 'containerStatuses').filter(isRunningAndReady)
       : []),

@@ -11,7 +11,7 @@ import {
   objectValidator,
   ifSet,
   isRepeated,
-  list,
+  eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
@@ -30,27 +30,27 @@ import {
 type SpecScope = JsonObject | undefined;
 
 /** Runs a validator with data that is derived from the spec only if the field is set. */
-const withScope = <Scope>(
+const withDerivedScope = <Scope>(
   derive: (spec: SpecScope) => Scope,
   validator: FieldValidator<Scope>,
 ): FieldValidator<SpecScope> =>
   ifSet((value, ctx: ValidationContext<SpecScope>) => {
-    validator(value, ctx.with(derive(ctx.scope)));
+    validator(value, ctx.withScope(derive(ctx.scope)));
   });
 
-type Named = ReadonlyMap<string, JsonObject>;
+type ItemsByName = ReadonlyMap<string, JsonObject>;
 
 /** Indexes the items of the spec's lists by name. */
-const itemsOf =
+const indexByName =
   (...lists: readonly string[]) =>
-  (spec: SpecScope): Named => {
+  (spec: SpecScope): ItemsByName => {
     const items = new Map<string, JsonObject>();
     for (const list of lists)
       for (const item of getObjects(spec, list)) items.set(getString(item, 'name'), item);
     return items;
   };
 
-const knownClaim: FieldValidator<Named> = (value, ctx) => {
+const knownClaim: FieldValidator<ItemsByName> = (value, ctx) => {
   const name = stringOrEmpty(value);
   if (!ctx.scope.has(name))
     ctx.invalid('', name, 'must match the name of an entry in `spec.resourceClaims`');
@@ -62,7 +62,7 @@ const claimStatus = objectValidator({
 });
 
 /** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
-const requestMapping = objectValidator<Named>((mapping, ctx) => {
+const requestMapping = objectValidator<ItemsByName>((mapping, ctx) => {
   const [name, resource] = [
     getString(mapping, 'containerName'),
     getString(mapping, 'resourceName'),
@@ -87,9 +87,9 @@ const requestMapping = objectValidator<Named>((mapping, ctx) => {
 });
 
 const id = between(0, 2 ** 31 - 1);
-const user = objectValidator({ linux: { uid: id, gid: id, supplementalGroups: list(id) } });
+const user = objectValidator({ linux: { uid: id, gid: id, supplementalGroups: eachItem(id) } });
 
-const health = list({
+const health = eachItem({
   health: oneOf('Healthy', 'Unhealthy', 'Unknown'),
   message: ifSet(mustBeNonEmpty('must be non-empty if specified', maxBytes(1024))),
   resourceID: unique,
@@ -104,7 +104,7 @@ function isRequested(container: JsonObject, name: string): boolean {
   });
 }
 
-const containerStatus = objectValidator<Named>(
+const containerStatus = objectValidator<ItemsByName>(
   { user },
   ifAnySet(['allocatedResourcesStatus'], (status, ctx) => {
     const container = ctx.scope.get(getString(status, 'name'));
@@ -128,21 +128,21 @@ const containerStatus = objectValidator<Named>(
 );
 
 const statusReferences = objectValidator<SpecScope>({
-  resourceClaimStatuses: withScope(itemsOf('resourceClaims'), list(claimStatus)),
-  extendedResourceClaimStatus: withScope(
-    itemsOf('initContainers', 'containers'),
+  resourceClaimStatuses: withDerivedScope(indexByName('resourceClaims'), eachItem(claimStatus)),
+  extendedResourceClaimStatus: withDerivedScope(
+    indexByName('initContainers', 'containers'),
     objectValidator({
       requestMappings: mustBeNonEmpty(
         'at least one request mapping is required',
-        list(requestMapping),
+        eachItem(requestMapping),
       ),
       resourceClaimName: mustBeNonEmpty(subdomain),
     }),
   ),
-  containerStatuses: withScope(itemsOf('containers'), list(containerStatus)),
-  initContainerStatuses: withScope(itemsOf('initContainers'), list(containerStatus)),
+  containerStatuses: withDerivedScope(indexByName('containers'), eachItem(containerStatus)),
+  initContainerStatuses: withDerivedScope(indexByName('initContainers'), eachItem(containerStatus)),
 });
 
 export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, ctx) => {
-  ctx.with(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);
+  ctx.withScope(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);
 };

@@ -5,7 +5,7 @@ import {
   ifSet,
   objectValidator,
   isRepeated,
-  list,
+  eachItem,
   type ObjectValidator,
   immutableFields,
 } from '../../validation/validators.js';
@@ -47,7 +47,7 @@ function copyIfSet(key: string, next: JsonObject, old: JsonObject | undefined): 
 
 /** These errors use kube-apiserver's path, `metadata.conditions[i].Type`. */
 const conditionTypes = objectValidator({
-  conditions: list(
+  conditions: eachItem(
     objectValidator((condition, ctx) => {
       if (!systemConditions.has(getString(condition, 'type')))
         ctx.check('Type', condition['type'], qualifiedName);
@@ -57,7 +57,7 @@ const conditionTypes = objectValidator({
 
 /** Validates `podIPs` and `hostIPs`, which may have one address per IP family. */
 const addresses = ifSet(
-  list(
+  eachItem(
     objectValidator((item, ctx) => {
       ip(item['ip'], ctx);
       if (isRepeated(item['ip'], ctx)) ctx.duplicate('', { ip: getString(item, 'ip') });
@@ -81,12 +81,12 @@ const checkQosClassUnchanged = immutableFields('status.qosClass');
 
 export const checkPodStatus: ObjectValidator<KubeObject> = (pod, ctx) => {
   const status = getObject(pod, 'status') ?? {};
-  const before = getObject(ctx.scope, 'status') ?? {};
+  const before = getObject(ctx.old, 'status') ?? {};
   ctx.check('metadata', status, conditionTypes);
   const nominated = getString(status, 'nominatedNodeName');
   const isNewlyNominated = nominated !== '' && nominated !== getString(before, 'nominatedNodeName');
   if (isNewlyNominated) ctx.check('status.nominatedNodeName', nominated, subdomain);
-  if (isNewlyNominated && getString(ctx.scope, 'spec', 'nodeName') !== '')
+  if (isNewlyNominated && getString(ctx.old, 'spec', 'nodeName') !== '')
     ctx.forbidden(
       'status.nominatedNodeName',
       'may not be set on pods that are already bound to a node',
@@ -110,21 +110,21 @@ const statusLists = [
 
 /** A terminated container must stay terminated, unless a restart policy or rule restarts it. */
 const checkTransitions: ObjectValidator<KubeObject> = (status, ctx) => {
-  const spec = getObject(ctx.scope, 'spec');
+  const spec = getObject(ctx.old, 'spec');
   for (const [list, field] of statusLists) {
-    const before = getObjects(ctx.scope, 'status', list);
+    const before = getObjects(ctx.old, 'status', list);
     if (!before.some(isTerminated)) continue;
     const isEphemeral = field === 'ephemeralContainers';
     if (!isEphemeral && mayRestartAllContainers(spec)) continue;
     const podPolicy = isEphemeral ? 'Never' : getString(spec, 'restartPolicy');
-    const containers = new Map(getObjects(spec, field).map((each) => [nameOf(each), each]));
-    const revived = new Set(
+    const containers = new Map(getObjects(spec, field).map((item) => [nameOf(item), item]));
+    const notTerminated = new Set(
       getObjects(status, list)
-        .filter((each) => !isTerminated(each))
+        .filter((item) => !isTerminated(item))
         .map(nameOf),
     );
     ctx.each(list, before, (old) => {
-      if (!isTerminated(old) || !revived.has(nameOf(old))) return;
+      if (!isTerminated(old) || !notTerminated.has(nameOf(old))) return;
       const exitCode = getInt(old, 'state', 'terminated', 'exitCode');
       const container = containers.get(nameOf(old)) ?? {};
       // As in kube-apiserver, an init container's own policy counts only if it is a sidecar.

@@ -1,12 +1,12 @@
 // Validates the PodTemplateSpec of a workload.
 import {
-  reportAbove,
+  reportLevelsUp,
   type FieldValidator,
   objectValidator,
   ifSet,
   ifNonEmpty,
   mustBeSet,
-  struct,
+  evenIfUnset,
 } from '../../validation/validators.js';
 import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.js';
 import { annotationsMatchFields, podAnnotations } from './annotations.js';
@@ -17,7 +17,7 @@ const templateIdentity: PodIdentity = { isPod: false, name: '' };
 
 /** kube-apiserver reports errors in labels and annotations without the `metadata` path segment. */
 const templateMeta = objectValidator(
-  { metadata: reportAbove(1, objectValidator({ labels, annotations })) },
+  { metadata: reportLevelsUp(1, objectValidator({ labels, annotations })) },
   podAnnotations('annotations'),
 );
 
@@ -25,7 +25,7 @@ export const podTemplateSpec = mustBeSet(
   objectValidator(
     templateMeta,
     (template, ctx) => {
-      ctx.with(templateIdentity).check('spec', template['spec'], struct(podSpec));
+      ctx.withScope(templateIdentity).check('spec', template['spec'], evenIfUnset(podSpec));
     },
     annotationsMatchFields,
     {
@@ -40,8 +40,8 @@ export const podTemplateSpec = mustBeSet(
 
 /** Validates the template of a controller whose Pods run indefinitely. */
 export const longRunningTemplate = (kind: string): FieldValidator =>
-  struct({
-    spec: struct({
+  evenIfUnset({
+    spec: evenIfUnset({
       restartPolicy: oneOf('Always'),
       activeDeadlineSeconds: ifSet(forbidden(`activeDeadlineSeconds in ${kind} is not Supported`)),
     }),

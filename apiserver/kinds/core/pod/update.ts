@@ -12,7 +12,7 @@ import { formatDiff, type DiffIgnore } from '../../validation/diff.js';
 import {
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   mustBeNonEmpty,
   shortCircuit,
   type ObjectValidator,
@@ -56,7 +56,7 @@ const mutableWhileGated: DiffIgnore = {
 const immutableSpecMessage =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
-/** Validates the new spec. The old spec is the scope. */
+/** Validates the new spec. `ctx.old` is the old spec. */
 type SpecValidator = ObjectValidator<JsonObject>;
 
 const isGated = (spec: JsonObject): boolean => getObjects(spec, 'schedulingGates').length > 0;
@@ -64,7 +64,7 @@ const isGated = (spec: JsonObject): boolean => getObjects(spec, 'schedulingGates
 const sameCount =
   (field: string): SpecValidator =>
   (spec, ctx) => {
-    if (getObjects(spec, field).length !== getObjects(ctx.scope, field).length)
+    if (getObjects(spec, field).length !== getObjects(ctx.old, field).length)
       ctx.forbidden(field, 'pod updates may not add or remove containers');
   };
 
@@ -72,12 +72,12 @@ const images = objectValidator({ image: mustBeNonEmpty(noSurroundingWhitespace) 
 
 const deadline = 'activeDeadlineSeconds';
 const checkDeadlineNotIncreased: SpecValidator = (spec, ctx) => {
-  const before = getOptionalInt(ctx.scope, deadline);
+  const before = getOptionalInt(ctx.old, deadline);
   if (before !== undefined && getInt(spec, deadline) > before)
     ctx.invalid(deadline, spec[deadline], 'must be less than or equal to previous value');
 };
 const checkDeadlineNotRemoved: SpecValidator = (spec, ctx) => {
-  if (isSet(ctx.scope, deadline) && !isSet(spec, deadline))
+  if (isSet(ctx.old, deadline) && !isSet(spec, deadline))
     ctx.invalid(deadline, null, 'must not update from a positive integer to nil value');
 };
 
@@ -94,11 +94,11 @@ function tolerationKey(item: JsonObject): string {
   return `${key.length} ${operator.length} ${value.length} ${key}${operator}${value}${getString(item, 'effect')}`;
 }
 
-const tolerations = list(toleration);
+const tolerations = eachItem(toleration);
 
 const checkTolerationsRetained: SpecValidator = (spec, ctx) => {
   const current = new Set(getObjects(spec, 'tolerations').map(tolerationKey));
-  if (!getObjects(ctx.scope, 'tolerations').every((item) => current.has(tolerationKey(item))))
+  if (!getObjects(ctx.old, 'tolerations').every((item) => current.has(tolerationKey(item))))
     ctx.forbidden(
       'tolerations',
       'existing toleration can not be modified except its tolerationSeconds',
@@ -108,7 +108,7 @@ const checkTolerationsRetained: SpecValidator = (spec, ctx) => {
 
 const checkNoGateAdded: SpecValidator = (spec, ctx) => {
   const before = new Set(
-    getObjects(ctx.scope, 'schedulingGates').map((gate) => getString(gate, 'name')),
+    getObjects(ctx.old, 'schedulingGates').map((gate) => getString(gate, 'name')),
   );
   ctx.each('schedulingGates', getObjects(spec, 'schedulingGates'), (gate) => {
     const name = getString(gate, 'name');
@@ -119,8 +119,8 @@ const checkNoGateAdded: SpecValidator = (spec, ctx) => {
 
 const checkNodeSelectorAdditive: SpecValidator = (spec, ctx) => {
   const next = getStringMap(spec, 'nodeSelector');
-  const before = Object.entries(getStringMap(ctx.scope, 'nodeSelector'));
-  if (isGated(ctx.scope) && before.some(([key, value]) => ownValue(next, key) !== value))
+  const before = Object.entries(getStringMap(ctx.old, 'nodeSelector'));
+  if (isGated(ctx.old) && before.some(([key, value]) => ownValue(next, key) !== value))
     ctx.invalid(
       'nodeSelector',
       spec['nodeSelector'] ?? null,
@@ -140,8 +140,8 @@ const getRequiredTerms = (spec: JsonObject): readonly JsonObject[] =>
  * nodes.
  */
 const checkAffinityNarrowed: SpecValidator = (spec, ctx) => {
-  const before = getRequiredTerms(ctx.scope);
-  if (before.length === 0 || !isGated(ctx.scope)) return;
+  const before = getRequiredTerms(ctx.old);
+  if (before.length === 0 || !isGated(ctx.old)) return;
   const next = getRequiredTerms(spec);
   const field = `affinity.${requiredAffinityPath.join('.')}.nodeSelectorTerms`;
   if (next.length !== before.length)
@@ -151,7 +151,7 @@ const checkAffinityNarrowed: SpecValidator = (spec, ctx) => {
       'no additions/deletions to non-empty NodeSelectorTerms list are allowed',
     );
   else
-    ctx.each(field, next, (term, _at, index) => {
+    ctx.each(field, next, (term, _ctx, index) => {
       if (!isNarrower(term, before[index] ?? {}))
         ctx.invalid('', toGoTerm(term), 'only additions are allowed (no mutations or deletions)');
     });
@@ -186,14 +186,14 @@ const toGoRequirements = (value: Json | undefined): Json =>
       }));
 
 const checkNoOtherChanges: SpecValidator = (spec, ctx) => {
-  const diff = formatDiff(ctx.scope, spec, isGated(ctx.scope) ? mutableWhileGated : mutableFields);
+  const diff = formatDiff(ctx.old, spec, isGated(ctx.old) ? mutableWhileGated : mutableFields);
   if (diff !== '') ctx.forbidden('', `${immutableSpecMessage}\n${diff}`);
 };
 
 const checkSpec = shortCircuit<JsonObject>(
   { rule: sameCount('containers'), stopsOnError: true },
   { rule: sameCount('initContainers'), stopsOnError: true },
-  { rule: objectValidator({ containers: list(images), initContainers: list(images) }) },
+  { rule: objectValidator({ containers: eachItem(images), initContainers: eachItem(images) }) },
   { rule: objectValidator({ [deadline]: ifSet(between(0, 2_147_483_647)) }), stopsOnError: true },
   { rule: checkDeadlineNotIncreased, stopsOnError: true },
   { rule: checkDeadlineNotRemoved },
@@ -207,25 +207,25 @@ const checkSpec = shortCircuit<JsonObject>(
 /** Validates changes to the spec. Metadata is validated generically for all kinds. */
 export const checkPodUpdate: ObjectValidator<KubeObject> = (pod, ctx) => {
   ctx
-    .with(getObject(ctx.scope, 'spec') ?? {})
+    .withScope(getObject(ctx.old, 'spec') ?? {})
     .check('spec', getObject(pod, 'spec') ?? {}, checkSpec);
 };
 
 /** These annotations are immutable, because the kubelet reads them only once. */
 const immutableAnnotations = [
-  { what: 'AppArmor annotations', has: (key: string) => key.startsWith(appArmorPrefix) },
-  { what: 'mirror pod annotation', has: (key: string) => key === mirrorAnnotation },
+  { description: 'AppArmor annotations', matches: (key: string) => key.startsWith(appArmorPrefix) },
+  { description: 'mirror pod annotation', matches: (key: string) => key === mirrorAnnotation },
 ];
 
 /** Applies to every update of a Pod, including status updates. */
 export const checkAnnotationsUpdate: ObjectValidator<KubeObject> = (pod, ctx) => {
-  const before = getStringMap(ctx.scope, 'metadata', 'annotations');
+  const before = getStringMap(ctx.old, 'metadata', 'annotations');
   const next = getStringMap(pod, 'metadata', 'annotations');
   for (const key of new Set([...Object.keys(before), ...Object.keys(next)])) {
-    const match = immutableAnnotations.find(({ has }) => has(key));
+    const match = immutableAnnotations.find(({ matches }) => matches(key));
     const old = ownValue(before, key);
     if (match === undefined || old === ownValue(next, key)) continue;
     const change = old === undefined ? 'add' : 'remove or update';
-    ctx.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${match.what}`);
+    ctx.forbidden(`metadata.annotations[${key}]`, `may not ${change} ${match.description}`);
   }
 };

@@ -1,6 +1,6 @@
 // Context that the validators of a Pod spec share.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { type FieldValidator, type ValidatorTable, list } from '../../validation/validators.js';
+import { type FieldValidator, type ValidatorTable, eachItem } from '../../validation/validators.js';
 
 export interface PodIdentity {
   /** False for a Pod template. Some checks apply only to Pods. */
@@ -23,9 +23,9 @@ export interface PodScope extends PodIdentity {
 
 /** Returns a field table that applies a validator to every container of a Pod spec. */
 export const allContainers = <Scope>(container: FieldValidator<Scope>): ValidatorTable<Scope> => ({
-  containers: list(container),
-  initContainers: list(container),
-  ephemeralContainers: list(container),
+  containers: eachItem(container),
+  initContainers: eachItem(container),
+  ephemeralContainers: eachItem(container),
 });
 
 /** Returns true for an init container that keeps running alongside the others (KEP-753). */

@@ -1,6 +1,12 @@
 // Defaults for a Pod's volumes. A volume without a source becomes an emptyDir.
 import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { defaultObject, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
+import {
+  defaultObject,
+  defaults,
+  itemDefaults,
+  defaultIf,
+  whenEmpty,
+} from '../../validation/defaults.js';
 import { canonicalQuantity, canonicalResourceList } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
@@ -31,17 +37,17 @@ export const pvcSpecDefaults = defaultObject({
 
 /** The file mode 0644, in decimal. */
 const defaultMode = 420;
-const files = { items: each(fieldRefDefaults) };
+const files = { items: itemDefaults(fieldRefDefaults) };
 
 export const volumeDefaults = defaults(
   {
-    emptyDir: when((volume) => Object.keys(volume).every((key) => key === 'name'), {}),
+    emptyDir: defaultIf((volume) => Object.keys(volume).every((key) => key === 'name'), {}),
     secret: defaults({ defaultMode }),
     configMap: defaults({ defaultMode }),
     downwardAPI: defaults({ defaultMode, ...files }),
     projected: defaults({
       defaultMode,
-      sources: each({
+      sources: itemDefaults({
         serviceAccountToken: defaults({ expirationSeconds: 3600 }),
         downwardAPI: defaults(files),
         podCertificate: defaults({ maxExpirationSeconds: 86_400 }),

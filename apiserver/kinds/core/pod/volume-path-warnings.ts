@@ -63,13 +63,13 @@ const describeByName =
 const configMap = describeByName('ConfigMap', 'name');
 const downwardApi: DescribeSource = () => 'DownwardAPI';
 
-const plainSources: readonly (readonly [field: string, what: DescribeSource])[] = [
+const plainSources: readonly (readonly [field: string, describe: DescribeSource])[] = [
   ['configMap', configMap],
   ['secret', describeByName('Secret', 'secretName')],
   ['downwardAPI', downwardApi],
 ];
 
-const projectedItems: readonly (readonly [field: string, what: DescribeSource])[] = [
+const projectedItems: readonly (readonly [field: string, describe: DescribeSource])[] = [
   ['configMap', configMap],
   ['secret', describeByName('Secret', 'name')],
   ['downwardAPI', downwardApi],

@@ -18,7 +18,7 @@ import {
   getStringMap,
   getStrings,
 } from '../../validation/field-accessors.js';
-import { between, dnsLabel, format, stringWhere } from '../../validation/value-validators.js';
+import { between, dnsLabel, stringFormat, stringWhere } from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 
 /** Error messages for the union of volume sources. */
@@ -40,7 +40,7 @@ const initiators: Readonly<Record<string, (value: string) => boolean>> = {
   naa: (value) => /^naa.[0-9A-Za-z]{32}$/.test(value),
 };
 
-const initiator = format((value) => {
+const initiator = stringFormat((value) => {
   const isValid = initiators[value.slice(0, 3)];
   if (isValid === undefined) return ['must be valid format starting with iqn, eui, or naa'];
   return isValid(value) ? [] : ['must be valid format'];

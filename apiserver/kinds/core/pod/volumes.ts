@@ -4,10 +4,10 @@ import { validateDns1123Subdomain } from '../../../apimachinery/validation/names
 import { pvcTemplate } from '../persistent-volume-claim/claim-spec.js';
 import { exactlyOneOf } from '../../validation/union-validators.js';
 import {
-  reportAbove,
+  reportLevelsUp,
   ifAnySet,
   objectValidator,
-  list,
+  eachItem,
   ifNonEmpty,
   mustBeSet,
   mustBeNonEmpty,
@@ -26,7 +26,7 @@ import {
   sourcesWithSecret,
 } from './volume-sources.js';
 
-const files = { defaultMode: fileMode, items: list(keyToPath) };
+const files = { defaultMode: fileMode, items: eachItem(keyToPath) };
 const { cinder, storageos } = sourcesWithSecret(objectValidator({ name: mustBeNonEmpty() }));
 
 /** Listed in the order in which kube-apiserver checks them. */
@@ -52,7 +52,7 @@ const sources = {
   quobyte: shared.quobyte,
   downwardAPI: objectValidator({
     defaultMode: fileMode,
-    items: list(reportAbove(2, downwardFile)),
+    items: eachItem(reportLevelsUp(2, downwardFile)),
   }),
   fc: shared.fc,
   flexVolume: shared.flexVolume,
@@ -69,7 +69,7 @@ const sources = {
     driver: csiDriverName,
     nodePublishSecretRef: [
       objectValidator({ name: mustBeNonEmpty() }),
-      reportAbove(1, objectValidator({ name: ifNonEmpty(subdomain) })),
+      reportLevelsUp(1, objectValidator({ name: ifNonEmpty(subdomain) })),
     ],
   }),
   ephemeral: objectValidator({ volumeClaimTemplate: mustBeSet(pvcTemplate) }),

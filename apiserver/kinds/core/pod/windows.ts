@@ -3,7 +3,7 @@
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
 import { getBool, getOptionalBool } from '../../validation/field-accessors.js';
-import { format, subdomain } from '../../validation/value-validators.js';
+import { stringFormat, subdomain } from '../../validation/value-validators.js';
 import { allContainers } from './validation-context.js';
 
 const maxCredentialKiB = 64;
@@ -45,14 +45,14 @@ function validateUserName(name: string): string[] {
 
 export const windowsOptions = objectValidator({
   gmsaCredentialSpecName: ifSet(subdomain),
-  gmsaCredentialSpec: ifSet(format(validateCredentialSpec)),
-  runAsUserName: ifSet(format(validateUserName)),
+  gmsaCredentialSpec: ifSet(stringFormat(validateCredentialSpec)),
+  runAsUserName: ifSet(stringFormat(validateUserName)),
 });
 
 const getHostProcess = (parent: JsonObject): boolean | undefined =>
   getOptionalBool(parent, 'securityContext', 'windowsOptions', 'hostProcess');
 
-interface Counts {
+interface HostProcessCounts {
   readonly podHostProcess: boolean | undefined;
   hostProcesses: number;
   containers: number;
@@ -60,7 +60,7 @@ interface Counts {
 
 const countContainers = objectValidator(
   allContainers(
-    objectValidator<Counts>((container, ctx) => {
+    objectValidator<HostProcessCounts>((container, ctx) => {
       const { podHostProcess } = ctx.scope;
       const containerHostProcess = getHostProcess(container);
       if (
@@ -81,8 +81,12 @@ const countContainers = objectValidator(
 
 /** Either all containers or none must be HostProcess containers, and they require `hostNetwork`. */
 export const checkHostProcess: ObjectValidator = (spec, ctx) => {
-  const counts: Counts = { podHostProcess: getHostProcess(spec), hostProcesses: 0, containers: 0 };
-  countContainers(spec, ctx.with(counts));
+  const counts: HostProcessCounts = {
+    podHostProcess: getHostProcess(spec),
+    hostProcesses: 0,
+    containers: 0,
+  };
+  countContainers(spec, ctx.withScope(counts));
   if (counts.hostProcesses === 0) return;
   if (counts.hostProcesses !== counts.containers)
     ctx.invalid(

@@ -13,7 +13,7 @@ import { getObjects, getInt, getString, getStrings } from '../../validation/fiel
 import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.js';
 import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 
 /** The prefix is relative to the registry root. */
 export const ipAddressKeyPrefix = '/ipaddresses/';
@@ -32,12 +32,12 @@ export async function allocateService(
   context: AllocationContext,
   ranges: ServiceRanges,
 ): Promise<FieldError[]> {
-  const spec = shape.getServiceSpec(service);
-  const oldSpec = old === undefined ? undefined : shape.getServiceSpec(old);
-  if (!shape.isExternalName(spec)) {
+  const spec = svc.getServiceSpec(service);
+  const oldSpec = old === undefined ? undefined : svc.getServiceSpec(old);
+  if (!svc.isExternalName(spec)) {
     const errors = initIpFamilies(spec, oldSpec, ranges);
     if (errors.length > 0) return errors;
-    if (!shape.isHeadless(spec)) {
+    if (!svc.isHeadless(spec)) {
       const addressErrors = await allocateAddresses(spec, oldSpec, context, ranges);
       if (addressErrors.length > 0) return addressErrors;
     }
@@ -82,10 +82,10 @@ function pickAddress(
   taken: ReadonlySet<string>,
   random: () => number,
 ): string {
-  for (const { range, use } of available) {
+  for (const { range, markUsed } of available) {
     const picked = range.family === family ? range.pick(taken, random) : undefined;
     if (picked === undefined) continue;
-    use();
+    markUsed();
     return picked;
   }
   throw internalError('failed to allocate a serviceIP: range is full');
@@ -99,7 +99,7 @@ function reserveAddress(
   const match = available.find(({ range }) => range.includes(address));
   if (match === undefined) return 'the provided network does not match the current range';
   if (taken.has(canonicalizeIp(address))) return ipTakenMessage;
-  match.use();
+  match.markUsed();
   return undefined;
 }
 
@@ -114,28 +114,29 @@ async function allocatePorts(
   context: AllocationContext,
   range: PortRange,
 ): Promise<FieldError[]> {
-  const usesNodePorts = getString(spec, 'type') === 'NodePort' || shape.isLoadBalancer(spec);
-  const needsHealth = shape.hasHealthCheckPort(spec);
+  const usesNodePorts = getString(spec, 'type') === 'NodePort' || svc.isLoadBalancer(spec);
+  const needsHealth = svc.hasHealthCheckPort(spec);
   if (!usesNodePorts && !needsHealth) return [];
   // The health check port is tracked separately, because it must differ from the Service's other
   // node ports.
-  const owned = new Set(old === undefined ? [] : shape.getNodePorts(old));
-  const health = getInt(old, 'healthCheckNodePort');
+  const owned = new Set(old === undefined ? [] : svc.getNodePorts(old));
+  const oldHealthPort = getInt(old, 'healthCheckNodePort');
   const needsNewPort =
-    (shape.allocatesNodePorts(spec) &&
+    (svc.allocatesNodePorts(spec) &&
       getObjects(spec, 'ports').some((port) => getInt(port, 'nodePort') === 0)) ||
     (needsHealth && getInt(spec, 'healthCheckNodePort') === 0);
-  const isHealthPortUnchanged = !needsHealth || getInt(spec, 'healthCheckNodePort') === health;
+  const isHealthPortUnchanged =
+    !needsHealth || getInt(spec, 'healthCheckNodePort') === oldHealthPort;
   if (
     !needsNewPort &&
     isHealthPortUnchanged &&
-    shape.getNodePorts(spec).every((port) => owned.has(port))
+    svc.getNodePorts(spec).every((port) => owned.has(port))
   )
     return [];
   const taken = new Set(await context.listAllocated(nodePortKeyPrefix));
   const pool = new PortPool(range, taken, context.random);
   const errors = usesNodePorts ? allocateNodePorts(spec, owned, pool) : [];
-  if (errors.length === 0 && needsHealth) allocateHealthPort(spec, health, pool);
+  if (errors.length === 0 && needsHealth) allocateHealthPort(spec, oldHealthPort, pool);
   return errors;
 }
 
@@ -175,7 +176,7 @@ function allocateNodePorts(
   pool: PortPool,
 ): FieldError[] {
   const ports = getObjects(spec, 'ports');
-  const allocates = shape.allocatesNodePorts(spec);
+  const allocates = svc.allocatesNodePorts(spec);
   /** Service ports with the same number share a node port across protocols. */
   const byNumber = new Map<number, number>();
   const reserved = new Set<number>();
@@ -225,9 +226,9 @@ function allocateHealthPort(spec: JsonObject, owned: number, pool: PortPool): vo
 }
 
 export function serviceAllocations(service: KubeObject): Allocation[] {
-  const spec = shape.getServiceSpec(service);
+  const spec = svc.getServiceSpec(service);
   const addresses =
-    shape.isExternalName(spec) || shape.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
+    svc.isExternalName(spec) || svc.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
   return [
     ...addresses
       .filter((address) => parseIp(address) !== undefined)
@@ -236,7 +237,7 @@ export function serviceAllocations(service: KubeObject): Allocation[] {
   ];
 }
 
-function addressAllocation(service: KubeObject, address: string, all: string[]): Allocation {
+function addressAllocation(service: KubeObject, address: string, clusterIps: string[]): Allocation {
   const name = canonicalizeIp(address);
   const { namespace = '', name: serviceName = '', uid = '', creationTimestamp } = service.metadata;
   return {
@@ -249,7 +250,7 @@ function addressAllocation(service: KubeObject, address: string, all: string[]):
         uid: derivedUid(`${uid}/${name}`),
         ...(creationTimestamp === undefined ? {} : { creationTimestamp }),
         labels: {
-          'ipaddress.kubernetes.io/ip-family': shape.getIpFamily(name),
+          'ipaddress.kubernetes.io/ip-family': svc.getIpFamily(name),
           'ipaddress.kubernetes.io/managed-by': ipAllocatorName,
         },
       },
@@ -257,7 +258,7 @@ function addressAllocation(service: KubeObject, address: string, all: string[]):
     },
     conflictError: invalid(
       'spec.clusterIPs',
-      all,
+      clusterIps,
       `failed to allocate IP ${address}: ${ipTakenMessage}`,
     ),
   };

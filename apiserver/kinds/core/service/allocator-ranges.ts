@@ -45,10 +45,10 @@ export class AddressRange {
   /** Returns a free address, or undefined if the range is full. */
   pick(taken: ReadonlySet<string>, random: () => number): string | undefined {
     const size = this.#last - this.#first + 1n;
-    const reserved = BigInt(reservedSize(clamp(size), 16, 256));
+    const reserved = BigInt(lowerBandSize(toSafeNumber(size), 16, 256));
     const format = (value: bigint): string =>
       formatIp({ family: this.family === 'IPv4' ? 4 : 6, value });
-    const upper = scan(
+    const upper = scanFromRandomStart(
       this.#first + reserved,
       this.#last,
       random,
@@ -56,7 +56,12 @@ export class AddressRange {
     );
     const found =
       upper ??
-      scan(this.#first, this.#first + reserved - 1n, random, (value) => !taken.has(format(value)));
+      scanFromRandomStart(
+        this.#first,
+        this.#first + reserved - 1n,
+        random,
+        (value) => !taken.has(format(value)),
+      );
     return found === undefined ? undefined : format(found);
   }
 }
@@ -83,7 +88,7 @@ export class PortRange {
    * one request.
    */
   pick(free: FreePorts, random: () => number): number | undefined {
-    const reserved = reservedSize(this.last - this.first + 1, 16, 128, 32);
+    const reserved = lowerBandSize(this.last - this.first + 1, 16, 128, 32);
     const upperBandStart = this.first + reserved;
     return (
       pickBetween(free, upperBandStart, this.last, random) ??
@@ -99,9 +104,9 @@ function pickBetween(
   random: () => number,
 ): number | undefined {
   if (last < first) return undefined;
-  const found = free.from(first + Math.floor(random() * (last - first + 1)));
+  const found = free.firstFrom(first + Math.floor(random() * (last - first + 1)));
   if (found <= last) return found;
-  const lower = free.from(first);
+  const lower = free.firstFrom(first);
   return lower <= last ? lower : undefined;
 }
 
@@ -120,7 +125,7 @@ export class FreePorts {
   }
 
   /** Returns the first free port at or above `port`, which may be outside the range. */
-  from(port: number): number {
+  firstFrom(port: number): number {
     const passed: number[] = [];
     let current = port;
     for (;;) {
@@ -130,15 +135,18 @@ export class FreePorts {
       passed.push(current);
       current = next;
     }
-    for (const each of passed) this.#jumps.set(each, current);
+    for (const takenPort of passed) this.#jumps.set(takenPort, current);
     return current;
   }
 }
 
-const clamp = (size: bigint): number => Number(size > 2n ** 52n ? 2n ** 52n : size);
+const toSafeNumber = (size: bigint): number => Number(size > 2n ** 52n ? 2n ** 52n : size);
 
-/** Returns the size of the lower band. Small ranges have none. */
-function reservedSize(size: number, min: number, max: number, fraction = 16): number {
+/**
+ * Returns the size of the lower band: `size / fraction`, kept between `min` and `max`. Small ranges
+ * have none.
+ */
+function lowerBandSize(size: number, min: number, max: number, fraction = 16): number {
   if (size <= min) return 0;
   return Math.min(Math.max(min, Math.floor(size / fraction)), max);
 }
@@ -146,7 +154,7 @@ function reservedSize(size: number, min: number, max: number, fraction = 16): nu
 /** Enough steps to find a free address among as many taken ones as fit in memory. */
 const maxScanSteps = 2 ** 24;
 
-function scan(
+function scanFromRandomStart(
   first: bigint,
   last: bigint,
   random: () => number,
@@ -154,7 +162,7 @@ function scan(
 ): bigint | undefined {
   const size = last - first + 1n;
   if (size <= 0n) return undefined;
-  const start = BigInt(Math.floor(random() * clamp(size)));
+  const start = BigInt(Math.floor(random() * toSafeNumber(size)));
   for (let step = 0n; step < size && step < BigInt(maxScanSteps); step++) {
     const value = first + ((start + step) % size);
     if (isFree(value)) return value;

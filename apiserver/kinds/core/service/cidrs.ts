@@ -13,7 +13,7 @@ export interface AllocatableRange {
   /**
    * Call after allocating from the range. Makes the write conditional on an unchanged ServiceCIDR.
    */
-  readonly use: () => void;
+  readonly markUsed: () => void;
 }
 
 /**
@@ -25,14 +25,15 @@ export async function listAllocatableRanges(
   configured: readonly AddressRange[],
 ): Promise<readonly AllocatableRange[]> {
   const entries = await stored('networking.k8s.io', 'servicecidrs');
-  if (entries.length === 0) return configured.map((range) => ({ range, use: () => undefined }));
+  if (entries.length === 0)
+    return configured.map((range) => ({ range, markUsed: () => undefined }));
   return entries
     .filter((entry) => isAllocatable(entry.parse()))
     .sort((a, b) => Number(b.name === 'kubernetes') - Number(a.name === 'kubernetes'))
     .flatMap((entry) =>
       getStrings(entry.parse(), 'spec', 'cidrs').map((cidr) => ({
         range: new AddressRange(cidr),
-        use: () => {
+        markUsed: () => {
           preconditions.push(requireUnchanged({ key: entry.key, revision: entry.revision }));
         },
       })),

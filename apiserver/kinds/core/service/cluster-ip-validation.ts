@@ -2,15 +2,15 @@
 // be updated. ip-families.ts checks them against the cluster's configured ranges.
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { list, type ObjectValidator, unique } from '../../validation/validators.js';
+import { eachItem, type ObjectValidator, unique } from '../../validation/validators.js';
 import { getString, getStrings } from '../../validation/field-accessors.js';
 import { ValidationContext } from '../../validation/validation-context.js';
 import { ip } from '../../validation/value-validators.js';
 import { checkIpFamilyPolicy } from './ip-families.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 
 const maxClusterIps = 2;
-const listValidators = { address: list(ip), family: list(unique) };
+const listValidators = { address: eachItem(ip), family: eachItem(unique) };
 
 export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
   checkPrimaryClusterIp(spec, ctx);
@@ -26,12 +26,12 @@ export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
   ctx.check('clusterIPs', addresses, listValidators.address);
   if (addresses.length > maxClusterIps) reject(`may only hold up to ${maxClusterIps} values`);
   const areAllValid = addresses.every((address) => parseIp(address) !== undefined);
-  if (areAllValid && addresses.length > 1 && new Set(addresses.map(shape.getIpFamily)).size === 1)
+  if (areAllValid && addresses.length > 1 && new Set(addresses.map(svc.getIpFamily)).size === 1)
     reject('may specify no more than one IP for each IP family');
   for (const [index, family] of getStrings(spec, 'ipFamilies').entries()) {
     const address = addresses[index];
     if (address === undefined || parseIp(address) === undefined) continue;
-    if (shape.getIpFamily(address) !== family)
+    if (svc.getIpFamily(address) !== family)
       ctx.invalid(
         `clusterIPs[${index}]`,
         address,
@@ -57,22 +57,22 @@ function checkPrimaryClusterIp(spec: JsonObject, ctx: ValidationContext): void {
  * only those errors are reported.
  */
 export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, ctx) => {
-  const spec = shape.getServiceSpec(service);
-  const old = shape.getServiceSpec(ctx.scope);
-  if (shape.isExternalName(spec) || shape.isExternalName(old)) return;
+  const spec = svc.getServiceSpec(service);
+  const old = svc.getServiceSpec(ctx.old);
+  if (svc.isExternalName(spec) || svc.isExternalName(old)) return;
   const scratch = new ValidationContext(undefined);
   checkClusterIpFields(spec, scratch);
   checkIpFamilyPolicy(spec, old, scratch);
   if (scratch.errors.length > 0) return;
-  const isHeadless = shape.isHeadless(spec);
-  const wasHeadless = shape.isHeadless(old);
+  const isHeadless = svc.isHeadless(spec);
+  const wasHeadless = svc.isHeadless(old);
   const addresses = [...getStrings(spec, 'clusterIPs')];
   if (!isHeadless || !wasHeadless)
     for (const index of changedIndexes(addresses, getStrings(old, 'clusterIPs')))
       ctx.invalid(`spec.clusterIPs[${index}]`, addresses, immutableMessage);
   if (isHeadless || wasHeadless) return;
   const specified = getStrings(spec, 'ipFamilies');
-  const families = specified.length === 0 ? addresses.map(shape.getIpFamily) : [...specified];
+  const families = specified.length === 0 ? addresses.map(svc.getIpFamily) : [...specified];
   const before = getStrings(old, 'ipFamilies');
   // If the number of families changed, kube-apiserver shows the addresses instead.
   const reportedValue = families.length === before.length ? families : addresses;

@@ -5,7 +5,7 @@ import {
   labelsCell,
   scalarAt,
   scalarOr,
-  wide,
+  wideColumn,
   withNameAndAge,
 } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
@@ -49,14 +49,13 @@ function formatServicePorts(service: JsonObject): string {
 
 export const serviceColumns: readonly Column[] = withNameAndAge(
   column('Type', 'How the service is exposed.', 'spec.type'),
-  column('Cluster-IP', 'Address inside the cluster.', (item) =>
-    scalarOr(
-      scalarOr('<none>', item, 'spec', 'clusterIP'),
-      { first: getStrings(item, 'spec', 'clusterIPs')[0] },
-      'first',
-    ),
+  column(
+    'Cluster-IP',
+    'Address inside the cluster.',
+    (item) =>
+      getStrings(item, 'spec', 'clusterIPs')[0] || scalarOr('<none>', item, 'spec', 'clusterIP'),
   ),
   column('External-IP', 'Addresses reachable from outside.', formatExternalIps),
   column('Port(s)', 'Ports, with node ports after a colon.', formatServicePorts),
-  wide('Selector', 'Label selector for the backend pods.', labelsCell('spec.selector')),
+  wideColumn('Selector', 'Label selector for the backend pods.', labelsCell('spec.selector')),
 );

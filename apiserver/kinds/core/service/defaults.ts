@@ -2,13 +2,13 @@
 import {
   defaultObject,
   defaults,
-  each,
+  itemDefaults,
   omitEmpty,
-  when,
+  defaultIf,
   whenEmpty,
 } from '../../validation/defaults.js';
 import { getString } from '../../validation/field-accessors.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 
 const affinitySeconds = 10_800;
 
@@ -24,18 +24,20 @@ export const serviceDefaults = defaults({
       return sessionAffinity === 'ClientIP' ? affinityDefaults(config) : config;
     },
     type: whenEmpty('ClusterIP'),
-    ports: each({
+    ports: itemDefaults({
       protocol: whenEmpty('TCP'),
       targetPort: whenEmpty(({ port }) => port ?? 0),
       nodePort: omitEmpty,
     }),
-    externalTrafficPolicy: when(shape.isExternallyAccessible, whenEmpty('Cluster')),
-    internalTrafficPolicy: when(shape.needsClusterIp, 'Cluster'),
-    allocateLoadBalancerNodePorts: when(shape.isLoadBalancer, true),
+    externalTrafficPolicy: defaultIf(svc.isExternallyAccessible, whenEmpty('Cluster')),
+    internalTrafficPolicy: defaultIf(svc.needsClusterIp, 'Cluster'),
+    allocateLoadBalancerNodePorts: defaultIf(svc.isLoadBalancer, true),
   }),
   status: defaults({
     loadBalancer: defaults({
-      ingress: each({ ipMode: when((ingress) => getString(ingress, 'ip') !== '', 'VIP') }),
+      ingress: itemDefaults({
+        ipMode: defaultIf((ingress) => getString(ingress, 'ip') !== '', 'VIP'),
+      }),
     }),
   }),
 });

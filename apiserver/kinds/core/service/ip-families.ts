@@ -5,7 +5,7 @@ import type { FieldError } from '../../../apimachinery/validation/field-error.js
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isEmpty, getString, getStrings } from '../../validation/field-accessors.js';
 import { ValidationContext } from '../../validation/validation-context.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 import type { IpFamily } from './type-predicates.js';
 
 export interface ClusterIpFamilies {
@@ -14,7 +14,7 @@ export interface ClusterIpFamilies {
 }
 
 const isHeadlessWithoutSelector = (spec: JsonObject): boolean =>
-  shape.isHeadless(spec) && isEmpty(spec['selector']);
+  svc.isHeadless(spec) && isEmpty(spec['selector']);
 
 const effectivePolicy = (spec: JsonObject): string =>
   getString(spec, 'ipFamilyPolicy') ||
@@ -34,12 +34,12 @@ export function initIpFamilies(
   const policy = effectivePolicy(spec);
   const [first = configured[0] ?? 'IPv4', second] = families;
   const other = first === 'IPv4' ? 'IPv6' : 'IPv4';
-  const hasOther =
+  const addsOtherFamily =
     policy !== 'SingleStack' && (isHeadlessWithoutSelector(spec) || configured.includes(other));
-  const all = second === undefined && !hasOther ? [first] : [first, second ?? other];
+  const resolved = second === undefined && !addsOtherFamily ? [first] : [first, second ?? other];
   spec['ipFamilyPolicy'] = policy;
-  spec['ipFamilies'] = all;
-  if (!isHeadlessWithoutSelector(spec)) checkConfigured(policy, all, configured, ctx);
+  spec['ipFamilies'] = resolved;
+  if (!isHeadlessWithoutSelector(spec)) checkConfigured(policy, resolved, configured, ctx);
   return ctx.errors;
 }
 
@@ -48,12 +48,12 @@ export function initIpFamilies(
  * since.
  */
 const isUnchangedPreferDualStack = (spec: JsonObject, old: JsonObject): boolean =>
-  [spec, old].every((each) => getString(each, 'ipFamilyPolicy') === 'PreferDualStack') &&
-  ['clusterIPs', 'ipFamilies'].every((field) => shape.stringListsEqual(spec, old, field));
+  [spec, old].every((version) => getString(version, 'ipFamilyPolicy') === 'PreferDualStack') &&
+  ['clusterIPs', 'ipFamilies'].every((field) => svc.stringListsEqual(spec, old, field));
 
 const lists = [
-  { field: 'clusterIPs', released: 'cluster IP', several: 'cluster IPs' },
-  { field: 'ipFamilies', released: 'IP family', several: 'IP families' },
+  { field: 'clusterIPs', singular: 'cluster IP', plural: 'cluster IPs' },
+  { field: 'ipFamilies', singular: 'IP family', plural: 'IP families' },
 ];
 
 /** Checks that `ipFamilyPolicy` is consistent with the number of cluster IPs and families. */
@@ -66,14 +66,14 @@ export function checkIpFamilyPolicy(
   const reject = (detail: string): void => {
     ctx.invalid('ipFamilyPolicy', policy, detail);
   };
-  for (const { field, released, several } of lists) {
+  for (const { field, singular, plural } of lists) {
     const count = getStrings(spec, field).length;
     const hasShrunk = count > 0 && count < getStrings(old, field).length;
     if (policy !== 'SingleStack' && hasShrunk)
-      reject(`must be 'SingleStack' to release the secondary ${released}`);
+      reject(`must be 'SingleStack' to release the secondary ${singular}`);
     if (policy === 'SingleStack' && count > 1)
       reject(
-        `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${several} are specified`,
+        `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${plural} are specified`,
       );
   }
 }
@@ -85,10 +85,10 @@ function requestedFamilies(
   ctx: ValidationContext,
 ): string[] {
   const families = [...getStrings(spec, 'ipFamilies')];
-  const addresses = shape.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
+  const addresses = svc.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
   for (const [index, address] of addresses.entries()) {
     if (index < families.length) continue;
-    const family = shape.getIpFamily(address);
+    const family = svc.getIpFamily(address);
     if (configured.includes(family)) families.push(family);
     else
       ctx.invalid(

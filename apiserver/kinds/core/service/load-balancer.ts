@@ -7,7 +7,7 @@ import {
   type FieldValidator,
   objectValidator,
   ifSet,
-  list,
+  eachItem,
   ifNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
@@ -27,7 +27,7 @@ import {
   subdomain,
   stringWhere,
 } from '../../validation/value-validators.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
@@ -38,13 +38,13 @@ const sourceRange: FieldValidator = (value, ctx) => {
 /** Validates the source ranges, from the field or from the legacy annotation. */
 export const checkSourceRanges: ObjectValidator = (service, ctx) => {
   const key = 'service.beta.kubernetes.io/load-balancer-source-ranges';
-  const spec = shape.getServiceSpec(service);
+  const spec = svc.getServiceSpec(service);
   const ranges = getStrings(spec, 'loadBalancerSourceRanges');
   const annotation = getStringMap(service, 'metadata', 'annotations')[key];
   if (ranges.length === 0 && annotation === undefined) return;
   const field =
     ranges.length > 0 ? 'spec.LoadBalancerSourceRanges' : `metadata.annotations[${key}]`;
-  if (!shape.isLoadBalancer(spec)) ctx.forbidden(field, onlyLoadBalancer);
+  if (!svc.isLoadBalancer(spec)) ctx.forbidden(field, onlyLoadBalancer);
   if (ranges.length > 0) ctx.each(field, ranges, sourceRange);
   else if (annotation?.trim() !== '')
     for (const range of annotation?.split(',') ?? []) ctx.check(field, range, sourceRange);
@@ -57,7 +57,7 @@ const noLoadBalancerFields = noneOf(
 );
 
 export const checkLoadBalancer: ObjectValidator = (spec, ctx) => {
-  (shape.isLoadBalancer(spec) ? loadBalancerFields : noLoadBalancerFields)(spec, ctx);
+  (svc.isLoadBalancer(spec) ? loadBalancerFields : noLoadBalancerFields)(spec, ctx);
 };
 
 export const notIp = stringWhere(
@@ -71,7 +71,7 @@ export const loadBalancerIngress = objectValidator({
   hostname: ifNonEmpty(subdomain, notIp),
 });
 
-const serviceIngress = list(
+const serviceIngress = eachItem(
   objectValidator(loadBalancerIngress, { ipMode: ifSet(oneOf('Proxy', 'VIP')) }, (ingress, ctx) => {
     if (isSet(ingress, 'ipMode') && getString(ingress, 'ip') === '')
       ctx.forbidden('ipMode', 'may not be specified when `ip` is not set');
@@ -81,7 +81,7 @@ const serviceIngress = list(
 export const checkServiceStatus: ObjectValidator = (service, ctx) => {
   const ingress = getObject(service, 'status', 'loadBalancer')?.['ingress'];
   const field = 'status.loadBalancer.ingress';
-  if (isEmpty(ingress) || shape.isLoadBalancer(shape.getServiceSpec(service)))
+  if (isEmpty(ingress) || svc.isLoadBalancer(svc.getServiceSpec(service)))
     ctx.check(field, ingress, serviceIngress);
   else ctx.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
 };

@@ -13,32 +13,32 @@ import {
   getStrings,
 } from '../../validation/field-accessors.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 
 const emptyStatus = clearStatus({ loadBalancer: {} });
 
 export function prepareServiceCreate(service: KubeObject): void {
   emptyStatus(service);
-  const spec = shape.getServiceSpec(service);
+  const spec = svc.getServiceSpec(service);
   const address = getString(spec, 'clusterIP');
   if (address !== '' && getStrings(spec, 'clusterIPs').length === 0) spec['clusterIPs'] = [address];
 }
 
 export function prepareServiceUpdate(service: KubeObject, old: KubeObject): void {
   keepStatus(service, old);
-  const spec = shape.getServiceSpec(service);
-  const before = shape.getServiceSpec(old);
+  const spec = svc.getServiceSpec(service);
+  const before = svc.getServiceSpec(old);
   normalizeClusterIps(spec, before);
-  if (shape.needsClusterIp(spec)) normalizeIpFamilies(spec, before);
+  if (svc.needsClusterIp(spec)) normalizeIpFamilies(spec, before);
   normalizeNodePorts(spec, before);
   for (const group of typeDependentFields) normalizeFieldGroup(group, spec, before);
-  if (shape.isLoadBalancer(before) && !shape.isLoadBalancer(spec)) emptyStatus(service);
+  if (svc.isLoadBalancer(before) && !svc.isLoadBalancer(spec)) emptyStatus(service);
 }
 
 /** Clients that predate `clusterIPs` change only `clusterIP` and send the list back unchanged. */
 function normalizeClusterIps(spec: JsonObject, before: JsonObject): void {
   const isListNew =
-    !isEmpty(spec['clusterIPs']) && !shape.stringListsEqual(spec, before, 'clusterIPs');
+    !isEmpty(spec['clusterIPs']) && !svc.stringListsEqual(spec, before, 'clusterIPs');
   if (isListNew) return;
   const address = getString(spec, 'clusterIP');
   if (address !== '' && address !== getString(before, 'clusterIP')) spec['clusterIPs'] = [address];
@@ -47,22 +47,22 @@ function normalizeClusterIps(spec: JsonObject, before: JsonObject): void {
 
 function normalizeIpFamilies(spec: JsonObject, before: JsonObject): void {
   if (isEmpty(spec['ipFamilyPolicy'])) copyField(spec, before, 'ipFamilyPolicy');
-  if (isEmpty(spec['ipFamilies']) && shape.stringListsEqual(spec, before, 'clusterIPs'))
+  if (isEmpty(spec['ipFamilies']) && svc.stringListsEqual(spec, before, 'clusterIPs'))
     copyField(spec, before, 'ipFamilies');
   if (getString(spec, 'ipFamilyPolicy') !== 'SingleStack') return;
   // Setting SingleStack is enough to release the secondary IP and family.
   for (const field of ['clusterIPs', 'ipFamilies'])
-    if (shape.stringListsEqual(spec, before, field))
+    if (svc.stringListsEqual(spec, before, field))
       spec[field] = getStrings(spec, field).slice(0, 1);
 }
 
 const mayHaveNodePorts = (spec: JsonObject): boolean =>
-  getString(spec, 'type') === 'NodePort' || shape.isLoadBalancer(spec);
+  getString(spec, 'type') === 'NodePort' || svc.isLoadBalancer(spec);
 
 function normalizeNodePorts(spec: JsonObject, before: JsonObject): void {
   const ports = getObjects(spec, 'ports');
-  const requested = new Set(shape.getNodePorts(spec));
-  if (shape.allocatesNodePorts(spec)) {
+  const requested = new Set(svc.getNodePorts(spec));
+  if (svc.allocatesNodePorts(spec)) {
     const oldPortsByName = new Map(
       getObjects(before, 'ports').map((port) => [
         getString(port, 'name'),
@@ -75,7 +75,7 @@ function normalizeNodePorts(spec: JsonObject, before: JsonObject): void {
         port['nodePort'] = number;
     }
   } else if (!mayHaveNodePorts(spec)) {
-    const oldPorts = new Set(shape.getNodePorts(before));
+    const oldPorts = new Set(svc.getNodePorts(before));
     if ([...requested].every((number) => oldPorts.has(number)))
       for (const port of ports) delete port['nodePort'];
   }
@@ -91,15 +91,15 @@ interface TypeDependentFields {
 
 const typeDependentFields: readonly TypeDependentFields[] = [
   {
-    appliesTo: shape.needsClusterIp,
+    appliesTo: svc.needsClusterIp,
     fields: ['clusterIP', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy', 'internalTrafficPolicy'],
   },
-  { appliesTo: shape.hasHealthCheckPort, fields: ['healthCheckNodePort'], preserveIfOmitted: true },
+  { appliesTo: svc.hasHealthCheckPort, fields: ['healthCheckNodePort'], preserveIfOmitted: true },
   {
-    appliesTo: shape.isLoadBalancer,
+    appliesTo: svc.isLoadBalancer,
     fields: ['allocateLoadBalancerNodePorts', 'loadBalancerClass'],
   },
-  { appliesTo: shape.isExternallyAccessible, fields: ['externalTrafficPolicy'] },
+  { appliesTo: svc.isExternallyAccessible, fields: ['externalTrafficPolicy'] },
 ];
 
 function normalizeFieldGroup(

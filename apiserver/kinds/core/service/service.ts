@@ -30,7 +30,7 @@ export function createServiceKind(config: ServiceKindOptions): Kind {
     returnsDeletedObject: true,
     columns: serviceColumns,
     selectableFields: { 'spec.clusterIP': '', 'spec.type': '' },
-    name: 'dns-label',
+    nameFormat: 'dns-label',
     applyDefaults: serviceDefaults,
     prepareForCreate: prepareServiceCreate,
     prepareForUpdate: prepareServiceUpdate,

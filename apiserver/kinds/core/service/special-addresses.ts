@@ -27,6 +27,7 @@ export const nonSpecialIp: FieldValidator = (value, ctx) => {
   const parsed = parseIp(address);
   if (parsed === undefined) return;
   if (parsed.value === 0n) ctx.invalid('', address, `may not be unspecified (${address})`);
+  // Each entry has its IPv4 range under the key 4, and its IPv6 range under 6.
   for (const { message, [parsed.family]: range } of specialRanges)
     if (parsed.value >= range.first && parsed.value <= range.last)
       ctx.invalid('', address, message);

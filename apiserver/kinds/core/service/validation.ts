@@ -4,12 +4,12 @@ import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
   objectValidator,
   ifSet,
-  firstError,
-  list,
+  stopAtFirstError,
+  eachItem,
   mustBeSet,
   mustBeNonEmpty,
   type ObjectValidator,
-  struct,
+  evenIfUnset,
 } from '../../validation/validators.js';
 import {
   getInt,
@@ -29,7 +29,7 @@ import {
 import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.js';
 import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
 import { checkPorts } from './ports.js';
-import * as shape from './type-predicates.js';
+import * as svc from './type-predicates.js';
 import { nonSpecialIp } from './special-addresses.js';
 const modeKey = 'service.kubernetes.io/topology-mode';
 const hintsKey = 'service.kubernetes.io/topology-aware-hints';
@@ -59,7 +59,7 @@ const dnsName = mustBeNonEmpty(subdomain);
 
 const checkType: ObjectValidator = (spec, ctx) => {
   const type = getString(spec, 'type');
-  const isHeadless = shape.isHeadless(spec);
+  const isHeadless = svc.isHeadless(spec);
   if (isEmpty(spec['ports']) && !isHeadless && type !== 'ExternalName') ctx.required('ports');
   if ((type === 'LoadBalancer' || type === 'NodePort') && isHeadless)
     ctx.invalid('clusterIPs[0]', 'None', `may not be set to 'None' for ${type} services`);
@@ -84,11 +84,11 @@ const clientIpAffinityFields = {
   }),
 };
 
-const externalIp = firstError(ip, nonSpecialIp);
+const externalIp = stopAtFirstError(ip, nonSpecialIp);
 
 const checkTraffic: ObjectValidator = (spec, ctx) => {
   const external = getString(spec, 'externalTrafficPolicy');
-  if (external !== '' && !shape.isExternallyAccessible(spec))
+  if (external !== '' && !svc.isExternallyAccessible(spec))
     ctx.invalid(
       'externalTrafficPolicy',
       external,
@@ -97,7 +97,7 @@ const checkTraffic: ObjectValidator = (spec, ctx) => {
   const port = getInt(spec, 'healthCheckNodePort');
   // An unset port is allocated later, so it is never required here.
   if (port === 0) return;
-  if (shape.hasHealthCheckPort(spec)) ctx.check('healthCheckNodePort', port, portNumber);
+  if (svc.hasHealthCheckPort(spec)) ctx.check('healthCheckNodePort', port, portNumber);
   else
     ctx.invalid(
       'healthCheckNodePort',
@@ -115,15 +115,15 @@ const serviceSpec = objectValidator(
     otherwise: noneOf(['sessionAffinityConfig'], 'must not be set when session affinity is None'),
   }),
   checkClusterIpFields,
-  { externalIPs: list(externalIp) },
+  { externalIPs: eachItem(externalIp) },
 );
 
 export const service = objectValidator(
   checkTopology,
-  { spec: struct(serviceSpec) },
+  { spec: evenIfUnset(serviceSpec) },
   checkSourceRanges,
   {
-    spec: struct(
+    spec: evenIfUnset(
       objectValidator(checkLoadBalancer, checkTraffic, {
         trafficDistribution: ifSet(oneOf('PreferClose', 'PreferSameZone', 'PreferSameNode')),
       }),
@@ -133,13 +133,13 @@ export const service = objectValidator(
 
 export const checkServiceUpdate: ObjectValidator<KubeObject> = (service, ctx) => {
   checkClusterIpUpdate(service, ctx);
-  const spec = shape.getServiceSpec(service);
-  const old = shape.getServiceSpec(ctx.scope);
+  const spec = svc.getServiceSpec(service);
+  const old = svc.getServiceSpec(ctx.old);
   const balancerClass = getOptionalString(spec, 'loadBalancerClass');
-  const areBothLoadBalancers = shape.isLoadBalancer(spec) && shape.isLoadBalancer(old);
+  const areBothLoadBalancers = svc.isLoadBalancer(spec) && svc.isLoadBalancer(old);
   if (areBothLoadBalancers && balancerClass !== getOptionalString(old, 'loadBalancerClass'))
     ctx.invalid('spec.loadBalancerClass', balancerClass ?? null, 'may not change once set');
-  const bothHaveHealthPort = shape.hasHealthCheckPort(spec) && shape.hasHealthCheckPort(old);
+  const bothHaveHealthPort = svc.hasHealthCheckPort(spec) && svc.hasHealthCheckPort(old);
   if (
     bothHaveHealthPort &&
     getInt(spec, 'healthCheckNodePort') !== getInt(old, 'healthCheckNodePort')

@@ -7,13 +7,13 @@ import {
   objectValidator,
   ifSet,
   immutable,
-  firstError,
-  keys,
-  list,
+  stopAtFirstError,
+  eachKey,
+  eachItem,
   ifNonEmpty,
   mustBeNonEmpty,
   reportAs,
-  struct,
+  evenIfUnset,
   unique,
 } from '../../../../apiserver/kinds/validation/validators.js';
 import { ValidationContext } from '../../../../apiserver/kinds/validation/validation-context.js';
@@ -67,7 +67,7 @@ describe('field validators', () => {
   it('report all errors of a list, but only one with firstError', () => {
     const [low, lower] = [atLeast(5, 'low'), atLeast(3, 'lower')];
     expect(validate(objectValidator({ a: [low, lower] }), { a: 1 })).toHaveLength(2);
-    expect(validate(objectValidator({ a: firstError(low, lower) }), { a: 1 })).toEqual([
+    expect(validate(objectValidator({ a: stopAtFirstError(low, lower) }), { a: 1 })).toEqual([
       'a: Invalid value: 1: low',
     ]);
   });
@@ -84,7 +84,7 @@ describe('object validators', () => {
 
   it('validate each list item and detect duplicate names', () => {
     const items: JsonObject[] = [{ name: 'a' }, { name: 'a', count: -1 }, {}];
-    expect(validate(objectValidator({ items: [maxItems(2), list(item)] }), { items })).toEqual([
+    expect(validate(objectValidator({ items: [maxItems(2), eachItem(item)] }), { items })).toEqual([
       'items: Too many: 3: must have at most 2 items',
       'items[1].name: Duplicate value: "a"',
       'items[1].count: Invalid value: -1: must be greater than or equal to 0',
@@ -94,13 +94,13 @@ describe('object validators', () => {
 
   it('can validate the keys of a map', () => {
     expect(
-      validate(objectValidator({ data: keys(oneOf('a')) }), { data: { a: '', b: '' } }),
+      validate(objectValidator({ data: eachKey(oneOf('a')) }), { data: { a: '', b: '' } }),
     ).toEqual(['data[b]: Unsupported value: "b": supported values: "a"']);
   });
 
   it('skip an absent object but validate an absent struct', () => {
     expect(validate(objectValidator({ item }), {})).toEqual([]);
-    expect(validate(objectValidator({ item: struct(item) }), {})).toEqual([
+    expect(validate(objectValidator({ item: evenIfUnset(item) }), {})).toEqual([
       'item.name: Required value',
     ]);
   });
