@@ -33,7 +33,7 @@ export class CachingAuthorizer {
     this.#request = request;
   }
 
-  readonly ask: CelAuthorize = (query) => {
+  readonly authorize: CelAuthorize = (query) => {
     const id = JSON.stringify(query);
     const cached = this.#cache.get(id);
     if (cached !== undefined) return cached;
@@ -146,8 +146,11 @@ export function buildCelVariables(
     oldObject: toCelValue(objects.oldObject),
     request: jsonToCel(attributes, requestType),
     namespaceObject: null,
-    authorizer: createAuthorizerValue(cachingAuthorizer.ask),
-    'authorizer.requestResource': createResourceCheckValue(cachingAuthorizer.ask, requestResource),
+    authorizer: createAuthorizerValue(cachingAuthorizer.authorize),
+    'authorizer.requestResource': createResourceCheckValue(
+      cachingAuthorizer.authorize,
+      requestResource,
+    ),
   };
 }
 

@@ -129,8 +129,8 @@ export class AdmissionChain {
   }
 
   #select({ resource, subresource }: AdmissionRequest): SelectedPlugins {
-    const known = this.#selected.get(resource)?.get(subresource);
-    if (known !== undefined) return known;
+    const cached = this.#selected.get(resource)?.get(subresource);
+    if (cached !== undefined) return cached;
     const { plural, group } = resource;
     const name =
       (group === '' ? plural : `${plural}.${group}`) +

@@ -15,7 +15,7 @@ export class ConfigurationCache<T> {
   readonly #resources: ResourceRegistry;
   readonly #caches: WatchCacheManager;
   readonly #plural: string;
-  readonly #read: (object: KubeObject) => Incremental<T>;
+  readonly #compileObject: (object: KubeObject) => Incremental<T>;
   readonly #cache = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
 
   /** @param plural a resource in admissionregistration.k8s.io/v1 */
@@ -23,12 +23,12 @@ export class ConfigurationCache<T> {
     resources: ResourceRegistry,
     caches: WatchCacheManager,
     plural: string,
-    read: (object: KubeObject) => Incremental<T>,
+    compileObject: (object: KubeObject) => Incremental<T>,
   ) {
     this.#resources = resources;
     this.#caches = caches;
     this.#plural = plural;
-    this.#read = read;
+    this.#compileObject = compileObject;
   }
 
   /** Returns all compiled objects, sorted by name. */
@@ -48,7 +48,7 @@ export class ConfigurationCache<T> {
     for (const entry of entries) {
       const cached = this.#cache.get(entry);
       if (cached === undefined || cached instanceof Promise)
-        return Promise.all(entries.map((each) => this.#compile(each)));
+        return Promise.all(entries.map((uncompiled) => this.#compile(uncompiled)));
       values.push(cached.value);
     }
     return values;
@@ -57,7 +57,7 @@ export class ConfigurationCache<T> {
   async #compile(entry: StoredEntry): Promise<T> {
     const cached = this.#cache.get(entry);
     if (cached !== undefined) return cached instanceof Promise ? cached : cached.value;
-    const pending = runIncrementally(this.#read(entry.read()));
+    const pending = runIncrementally(this.#compileObject(entry.read()));
     this.#cache.set(entry, pending);
     const value = await pending;
     this.#cache.set(entry, { value });

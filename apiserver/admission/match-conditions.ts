@@ -14,18 +14,20 @@ export interface MatchCondition {
   readonly program: CompiledExpression | string;
 }
 
-/** `from` is a webhook or the spec of a policy. */
-export function* compileMatchConditions(from: JsonObject): Incremental<readonly MatchCondition[]> {
+/** `parent` is a webhook or the spec of a policy. */
+export function* compileMatchConditions(
+  parent: JsonObject,
+): Incremental<readonly MatchCondition[]> {
   const conditions: MatchCondition[] = [];
-  const pace = new CompileBudget();
-  for (const condition of getObjects(from, 'matchConditions')) {
+  const budget = new CompileBudget();
+  for (const condition of getObjects(parent, 'matchConditions')) {
     const expression = getString(condition, 'expression');
     conditions.push({
       name: getString(condition, 'name'),
       expression,
-      program: compileMatchCondition(expression, from['paramKind'] !== undefined),
+      program: compileMatchCondition(expression, parent['paramKind'] !== undefined),
     });
-    if (pace.shouldYield(expression)) yield;
+    if (budget.shouldYield(expression)) yield;
   }
   return conditions;
 }

@@ -20,8 +20,8 @@ export interface MatchCriteria {
   readonly rules: readonly MatchRule[];
   readonly excluded: readonly MatchRule[];
   readonly isExact: boolean;
-  readonly namespaces: LabelSelector;
-  readonly objects: LabelSelector;
+  readonly namespaceSelector: LabelSelector;
+  readonly objectSelector: LabelSelector;
 }
 
 const parseRule = (rule: JsonObject): MatchRule => ({
@@ -35,13 +35,13 @@ const parseRule = (rule: JsonObject): MatchRule => ({
 
 const parseSelector = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
 
-/** `rules` is the name of the field that holds the rules. */
-export const parseMatchCriteria = (from: JsonObject, rules: string): MatchCriteria => ({
-  rules: getObjects(from, rules).map(parseRule),
-  excluded: getObjects(from, 'excludeResourceRules').map(parseRule),
-  isExact: getString(from, 'matchPolicy') === 'Exact',
-  namespaces: parseSelector(from['namespaceSelector']),
-  objects: parseSelector(from['objectSelector']),
+/** `rulesField` names the field that holds the rules. */
+export const parseMatchCriteria = (parent: JsonObject, rulesField: string): MatchCriteria => ({
+  rules: getObjects(parent, rulesField).map(parseRule),
+  excluded: getObjects(parent, 'excludeResourceRules').map(parseRule),
+  isExact: getString(parent, 'matchPolicy') === 'Exact',
+  namespaceSelector: parseSelector(parent['namespaceSelector']),
+  objectSelector: parseSelector(parent['objectSelector']),
 });
 
 const matchesName = (names: ReadonlySet<string>, name: string): boolean =>
@@ -113,13 +113,15 @@ export function matchedResource(
 const labelsOf = (object: KubeObject | undefined) => object?.metadata.labels;
 
 export function matchesObjectSelector(
-  { objects }: MatchCriteria,
+  { objectSelector }: MatchCriteria,
   { operation, object, oldObject }: AdmissionRequest,
 ): boolean {
-  if (objects.empty) return true;
+  if (objectSelector.empty) return true;
   // The options object of a CONNECT request cannot have labels.
   if (operation === 'CONNECT') return false;
-  return [object, oldObject].some((each) => each !== undefined && objects.matches(labelsOf(each)));
+  return [object, oldObject].some(
+    (candidate) => candidate !== undefined && objectSelector.matches(labelsOf(candidate)),
+  );
 }
 
 /**
@@ -128,16 +130,16 @@ export function matchesObjectSelector(
  * because the client may not be authorized to change labels.
  */
 export async function matchesNamespaceSelector(
-  { namespaces }: MatchCriteria,
+  { namespaceSelector }: MatchCriteria,
   request: AdmissionRequest,
   labelsOfNamespace: (name: string) => Promise<Readonly<Record<string, string>> | undefined>,
 ): Promise<boolean> {
-  if (namespaces.empty) return true;
+  if (namespaceSelector.empty) return true;
   const { resource, subresource, object, oldObject, namespace } = request;
   if (isNamespaces(resource)) {
     const labelSource = subresource === undefined ? (object ?? oldObject) : (oldObject ?? object);
-    return namespaces.matches(labelsOf(labelSource));
+    return namespaceSelector.matches(labelsOf(labelSource));
   }
   if (namespace === undefined || namespace === '') return true;
-  return namespaces.matches(await labelsOfNamespace(namespace));
+  return namespaceSelector.matches(await labelsOfNamespace(namespace));
 }

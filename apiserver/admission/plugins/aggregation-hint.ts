@@ -1,4 +1,5 @@
-// Tells the author of an APIService why its Service gets no requests.
+// Warns when an APIService names a Service but the server runs without --enable-aggregation, so
+// that the Service would get no requests.
 import { isSet } from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 

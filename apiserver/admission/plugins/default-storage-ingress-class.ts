@@ -18,7 +18,7 @@ interface DefaultClassRule {
   readonly plural: string;
   readonly field: string;
   /** The annotation that named the class before the field existed. */
-  readonly old: string;
+  readonly legacyAnnotation: string;
   readonly classes: ListerResource;
   /** A class is a default if any of these annotations is "true". */
   readonly defaultAnnotations: readonly string[];
@@ -30,7 +30,7 @@ const rules: readonly DefaultClassRule[] = [
     group: '',
     plural: 'persistentvolumeclaims',
     field: 'storageClassName',
-    old: 'volume.beta.kubernetes.io/storage-class',
+    legacyAnnotation: 'volume.beta.kubernetes.io/storage-class',
     classes: { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' },
     defaultAnnotations: defaultStorageClassAnnotations,
   },
@@ -39,7 +39,7 @@ const rules: readonly DefaultClassRule[] = [
     group: 'networking.k8s.io',
     plural: 'ingresses',
     field: 'ingressClassName',
-    old: 'kubernetes.io/ingress.class',
+    legacyAnnotation: 'kubernetes.io/ingress.class',
     classes: { group: 'networking.k8s.io', version: 'v1', plural: 'ingressclasses' },
     defaultAnnotations: ['ingressclass.kubernetes.io/is-default-class'],
   },
@@ -50,22 +50,20 @@ const metadataOf = memoizeByEntry(({ metadata }) => metadata);
 export const defaultStorageAndIngressClass = (
   listObjects: EntryLister,
 ): readonly AdmissionPlugin[] =>
-  rules.map(
-    ({ plugin, group, plural, field, old: legacyAnnotation, classes, defaultAnnotations }) => ({
-      name: plugin,
-      mutate: (request) => {
-        const object = matchObject(request, group, plural);
-        if (object === undefined || isSet(object, 'spec', field)) return undefined;
-        if (Object.hasOwn(getStringMap(object, 'metadata', 'annotations'), legacyAnnotation))
-          return undefined;
-        const applyDefault = (found: ListerSnapshot): void => {
-          const name = findDefaultClass(found.entries.map(metadataOf), defaultAnnotations);
-          if (name !== undefined) getOrCreateObject(object, 'spec')[field] = name;
-        };
-        const all = listObjects(classes);
-        if (all instanceof Promise) return all.then(applyDefault);
-        applyDefault(all);
+  rules.map(({ plugin, group, plural, field, legacyAnnotation, classes, defaultAnnotations }) => ({
+    name: plugin,
+    mutate: (request) => {
+      const object = matchObject(request, group, plural);
+      if (object === undefined || isSet(object, 'spec', field)) return undefined;
+      if (Object.hasOwn(getStringMap(object, 'metadata', 'annotations'), legacyAnnotation))
         return undefined;
-      },
-    }),
-  );
+      const applyDefault = (snapshot: ListerSnapshot): void => {
+        const name = findDefaultClass(snapshot.entries.map(metadataOf), defaultAnnotations);
+        if (name !== undefined) getOrCreateObject(object, 'spec')[field] = name;
+      };
+      const listed = listObjects(classes);
+      if (listed instanceof Promise) return listed.then(applyDefault);
+      applyDefault(listed);
+      return undefined;
+    },
+  }));

@@ -57,7 +57,7 @@ function findAdminAccessField(
   const claimSpec = isClaim ? spec : getObject(spec, 'spec');
   // Versions before v1 have no `exactly` wrapper in a request.
   const requests = getObjects(claimSpec, 'devices', 'requests').map(
-    (each) => getObject(each, 'exactly') ?? each,
+    (deviceRequest) => getObject(deviceRequest, 'exactly') ?? deviceRequest,
   );
   return adminAccessPath('spec.devices.requests', indexOfAdminAccess(requests));
 }

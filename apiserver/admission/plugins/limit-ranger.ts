@@ -50,7 +50,7 @@ export function limitRanger(listObjects: EntryLister): AdmissionPlugin {
         request.preconditions.push(requireUnchanged(unchanged));
         if (entries.length === 0) return undefined;
         return forEachRange(entries, object, (limits) => {
-          check(request, limits);
+          enforceLimits(request, limits);
         });
       }),
   };
@@ -65,6 +65,7 @@ function forEachRange(
     1 + containerLists.flatMap(([list]) => getObjects(object, 'spec', list)).length;
   const steps = function* (): Incremental<void> {
     for (const [index, entry] of entries.entries()) {
+      // Yields each time that the work done passes a multiple of `workPerStep`.
       if (index > 0 && (index * workPerRange) % workPerStep < workPerRange) yield;
       use(limitsOf(entry.read()));
     }
@@ -98,25 +99,28 @@ const annotation = 'kubernetes.io/limit-ranger';
 /** Applies the default requests and limits, and records them in an annotation. */
 function applyContainerDefaults(pod: KubeObject, limits: readonly JsonObject[]): void {
   const defaults = limits.filter(hasType('Container'));
-  const byDefault = (list: string): JsonObject =>
+  const mergedDefaults = (list: string): JsonObject =>
     // Safe because every source is a ResourceList.
     Object.assign({}, ...defaults.map((limit) => getObject(limit, list) ?? {})) as JsonObject;
-  const defaultResources = { requests: byDefault('defaultRequest'), limits: byDefault('default') };
-  const set: string[] = [];
+  const defaultResources = {
+    requests: mergedDefaults('defaultRequest'),
+    limits: mergedDefaults('default'),
+  };
+  const applied: string[] = [];
   for (const [list, containerType] of containerLists)
     for (const container of getObjects(pod, 'spec', list))
       for (const kind of ['requests', 'limits'] as const) {
         const names = addMissing(container, kind, defaultResources[kind]);
         const containerLabel = `${containerType} ${getString(container, 'name')}`;
         if (names.length > 0)
-          set.push(`${names.join(', ')} ${kind.slice(0, -1)} for ${containerLabel}`);
+          applied.push(`${names.join(', ')} ${kind.slice(0, -1)} for ${containerLabel}`);
       }
-  if (set.length === 0) return;
+  if (applied.length === 0) return;
   // Recompute the defaults of pod-level resources, which depend on the containers' resources.
   const spec = getObject(pod, 'spec');
   if (spec !== undefined) defaultPodLevelResources(spec);
   const annotations = (pod.metadata.annotations ??= {});
-  annotations[annotation] = `LimitRanger plugin set: ${set.join('; ')}`;
+  annotations[annotation] = `LimitRanger plugin set: ${applied.join('; ')}`;
 }
 
 const containerLists = [
@@ -138,7 +142,7 @@ function addMissing(
   return missing.sort();
 }
 
-function check(request: AdmissionRequest, limits: readonly JsonObject[]): void {
+function enforceLimits(request: AdmissionRequest, limits: readonly JsonObject[]): void {
   const { resource, object = {} } = request;
   const violations = new Set(
     limits.flatMap((limit) =>
@@ -154,9 +158,9 @@ function check(request: AdmissionRequest, limits: readonly JsonObject[]): void {
 }
 
 const findViolations = (requirements: Requirements, limit: JsonObject): string[] =>
-  constraints.flatMap(({ list, messagePrefix, problem: violation }) =>
+  constraints.flatMap(({ list, messagePrefix, findViolation }) =>
     quantityEntries(getObject(limit, list)).flatMap(([name, bound]) => {
-      const message = violation(requirements, name, bound);
+      const message = findViolation(requirements, name, bound);
       return message === undefined
         ? []
         : [messagePrefix(name, getString(limit, 'type'), bound) + message];
@@ -203,7 +207,7 @@ interface Constraint {
   /**
    * Returns the rest of the message that `messagePrefix` starts, or undefined if the bound is met.
    */
-  readonly problem: (
+  readonly findViolation: (
     requirements: Requirements,
     name: string,
     bound: Quantity,
@@ -211,34 +215,34 @@ interface Constraint {
 }
 
 const usagePrefix =
-  (end: string): Constraint['messagePrefix'] =>
+  (boundName: string): Constraint['messagePrefix'] =>
   (name, type, bound) =>
-    `${end} ${name} usage per ${type} is ${formatQuantity(bound)}`;
+    `${boundName} ${name} usage per ${type} is ${formatQuantity(bound)}`;
 
 const constraints: readonly Constraint[] = [
   {
     list: 'min',
     messagePrefix: usagePrefix('minimum'),
-    problem: ({ requests, limits }, name, bound) => {
+    findViolation: ({ requests, limits }, name, bound) => {
       const request = requests.get(name);
       if (request === undefined) return '.  No request is specified';
       return (
-        describeViolation('request', request, (it) => it < quantityMilliValue(bound)) ??
-        describeViolation('limit', limits?.get(name), (it) => it < quantityMilliValue(bound))
+        describeViolation('request', request, (milli) => milli < quantityMilliValue(bound)) ??
+        describeViolation('limit', limits?.get(name), (milli) => milli < quantityMilliValue(bound))
       );
     },
   },
   {
     list: 'max',
     messagePrefix: usagePrefix('maximum'),
-    problem: ({ requests, limits }, name, bound) => {
+    findViolation: ({ requests, limits }, name, bound) => {
       const request = requests.get(name);
       const limit = limits?.get(name);
       if (limits === undefined && request === undefined) return '.  No request is specified';
       if (limits !== undefined && limit === undefined) return '.  No limit is specified';
       return (
-        describeViolation('limit', limit, (it) => it > quantityMilliValue(bound)) ??
-        describeViolation('request', request, (it) => it > quantityMilliValue(bound))
+        describeViolation('limit', limit, (milli) => milli > quantityMilliValue(bound)) ??
+        describeViolation('request', request, (milli) => milli > quantityMilliValue(bound))
       );
     },
   },
@@ -246,15 +250,15 @@ const constraints: readonly Constraint[] = [
     list: 'maxLimitRequestRatio',
     messagePrefix: (name, type, bound) =>
       `${name} max limit to request ratio per ${type} is ${formatQuantity(bound)}`,
-    problem: ({ requests, limits }, name, bound) => {
+    findViolation: ({ requests, limits }, name, bound) => {
       // PVCs have no limits, so the ratio does not apply.
       if (limits === undefined) return undefined;
       const [request, limit] = [requests, limits].map((list) => milliValue(list.get(name)));
       if (!request) return ', but no request is specified or request is 0';
       if (!limit) return ', but no limit is specified or limit is 0';
       const ratio = limit / request;
-      const isTooWide = ratio * 1000 > Number(quantityMilliValue(bound));
-      return isTooWide ? `, but provided ratio is ${ratio.toFixed(6)}` : undefined;
+      const exceedsRatio = ratio * 1000 > Number(quantityMilliValue(bound));
+      return exceedsRatio ? `, but provided ratio is ${ratio.toFixed(6)}` : undefined;
     },
   },
 ];

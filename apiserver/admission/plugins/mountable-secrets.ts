@@ -25,16 +25,16 @@ export function checkMountableSecrets(
   lists: readonly string[],
 ): string | undefined {
   const allowed = namesOf(serviceAccount, 'secrets');
-  const { name: owner = '' } = serviceAccount.metadata;
-  for (const { where, name } of secretReferences(spec, lists))
+  const { name: accountName = '' } = serviceAccount.metadata;
+  for (const { messagePrefix, name } of secretReferences(spec, lists))
     if (!allowed.has(name))
-      return `${where} secret.secretName="${name}" is not allowed because service account ${owner} does not reference that secret`;
+      return `${messagePrefix} secret.secretName="${name}" is not allowed because service account ${accountName} does not reference that secret`;
   if (!lists.includes('containers')) return undefined;
   const pullSecrets = namesOf(serviceAccount, 'imagePullSecrets');
   for (const [index, secret] of getObjects(spec, 'imagePullSecrets').entries()) {
     const name = getString(secret, 'name');
     if (!pullSecrets.has(name))
-      return `imagePullSecrets[${index}].name="${name}" is not allowed because service account ${owner} does not reference that imagePullSecret`;
+      return `imagePullSecrets[${index}].name="${name}" is not allowed because service account ${accountName} does not reference that imagePullSecret`;
   }
   return undefined;
 }
@@ -43,7 +43,7 @@ const namesOf = (serviceAccount: KubeObject, list: string): ReadonlySet<string> 
   new Set(getObjects(serviceAccount, list).map((secret) => getString(secret, 'name')));
 
 interface SecretReference {
-  readonly where: string;
+  readonly messagePrefix: string;
   readonly name: string;
 }
 
@@ -51,20 +51,20 @@ function* secretReferences(spec: JsonObject, lists: readonly string[]): Generato
   if (lists.includes('containers'))
     for (const volume of getObjects(spec, 'volumes'))
       if (isSet(volume, 'secret'))
-        yield { where: 'volume with', name: getString(volume, 'secret', 'secretName') };
+        yield { messagePrefix: 'volume with', name: getString(volume, 'secret', 'secretName') };
   for (const list of lists) {
     for (const container of getObjects(spec, list)) {
       const prefix = `${containerTypes[list] ?? list} ${getString(container, 'name')} with`;
       for (const variable of getObjects(container, 'env'))
         if (isSet(variable, 'valueFrom', 'secretKeyRef'))
           yield {
-            where: `${prefix} envVar ${getString(variable, 'name')} referencing`,
+            messagePrefix: `${prefix} envVar ${getString(variable, 'name')} referencing`,
             name: getString(variable, 'valueFrom', 'secretKeyRef', 'name'),
           };
       for (const source of getObjects(container, 'envFrom'))
         if (isSet(source, 'secretRef'))
           yield {
-            where: `${prefix} envFrom referencing`,
+            messagePrefix: `${prefix} envFrom referencing`,
             name: getString(source, 'secretRef', 'name'),
           };
     }
@@ -74,7 +74,7 @@ function* secretReferences(spec: JsonObject, lists: readonly string[]): Generato
 /** Returns true if the Pod spec references any Secret. */
 export function referencesSecrets(spec: JsonObject): boolean {
   if (getObjects(spec, 'imagePullSecrets').length > 0) return true;
-  for (const _use of secretReferences(spec, Object.keys(containerTypes))) return true;
+  for (const _reference of secretReferences(spec, Object.keys(containerTypes))) return true;
   return getObjects(spec, 'volumes').some(
     (volume) =>
       getObjects(volume, 'projected', 'sources').some((source) => isSet(source, 'secret')) ||

@@ -42,12 +42,14 @@ export const nodeDeclaredFeatures = (getEntry: EntryGetter): AdmissionPlugin => 
     const name = getString(object, 'spec', 'nodeName');
     if (name === '' || object.metadata.generation === oldObject.metadata.generation)
       return undefined;
-    const needed = Object.keys(features).filter((each) => features[each]?.(object, oldObject));
+    const needed = Object.keys(features).filter((feature) =>
+      features[feature]?.(object, oldObject),
+    );
     if (needed.length === 0) return undefined;
     return andThen(getEntry(nodes, name), (node) => {
       if (node === undefined) throw admissionForbidden(request, `node ${quote(name)} not found`);
       const declared = getStrings(node.read(), 'status', 'declaredFeatures');
-      const missing = needed.filter((each) => !declared.includes(each));
+      const missing = needed.filter((feature) => !declared.includes(feature));
       if (missing.length > 0)
         throw admissionForbidden(
           request,

@@ -34,8 +34,8 @@ export const persistentVolumeClaimResize = (getEntry: EntryGetter): AdmissionPlu
 });
 
 function isExpanded(pvc: KubeObject, old: KubeObject | undefined): boolean {
-  const [now, before] = [pvc, old].map((each) =>
-    asQuantity(valueAt(each, ['spec', 'resources', 'requests', 'storage'])),
+  const [after, before] = [pvc, old].map((version) =>
+    asQuantity(valueAt(version, ['spec', 'resources', 'requests', 'storage'])),
   );
-  return now !== undefined && now.nano > (before?.nano ?? 0n);
+  return after !== undefined && after.nano > (before?.nano ?? 0n);
 }

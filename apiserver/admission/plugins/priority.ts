@@ -56,12 +56,12 @@ export function priority(getEntry: EntryGetter, listObjects: EntryLister): Admis
       const spec = getOrCreateObject(pod, 'spec');
       const name = getString(spec, 'priorityClassName');
       if (name !== '') return applyNamedClass(request, spec, name, getEntry);
-      const all = listObjects(priorityClasses);
-      if (all instanceof Promise)
-        return all.then((found) => {
-          applyDefaultClass(request, spec, found);
+      const listed = listObjects(priorityClasses);
+      if (listed instanceof Promise)
+        return listed.then((snapshot) => {
+          applyDefaultClass(request, spec, snapshot);
         });
-      applyDefaultClass(request, spec, all);
+      applyDefaultClass(request, spec, listed);
       return undefined;
     },
     validate: (request) => {
@@ -119,16 +119,20 @@ function applyPriority(
   { value, preemptionPolicy }: Omit<PriorityClass, 'isDefault'>,
 ): void {
   const specified = getOptionalInt(spec, 'priority');
-  const tail = 'must not be provided in pod spec; priority admission controller computed';
-  const from = 'from the given PriorityClass name';
+  const computedMessage =
+    'must not be provided in pod spec; priority admission controller computed';
+  const sourceMessage = 'from the given PriorityClass name';
   if (specified !== undefined && specified !== value)
-    deny(request, `the integer value of priority (${specified}) ${tail} ${value} ${from}`);
+    deny(
+      request,
+      `the integer value of priority (${specified}) ${computedMessage} ${value} ${sourceMessage}`,
+    );
   spec['priority'] = value;
   const policy = getOptionalString(spec, 'preemptionPolicy');
   if (policy !== undefined && policy !== preemptionPolicy)
     deny(
       request,
-      `the string value of PreemptionPolicy (${policy}) ${tail} ${preemptionPolicy} ${from}`,
+      `the string value of PreemptionPolicy (${policy}) ${computedMessage} ${preemptionPolicy} ${sourceMessage}`,
     );
   spec['preemptionPolicy'] = preemptionPolicy;
 }

@@ -54,10 +54,10 @@ const ignoredMetadataFields = ['finalizers', 'ownerReferences', 'managedFields',
  * nothing.
  */
 function isMetadataOnlyChange(object: KubeObject, old: KubeObject): boolean {
-  const strip = (whole: KubeObject): KubeObject => {
-    const metadata = { ...whole.metadata };
+  const strip = (version: KubeObject): KubeObject => {
+    const metadata = { ...version.metadata };
     for (const field of ignoredMetadataFields) Reflect.deleteProperty(metadata, field);
-    return { ...whole, metadata };
+    return { ...version, metadata };
   };
   return equalJson(strip(object), strip(old));
 }
@@ -150,10 +150,10 @@ async function confirmUserHoldsRules(
     unresolvedRoles.length === 0
       ? ''
       : `; resolution errors: [${rolesNotFound(unresolvedRoles, () => request.resource.plural)}]`;
-  const rest = hasMore ? '; the user holds more rules than are compared' : '';
+  const truncationNote = hasMore ? '; the user holds more rules than are compared' : '';
   throw admissionForbidden(
     request,
-    `${subject} is attempting to grant RBAC permissions not currently held:\n${missing.join('\n')}${errors}${rest}`,
+    `${subject} is attempting to grant RBAC permissions not currently held:\n${missing.join('\n')}${errors}${truncationNote}`,
   );
 }
 

@@ -66,8 +66,8 @@ interface CheckContext {
 async function bindingErrors(context: CheckContext): Promise<FieldError[]> {
   const denial = await getDenialMessage(context, { verb: context.verb, subresource: 'binding' });
   if (denial === undefined) return [];
-  const need = `resource="resourceclaims/binding", verb="${context.verb}" permission`;
-  const message = `changing status.allocation or status.reservedFor requires ${need}: ${denial}`;
+  const permission = `resource="resourceclaims/binding", verb="${context.verb}" permission`;
+  const message = `changing status.allocation or status.reservedFor requires ${permission}: ${denial}`;
   return [forbiddenField('status.allocation', message)];
 }
 
@@ -78,7 +78,7 @@ async function driverErrors(
   verbs: readonly string[],
 ): Promise<FieldError[]> {
   const { namespace = '' } = context.request;
-  let first: string | undefined;
+  let firstDenial: string | undefined;
   for (const verb of verbs) {
     const denial = await getDenialMessage(context, {
       verb,
@@ -87,10 +87,15 @@ async function driverErrors(
       name,
     });
     if (denial === undefined) return [];
-    first ??= denial;
+    firstDenial ??= denial;
   }
-  const need = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
-  return [forbiddenField('status.devices', `changing status.devices requires ${need}: ${first}`)];
+  const permission = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
+  return [
+    forbiddenField(
+      'status.devices',
+      `changing status.devices requires ${permission}: ${firstDenial}`,
+    ),
+  ];
 }
 
 interface SubresourceCheck {
@@ -111,7 +116,7 @@ async function getDenialMessage(
   const action = { user, verb, resource, path: '' };
   const { allowed, reason, error = '' } = await authorizer.authorize(action);
   if (allowed) return undefined;
-  const details = [error, reason].filter((each) => each !== '').join(': ');
+  const details = [error, reason].filter((part) => part !== '').join(': ');
   return authorizationError(action, { reason: details, error: undefined }).message;
 }
 

@@ -49,9 +49,9 @@ async function applyRuntimeClass(
   const entry = await getEntry(runtimeClasses, name);
   if (entry === undefined) deny(request, `RuntimeClass ${JSON.stringify(name)} not found`);
   request.preconditions.push(requireUnchanged(entry));
-  const found = entry.parse();
-  applyOverhead(request, spec, getObject(found, 'overhead'));
-  const scheduling = getObject(found, 'scheduling');
+  const classObject = entry.parse();
+  applyOverhead(request, spec, getObject(classObject, 'overhead'));
+  const scheduling = getObject(classObject, 'scheduling');
   applyNodeSelector(request, spec, getObject(scheduling, 'nodeSelector') ?? {});
   const fromClass = getObjects(scheduling, 'tolerations');
   if (fromClass.length > 0) applyTolerations(spec, fromClass);
@@ -81,11 +81,11 @@ function applyNodeSelector(
   for (const [key, value] of Object.entries(fromClass)) {
     const podValue = ownValue(fromPod, key);
     if (podValue === undefined || podValue === value) continue;
-    const [ours, theirs] = [value, podValue].map((text) => stringOrEmpty(text));
+    const [classText, podText] = [value, podValue].map((text) => stringOrEmpty(text));
     throw forbidden(
       request.resource,
       displayName(request),
-      `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${ours}; pod.spec.nodeSelector[${key}] = ${theirs}`,
+      `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${classText}; pod.spec.nodeSelector[${key}] = ${podText}`,
     );
   }
   if (Object.keys(fromClass).length > 0) spec['nodeSelector'] = { ...fromPod, ...fromClass };

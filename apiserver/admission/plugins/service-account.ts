@@ -171,8 +171,8 @@ const mirrorPodRestrictions: readonly (readonly [(spec: JsonObject) => boolean, 
 
 function validateMirrorPod(request: AdmissionRequest, pod: KubeObject): void {
   const spec = getObject(pod, 'spec') ?? {};
-  for (const [isTrue, action] of mirrorPodRestrictions)
-    if (isTrue(spec)) throw admissionForbidden(request, `a mirror pod may not ${action}`);
+  for (const [isViolated, action] of mirrorPodRestrictions)
+    if (isViolated(spec)) throw admissionForbidden(request, `a mirror pod may not ${action}`);
 }
 
 function applyServiceAccount(account: KubeObject, spec: JsonObject, random: () => number): void {
@@ -198,7 +198,7 @@ function mountToken(spec: JsonObject, random: () => number): void {
   const volumes = getObjects(spec, 'volumes');
   const existingName = volumes
     .map((volume) => getString(volume, 'name'))
-    .find((each) => each.startsWith(volumePrefix));
+    .find((volumeName) => volumeName.startsWith(volumePrefix));
   const name = existingName ?? volumePrefix + nameSuffix(random);
   for (const container of unmounted)
     container['volumeMounts'] = [

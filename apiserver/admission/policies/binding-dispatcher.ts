@@ -105,7 +105,9 @@ export async function resolveInvocations<P extends Policy>(
   if (resource === undefined) return [];
   if (binding.matching && !(await matchRequest(binding.matching, request, deps))) return [];
   const params = await resolveParams(policy, binding, request, deps.params);
-  return 'why' in params ? params : params.map((param) => ({ policy, binding, resource, param }));
+  return 'misconfigured' in params
+    ? params
+    : params.map((param) => ({ policy, binding, resource, param }));
 }
 
 /** Adds `params` to the variables from `buildPolicyVariables`. */

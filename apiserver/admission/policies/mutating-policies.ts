@@ -72,7 +72,7 @@ async function mutate(
   const invocations: Invocation<MutatingPolicy>[] = [];
   for (const bound of await listBoundPolicies(deps)) {
     const found = await resolveInvocations(bound, request, deps.policyDeps);
-    if ('why' in found) failOnConfigError(bound, request, found);
+    if ('misconfigured' in found) failOnConfigError(bound, request, found);
     else for (const invocation of found) invocations.push(invocation);
   }
   for (const invocation of invocations) {
@@ -94,11 +94,11 @@ function invocationKey({ policy, binding, param }: Invocation<MutatingPolicy>): 
 function failOnConfigError(
   bound: BoundPolicy<MutatingPolicy>,
   request: AdmissionRequest,
-  { why: detail, of }: PolicyConfigError,
+  { detail, misconfigured }: PolicyConfigError,
 ): void {
   const { policy } = bound;
   const subject =
-    of === 'policy' ? `policy ${JSON.stringify(policy.name)}` : describeBinding(bound);
+    misconfigured === 'policy' ? `policy ${JSON.stringify(policy.name)}` : describeBinding(bound);
   applyFailurePolicy(policy, request, `${subject} denied request: ${detail}`, 'Forbidden');
 }
 
@@ -146,7 +146,7 @@ async function buildInputs(
   const objects = await toVersionedObjects(request, resource);
   if (objects instanceof CelError) {
     const detail = `failed to configure policy: ${objects.message}`;
-    failOnConfigError(invocation, request, { why: detail, of: 'policy' });
+    failOnConfigError(invocation, request, { detail, misconfigured: 'policy' });
     return undefined;
   }
   const values = await buildPolicyVariables(policyDeps, request, resource, objects);

@@ -18,14 +18,14 @@ export interface ParamLookup {
 
 /** Describes why a policy cannot be evaluated. */
 export interface PolicyConfigError {
-  readonly why: string;
+  readonly detail: string;
   /** The misconfigured object. Such errors deny the request regardless of validationActions. */
-  readonly of: 'policy' | 'binding';
+  readonly misconfigured: 'policy' | 'binding';
 }
 
-const configError = (of: 'policy' | 'binding', why: string): PolicyConfigError => ({
-  why: `failed to configure ${of}: ${why}`,
-  of,
+const configError = (misconfigured: 'policy' | 'binding', detail: string): PolicyConfigError => ({
+  detail: `failed to configure ${misconfigured}: ${detail}`,
+  misconfigured,
 });
 
 /** Returns the param objects, or `[undefined]` if the policy is evaluated once without params. */

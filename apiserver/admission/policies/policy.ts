@@ -93,7 +93,7 @@ export function* readValidatingPolicy(object: KubeObject): Incremental<Validatin
     getObject(spec, 'paramKind') !== undefined,
   );
   const rules: PolicyRule[] = [];
-  const pace = new CompileBudget();
+  const budget = new CompileBudget();
   for (const rule of getObjects(spec, 'validations')) {
     const expression = getString(rule, 'expression');
     const message = getString(rule, 'messageExpression').trim();
@@ -104,7 +104,7 @@ export function* readValidatingPolicy(object: KubeObject): Incremental<Validatin
       messageProgram: message === '' ? undefined : expressions.compile(message, types.string),
       reason: getString(rule, 'reason') || 'Invalid',
     });
-    if (pace.shouldYield(expression + message)) yield;
+    if (budget.shouldYield(expression + message)) yield;
   }
   const annotations: PolicyVariable[] = [];
   for (const annotation of getObjects(spec, 'auditAnnotations')) {
@@ -115,7 +115,7 @@ export function* readValidatingPolicy(object: KubeObject): Incremental<Validatin
       expression,
       program: compileAuditAnnotation(expression, expressions),
     });
-    if (pace.shouldYield(expression)) yield;
+    if (budget.shouldYield(expression)) yield;
   }
   return { ...(yield* readCommon(object, spec, expressions)), rules, annotations };
 }
@@ -128,14 +128,14 @@ export function* readMutatingPolicy(object: KubeObject): Incremental<MutatingPol
     { resolveTypeName: resolveMutationType },
   );
   const mutations: PolicyMutation[] = [];
-  const pace = new CompileBudget();
+  const budget = new CompileBudget();
   for (const mutation of getObjects(spec, 'mutations')) {
     const isPatch = getString(mutation, 'patchType') === 'JSONPatch';
     const source = getObject(mutation, isPatch ? 'jsonPatch' : 'applyConfiguration');
     const expression = getString(source, 'expression');
     const program = compileMutation(expression, isPatch, expressions);
     mutations.push({ expression, isPatch, program });
-    if (pace.shouldYield(expression)) yield;
+    if (budget.shouldYield(expression)) yield;
   }
   const isReinvoked = getString(spec, 'reinvocationPolicy') === 'IfNeeded';
   return { ...(yield* readCommon(object, spec, expressions)), mutations, isReinvoked };
@@ -156,12 +156,12 @@ export function* readBinding({ metadata, ...object }: KubeObject): Incremental<P
   };
 }
 
-const all: ReadonlySet<string> = new Set(['*']);
+const wildcard: ReadonlySet<string> = new Set(['*']);
 const matchAllRules: MatchCriteria['rules'] = [
   {
-    operations: all,
-    groups: all,
-    versions: all,
+    operations: wildcard,
+    groups: wildcard,
+    versions: wildcard,
     resources: new Set(['*/*']),
     names: new Set(),
     scope: '*',

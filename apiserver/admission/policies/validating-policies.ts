@@ -86,8 +86,8 @@ function toDenialError(
   { policy, binding, message, reason, forcedBy }: Violation,
   request: AdmissionRequest,
 ): ApiError {
-  const by = forcedBy === 'policy' ? '' : ` with binding '${binding.name}'`;
-  const denial = `ValidatingAdmissionPolicy '${policy.name}'${by} denied request: ${message}`;
+  const bindingClause = forcedBy === 'policy' ? '' : ` with binding '${binding.name}'`;
+  const denial = `ValidatingAdmissionPolicy '${policy.name}'${bindingClause} denied request: ${message}`;
   const { message: fullMessage, details } = forbidden(
     request.resource,
     displayName(request),
@@ -104,8 +104,8 @@ async function evaluateBinding(
 ): Promise<readonly Violation[]> {
   const { failsClosed, conditions, variables } = bound.policy;
   const invocations = await resolveInvocations(bound, request, policyDeps);
-  if ('why' in invocations) {
-    const { why: message, of: forcedBy } = invocations;
+  if ('misconfigured' in invocations) {
+    const { detail: message, misconfigured: forcedBy } = invocations;
     return failsClosed ? [{ ...bound, message, reason: 'Invalid', forcedBy }] : [];
   }
   const [first] = invocations;
@@ -116,18 +116,18 @@ async function evaluateBinding(
     return failsClosed ? [{ ...bound, message, reason: 'Invalid', forcedBy: 'binding' }] : [];
   }
   const values = await buildPolicyVariables(policyDeps, request, first.resource, objects);
-  const found: Violation[] = [];
+  const violations: Violation[] = [];
   for (const invocation of invocations) {
     const inputs = withParam(values, invocation);
     const matches = await evaluateMatchConditions(conditions, inputs, request.signal);
     if (matches === true) {
       const evaluation = new PolicyEvaluation(variables, inputs, request.signal);
-      const isComplete = await evaluateValidations(bound, evaluation, found, request);
-      if (!isComplete) return found;
+      const isComplete = await evaluateValidations(bound, evaluation, violations, request);
+      if (!isComplete) return violations;
     } else if (typeof matches === 'string' && failsClosed)
-      found.push({ ...bound, message: matches, reason: 'Invalid' });
+      violations.push({ ...bound, message: matches, reason: 'Invalid' });
   }
-  return found;
+  return violations;
 }
 
 /**
@@ -136,14 +136,14 @@ async function evaluateBinding(
 async function evaluateValidations(
   bound: BoundPolicy<ValidatingPolicy>,
   evaluation: PolicyEvaluation,
-  found: Violation[],
+  violations: Violation[],
   { annotate }: AdmissionRequest,
 ): Promise<boolean> {
   const { failsClosed, rules, annotations, name: policy } = bound.policy;
   for (const [index, rule] of rules.entries()) {
     const failure = await evaluateValidation(rule, evaluation);
     if (failure !== undefined && (failsClosed || !failure.isError))
-      found.push({ ...bound, ...failure, index });
+      violations.push({ ...bound, ...failure, index });
     if (failure?.message === outOfBudget.message) return false;
   }
   for (const { name, expression, program } of failsClosed ? annotations : []) {
@@ -152,7 +152,7 @@ async function evaluateValidations(
       annotate?.(`${policy}/${name}`, value.trim());
     if (!(value instanceof CelError)) continue;
     const message = formatExpressionError(expression, value);
-    found.push({ ...bound, message, reason: 'Invalid', forcedBy: 'binding' });
+    violations.push({ ...bound, message, reason: 'Invalid', forcedBy: 'binding' });
   }
   return true;
 }

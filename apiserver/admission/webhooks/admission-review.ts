@@ -80,7 +80,7 @@ function listResponseErrors(
   review: JsonObject,
   response: JsonObject,
   { uid, isMutating }: SentReview,
-): readonly (readonly [isSo: boolean, problem: string])[] {
+): readonly (readonly [applies: boolean, problem: string])[] {
   const expected = `${toApiVersion('v1')}, Kind=${reviewKind}`;
   const version = getString(review, 'apiVersion');
   const actual = `${version.includes('/') ? version : `/${version}`}, Kind=${getString(review, 'kind')}`;

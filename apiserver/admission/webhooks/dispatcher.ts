@@ -161,6 +161,7 @@ async function callWebhook(
     oldObject,
     options: request.options(),
   });
+  // Describes the step in progress, for the error message if that step fails.
   let problem = 'failed to call webhook';
   try {
     const endpoint = await resolveWebhookEndpoint(hook.client, hook.timeoutMs, deps.services);

@@ -33,7 +33,7 @@ export async function computeNamespaceUsage(
     const evaluator = getQuotaEvaluator(resource);
     if (evaluator === undefined || !quota.specNames.some(evaluator.tracks)) continue;
     for (const entry of await api.lister(resource).list(namespace, anyVersion)) {
-      await yieldBeforeItem(evaluator.changes ? entry.sizeBytes : 0);
+      await yieldBeforeItem(evaluator.changesOnUpdate ? entry.sizeBytes : 0);
       const charge = objectUsage(entry, evaluator, quota, nowMs);
       if (charge.untilMs > nowMs) untilMs = Math.min(untilMs, charge.untilMs);
       for (const [name, quantity] of charge.used) {

@@ -30,8 +30,8 @@ function intercepts(subject: Subject, webhook: JsonObject, { resource, object }:
     object.kind === 'Namespace' ? object : subject.find('Namespace', undefined, namespace ?? '');
   return (
     matchedResource(criteria, request, () => []) !== undefined &&
-    criteria.objects.matches(labels) &&
-    (scope === undefined || criteria.namespaces.matches(scope.metadata.labels))
+    criteria.objectSelector.matches(labels) &&
+    (scope === undefined || criteria.namespaceSelector.matches(scope.metadata.labels))
   );
 }
 

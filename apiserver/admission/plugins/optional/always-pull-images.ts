@@ -11,14 +11,14 @@ const always = 'Always';
 export const alwaysPullImages = (): AdmissionPlugin => ({
   name: 'AlwaysPullImages',
   mutate: (request) => {
-    for (const { holder, field } of pullPolicyFields(podWithNewImages(request)))
-      holder[field] = always;
+    for (const { parent, field } of pullPolicyFields(podWithNewImages(request)))
+      parent[field] = always;
   },
   validate: (request) => {
-    for (const { holder, field, pathPrefix, list, index } of pullPolicyFields(
+    for (const { parent, field, pathPrefix, list, index } of pullPolicyFields(
       podWithNewImages(request),
     )) {
-      const policy = getString(holder, field);
+      const policy = getString(parent, field);
       if (policy === always) continue;
       const message = `Unsupported value: ${quote(policy)}: supported values: ${quote(always)}`;
       throw admissionForbidden(request, `spec.${list}[${index}].${pathPrefix}${field}: ${message}`);
@@ -31,17 +31,17 @@ function podWithNewImages(request: AdmissionRequest): KubeObject | undefined {
   const pod = matchObject(request, '', 'pods', ['CREATE', 'UPDATE']);
   if (pod === undefined || request.oldObject === undefined) return pod;
   const oldImages = new Set(
-    containerPolicyFields(request.oldObject).map(({ holder }) => getString(holder, 'image')),
+    containerPolicyFields(request.oldObject).map(({ parent }) => getString(parent, 'image')),
   );
-  return containerPolicyFields(pod).every(({ holder }) => oldImages.has(getString(holder, 'image')))
+  return containerPolicyFields(pod).every(({ parent }) => oldImages.has(getString(parent, 'image')))
     ? undefined
     : pod;
 }
 
 interface PullPolicyField {
-  readonly holder: JsonObject;
+  readonly parent: JsonObject;
   readonly field: string;
-  /** With `index` and `pathPrefix`, gives the path of `holder`, such as `spec.volumes[0].image.` */
+  /** With `index` and `pathPrefix`, gives the path of `parent`, such as `spec.volumes[0].image.` */
   readonly list: string;
   readonly index: number;
   readonly pathPrefix: '' | 'image.';
@@ -51,17 +51,17 @@ const lists = ['initContainers', 'containers', 'ephemeralContainers'];
 
 const containerPolicyFields = (pod: KubeObject): readonly PullPolicyField[] =>
   lists.flatMap((list) =>
-    getObjects(pod, 'spec', list).map((holder, index): PullPolicyField => {
-      return { holder, field: 'imagePullPolicy', list, index, pathPrefix: '' };
+    getObjects(pod, 'spec', list).map((parent, index): PullPolicyField => {
+      return { parent, field: 'imagePullPolicy', list, index, pathPrefix: '' };
     }),
   );
 
 function pullPolicyFields(pod: KubeObject | undefined): readonly PullPolicyField[] {
   if (pod === undefined) return [];
   const volumes = getObjects(pod, 'spec', 'volumes').flatMap((volume, index): PullPolicyField[] => {
-    const holder = getObject(volume, 'image');
-    const where = { list: 'volumes', index, pathPrefix: 'image.' } as const;
-    return holder === undefined ? [] : [{ holder, field: 'pullPolicy', ...where }];
+    const parent = getObject(volume, 'image');
+    const location = { list: 'volumes', index, pathPrefix: 'image.' } as const;
+    return parent === undefined ? [] : [{ parent, field: 'pullPolicy', ...location }];
   });
   return [...containerPolicyFields(pod), ...volumes];
 }

@@ -47,9 +47,9 @@ export function imagePolicyWebhook(
   configuration: JsonObject | undefined,
 ): AdmissionPlugin {
   const policy = getObject(configuration, 'imagePolicy');
-  const allowedMs = readDurationMs(policy, 'allowTTL', 300, 1000);
-  const deniedMs = readDurationMs(policy, 'denyTTL', 30, 1000);
-  const pauseMs = readDurationMs(policy, 'retryBackoff', 500, 1);
+  const allowTtlMs = readDurationMs(policy, 'allowTTL', 300, 1000);
+  const denyTtlMs = readDurationMs(policy, 'denyTTL', 30, 1000);
+  const retryBackoffMs = readDurationMs(policy, 'retryBackoff', 500, 1);
   const cache = new TtlCache<ImageReviewResult>(clock);
   const review = async (
     body: string,
@@ -60,11 +60,11 @@ export function imagePolicyWebhook(
       signal,
       fairnessKey: fairnessKey(user),
       timeoutMs,
-      initialDelayMs: pauseMs,
+      initialDelayMs: retryBackoffMs,
     };
     const result = parseReviewResult(await callWithRetry(client, endpoint, body, retryOptions));
     const bytes = result.reason.length + JSON.stringify(result.annotations).length;
-    cache.add(body, result, result.isAllowed ? allowedMs : deniedMs, bytes);
+    cache.add(body, result, result.isAllowed ? allowTtlMs : denyTtlMs, bytes);
     return result;
   };
   return {

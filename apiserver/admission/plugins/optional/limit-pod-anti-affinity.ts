@@ -4,17 +4,17 @@ import { getObjects, getString } from '../../../kinds/validation/field-accessors
 import type { AdmissionPlugin } from '../../chain.js';
 import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 
-const allowed = 'kubernetes.io/hostname';
-const terms = ['podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];
+const allowedKey = 'kubernetes.io/hostname';
+const termsPath = ['podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];
 
 export const limitPodAntiAffinity = (): AdmissionPlugin => ({
   name: 'LimitPodHardAntiAffinityTopology',
   validate: (request) => {
     const pod = matchObject(request, '', 'pods', ['CREATE', 'UPDATE']);
-    for (const term of getObjects(pod, 'spec', 'affinity', ...terms)) {
+    for (const term of getObjects(pod, 'spec', 'affinity', ...termsPath)) {
       const key = getString(term, 'topologyKey');
-      if (key === allowed) continue;
-      const message = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${key} but only key ${allowed} is allowed`;
+      if (key === allowedKey) continue;
+      const message = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${key} but only key ${allowedKey} is allowed`;
       throw admissionForbidden(request, message);
     }
   },

@@ -35,7 +35,7 @@ const memoryPressure = {
 
 /** A field is undefined if this source does not set it. */
 interface TolerationSettings {
-  readonly added: Tolerations | undefined;
+  readonly defaults: Tolerations | undefined;
   readonly allowed: Tolerations | undefined;
 }
 
@@ -46,7 +46,7 @@ export function podTolerationRestriction(
   const version = 'podtolerationrestriction.admission.k8s.io/v1alpha1';
   checkConfigurationKind(configuration, [version], 'Configuration');
   const clusterSettings: TolerationSettings = {
-    added: parseTolerations([...getObjects(configuration, 'default')]),
+    defaults: parseTolerations([...getObjects(configuration, 'default')]),
     allowed: parseTolerations([...getObjects(configuration, 'whitelist')]),
   };
   const getNamespaceSettings = async ({
@@ -79,7 +79,7 @@ export function podTolerationRestriction(
       const settings = await getNamespaceSettings(request);
       mergeTolerations(
         pod,
-        request.operation === 'CREATE' ? (settings.added ?? clusterSettings.added ?? []) : [],
+        request.operation === 'CREATE' ? (settings.defaults ?? clusterSettings.defaults ?? []) : [],
       );
       checkAllowlist(pod, settings);
     },
@@ -104,7 +104,7 @@ const readNamespaceSettings = memoizeByEntry(
       const raw = annotations[`scheduler.alpha.kubernetes.io/${name}`];
       return raw === undefined ? undefined : parseTolerations(raw === '' ? [] : parseJson(raw));
     };
-    return { added: read('defaultTolerations'), allowed: read('tolerationsWhitelist') };
+    return { defaults: read('defaultTolerations'), allowed: read('tolerationsWhitelist') };
   },
 );
 
@@ -133,19 +133,24 @@ const isToleration = (value: Json): value is JsonObject =>
 /** Merges in the default tolerations. If there are none, the Pod's list keeps any duplicates. */
 function mergeTolerations(pod: KubeObject, defaults: Tolerations): void {
   const spec = getOrCreateObject(pod, 'spec');
-  const all = [...defaults, ...(computeQosClass(spec) === 'BestEffort' ? [] : [memoryPressure])];
-  if (all.length === 0) return;
-  const scopes = [...getObjects(spec, 'tolerations'), ...all].map(createTolerationInterner());
-  spec['tolerations'] = dropRedundantTolerations(scopes).map(({ toleration }) => ({
+  const additions = [
+    ...defaults,
+    ...(computeQosClass(spec) === 'BestEffort' ? [] : [memoryPressure]),
+  ];
+  if (additions.length === 0) return;
+  const interned = [...getObjects(spec, 'tolerations'), ...additions].map(
+    createTolerationInterner(),
+  );
+  spec['tolerations'] = dropRedundantTolerations(interned).map(({ toleration }) => ({
     ...toleration,
   }));
 }
 
 function areAllowed(tolerations: Tolerations, allowed: Tolerations): boolean {
   if (allowed.length === 0) return true;
-  const toScope = createTolerationInterner();
-  const allowedScopes = allowed.map(toScope);
+  const intern = createTolerationInterner();
+  const internedAllowed = allowed.map(intern);
   return tolerations
-    .map(toScope)
-    .every((toleration) => allowedScopes.some((each) => isSuperset(each, toleration)));
+    .map(intern)
+    .every((toleration) => internedAllowed.some((candidate) => isSuperset(candidate, toleration)));
 }

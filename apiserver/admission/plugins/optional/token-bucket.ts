@@ -10,7 +10,7 @@ export interface TokenBucketOptions {
 
 interface Bucket {
   readonly tokens: number;
-  readonly atMs: number;
+  readonly updatedMs: number;
 }
 
 export class TokenBuckets {
@@ -25,11 +25,11 @@ export class TokenBuckets {
   take(rawKey: string, nowMs: number): boolean {
     const key = hashIfLong(rawKey);
     const { perSecond, burst, maxKeys } = this.#rate;
-    const { tokens, atMs } = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
-    const filled = Math.min(burst, tokens + (Math.max(0, nowMs - atMs) / 1000) * perSecond);
-    const hasToken = filled >= 1;
+    const { tokens, updatedMs } = this.#buckets.get(key) ?? { tokens: burst, updatedMs: nowMs };
+    const available = Math.min(burst, tokens + (Math.max(0, nowMs - updatedMs) / 1000) * perSecond);
+    const hasToken = available >= 1;
     this.#buckets.delete(key); // Reinsert to keep the map in LRU order.
-    this.#buckets.set(key, { tokens: hasToken ? filled - 1 : filled, atMs: nowMs });
+    this.#buckets.set(key, { tokens: hasToken ? available - 1 : available, updatedMs: nowMs });
     const [oldest] = this.#buckets.keys();
     if (this.#buckets.size > maxKeys && oldest !== undefined) this.#buckets.delete(oldest);
     return hasToken;

@@ -63,14 +63,14 @@ export function isSuperset(superset: InternedToleration, subset: InternedTolerat
 
 /** Removes the tolerations that another one makes redundant, preserving order. */
 export const dropRedundantTolerations = (
-  all: readonly InternedToleration[],
+  tolerations: readonly InternedToleration[],
 ): readonly InternedToleration[] =>
-  all.filter(
-    (each, index) =>
-      !all.some(
+  tolerations.filter(
+    (toleration, index) =>
+      !tolerations.some(
         (other, otherIndex) =>
           otherIndex !== index &&
-          isSuperset(other, each) &&
-          (otherIndex < index || !isSuperset(each, other)),
+          isSuperset(other, toleration) &&
+          (otherIndex < index || !isSuperset(toleration, other)),
       ),
   );

@@ -86,12 +86,12 @@ function addedCapabilities({ containers }: PodView): Violation | undefined {
     getStrings(securityContextOf(container), 'capabilities', 'add').filter(
       (name) => !capabilities.has(name),
     );
-  const bad = containers.filter((container) => forbidden(container).length > 0);
-  return bad.length === 0
+  const offenders = containers.filter((container) => forbidden(container).length > 0);
+  return offenders.length === 0
     ? undefined
     : {
         title: 'non-default capabilities',
-        detail: `${formatNames('container', bad)} must not include ${joinQuoted(sortedUnique(bad.flatMap(forbidden)))} in securityContext.capabilities.add`,
+        detail: `${formatNames('container', offenders)} must not include ${joinQuoted(sortedUnique(offenders.flatMap(forbidden)))} in securityContext.capabilities.add`,
       };
 }
 
@@ -103,10 +103,10 @@ function hostNamespaces({ spec }: PodView): Violation | undefined {
 }
 
 function hostPaths({ spec }: PodView): Violation | undefined {
-  const bad = getObjects(spec, 'volumes').filter((volume) => isSet(volume, 'hostPath'));
-  return bad.length === 0
+  const offenders = getObjects(spec, 'volumes').filter((volume) => isSet(volume, 'hostPath'));
+  return offenders.length === 0
     ? undefined
-    : { title: 'hostPath volumes', detail: formatNames('volume', bad) };
+    : { title: 'hostPath volumes', detail: formatNames('volume', offenders) };
 }
 
 function hostPorts({ containers }: PodView): Violation | undefined {
@@ -115,14 +115,14 @@ function hostPorts({ containers }: PodView): Violation | undefined {
       .map((port) => getInt(port, 'hostPort'))
       .filter((port) => port !== 0)
       .map(String);
-  const bad = containers.filter((container) => portsOf(container).length > 0);
-  const ports = sortedUnique(bad.flatMap(portsOf));
-  const verb = bad.length === 1 ? 'uses' : 'use';
-  return bad.length === 0
+  const offenders = containers.filter((container) => portsOf(container).length > 0);
+  const ports = sortedUnique(offenders.flatMap(portsOf));
+  const verb = offenders.length === 1 ? 'uses' : 'use';
+  return offenders.length === 0
     ? undefined
     : {
         title: 'hostPort',
-        detail: `${formatNames('container', bad)} ${verb} hostPort${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`,
+        detail: `${formatNames('container', offenders)} ${verb} hostPort${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`,
       };
 }
 
@@ -143,19 +143,19 @@ function probeAndLifecycleHosts({ containers }: PodView): Violation | undefined 
         getString(handler, 'tcpSocket', 'host'),
       ])
       .filter((host) => host !== '');
-  const bad = containers.filter((container) => hostsOf(container).length > 0);
-  const hosts = sortedUnique(bad.flatMap(hostsOf));
-  const verb = bad.length === 1 ? 'uses' : 'use';
-  return bad.length === 0
+  const offenders = containers.filter((container) => hostsOf(container).length > 0);
+  const hosts = sortedUnique(offenders.flatMap(hostsOf));
+  const verb = offenders.length === 1 ? 'uses' : 'use';
+  return offenders.length === 0
     ? undefined
     : {
         title: 'probe or lifecycle host',
-        detail: `${formatNames('container', bad)} ${verb} probe or lifecycle host${hosts.length === 1 ? '' : 's'} ${joinQuoted(hosts)}`,
+        detail: `${formatNames('container', offenders)} ${verb} probe or lifecycle host${hosts.length === 1 ? '' : 's'} ${joinQuoted(hosts)}`,
       };
 }
 
 /** Builds a check that forbids a value in the securityContext of the Pod or any container. */
-const context =
+const forbidInSecurityContext =
   (title: string, isForbidden: (context: JsonObject) => boolean, description: string) =>
   (pod: PodView): Violation | undefined => {
     const setters = findSetters(pod, isForbidden);
@@ -169,11 +169,12 @@ function selinux(pod: PodView, version: number): Violation | undefined {
   const optionsOf = (context: JsonObject): JsonObject => getObject(context, 'seLinuxOptions') ?? {};
   const typeOf = (context: JsonObject): readonly string[] =>
     [getString(optionsOf(context), 'type')].filter((type) => type !== '' && !types.has(type));
-  const named = (context: JsonObject, field: string): boolean =>
+  const hasOption = (context: JsonObject, field: string): boolean =>
     getString(optionsOf(context), field) !== '';
   const setters = findSetters(
     pod,
-    (context) => typeOf(context).length > 0 || named(context, 'user') || named(context, 'role'),
+    (context) =>
+      typeOf(context).length > 0 || hasOption(context, 'user') || hasOption(context, 'role'),
   );
   if (!hasSetters(setters)) return undefined;
   const contexts = [pod.securityContext, ...setters.containers.map(securityContextOf)];
@@ -183,7 +184,7 @@ function selinux(pod: PodView, version: number): Violation | undefined {
       ? [`type${forbidden.length === 1 ? '' : 's'} ${joinQuoted(forbidden)}`]
       : []),
     ...['user', 'role']
-      .filter((field) => contexts.some((each) => named(each, field)))
+      .filter((field) => contexts.some((context) => hasOption(context, field)))
       .map((field) => `${field} may not be set`),
   ];
   return {
@@ -194,15 +195,17 @@ function selinux(pod: PodView, version: number): Violation | undefined {
 
 function forbiddenSysctls({ securityContext }: PodView, version: number): Violation | undefined {
   const safe = allowedAt(sysctls, version);
-  const bad = getObjects(securityContext, 'sysctls')
+  const offenders = getObjects(securityContext, 'sysctls')
     .map((sysctl) => getString(sysctl, 'name'))
     .filter((name) => !safe.has(name));
-  return bad.length === 0 ? undefined : { title: 'forbidden sysctls', detail: bad.join(', ') };
+  return offenders.length === 0
+    ? undefined
+    : { title: 'forbidden sysctls', detail: offenders.join(', ') };
 }
 
-const seccompFields = context(
+const seccompFields = forbidInSecurityContext(
   'seccompProfile',
-  (each) => getString(each, 'seccompProfile', 'type') === 'Unconfined',
+  (context) => getString(context, 'seccompProfile', 'type') === 'Unconfined',
   'securityContext.seccompProfile.type to "Unconfined"',
 );
 
@@ -210,12 +213,12 @@ const seccompFields = context(
 function seccompAnnotations({ annotations, containers }: PodView): Violation | undefined {
   const prefix = 'container.seccomp.security.alpha.kubernetes.io/';
   const names = containers.map((container) => prefix + getString(container, 'name'));
-  const bad = ['seccomp.security.alpha.kubernetes.io/pod', ...names].flatMap((name) => {
+  const offenders = ['seccomp.security.alpha.kubernetes.io/pod', ...names].flatMap((name) => {
     const value = ownValue(annotations, name) ?? 'runtime/default';
     const isAllowed = ['runtime/default', 'docker/default'].includes(value);
     return isAllowed || value.startsWith('localhost/') ? [] : [`${name}=${JSON.stringify(value)}`];
   });
-  const all = sortedUnique(bad);
+  const all = sortedUnique(offenders);
   return all.length === 0
     ? undefined
     : {
@@ -224,9 +227,9 @@ function seccompAnnotations({ annotations, containers }: PodView): Violation | u
       };
 }
 
-export const checkProcMount = context(
+export const checkProcMount = forbidInSecurityContext(
   'procMount',
-  (each) => !['', 'Default'].includes(getString(each, 'procMount')),
+  (context) => !['', 'Default'].includes(getString(context, 'procMount')),
   'securityContext.procMount to "Unmasked"',
 );
 
@@ -239,9 +242,9 @@ export const baseline: readonly Control[] = [
   { name: 'hosts', since: 34, find: probeAndLifecycleHosts },
   {
     name: 'privileged',
-    find: context(
+    find: forbidInSecurityContext(
       'privileged',
-      (each) => getBool(each, 'privileged'),
+      (context) => getBool(context, 'privileged'),
       'securityContext.privileged=true',
     ),
   },
@@ -258,9 +261,9 @@ export const baseline: readonly Control[] = [
   { name: 'sysctls', find: forbiddenSysctls },
   {
     name: 'hostProcess',
-    find: context(
+    find: forbidInSecurityContext(
       'hostProcess',
-      (each) => getBool(each, 'windowsOptions', 'hostProcess'),
+      (context) => getBool(context, 'windowsOptions', 'hostProcess'),
       'securityContext.windowsOptions.hostProcess=true',
     ),
   },

@@ -37,14 +37,14 @@ export function* findViolations(
   const view = toPodView(pod);
   const isRelaxed = ({ relaxedForUserNamespaceAt }: Control): boolean =>
     view.usesUserNamespace && version >= 35 && relaxedForUserNamespaceAt === level;
-  const found: Violation[] = [];
+  const violations: Violation[] = [];
   for (const control of [...baselineChecks, ...restrictedChecks]) {
     if (view.containers.length > maxContainersWithoutYield) yield;
     const violation = isRelaxed(control) ? undefined : control.find(view, version);
-    if (violation !== undefined) found.push(violation);
+    if (violation !== undefined) violations.push(violation);
   }
-  return found;
+  return violations;
 }
 
-export const formatViolations = (found: readonly Violation[]): string =>
-  found.map(({ title, detail }) => `${title} (${detail})`).join(', ');
+export const formatViolations = (violations: readonly Violation[]): string =>
+  violations.map(({ title, detail }) => `${title} (${detail})`).join(', ');

@@ -31,15 +31,15 @@ const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const pods = { group: '', version: 'v1', plural: 'pods' };
 
 /** The usual path of the Pod template in a workload resource. */
-const template = ['spec', 'template'];
-const templates: Readonly<Record<string, readonly string[]>> = {
+const templatePath = ['spec', 'template'];
+const templatePaths: Readonly<Record<string, readonly string[]>> = {
   podtemplates: ['template'],
-  replicationcontrollers: template,
-  'deployments.apps': template,
-  'replicasets.apps': template,
-  'statefulsets.apps': template,
-  'daemonsets.apps': template,
-  'jobs.batch': template,
+  replicationcontrollers: templatePath,
+  'deployments.apps': templatePath,
+  'replicasets.apps': templatePath,
+  'statefulsets.apps': templatePath,
+  'daemonsets.apps': templatePath,
+  'jobs.batch': templatePath,
   'cronjobs.batch': ['spec', 'jobTemplate', 'spec', 'template'],
 };
 
@@ -53,14 +53,14 @@ export function podSecurity(
   );
   return {
     name: 'PodSecurity',
-    resources: ['namespaces', 'pods', 'pods/ephemeralcontainers', ...Object.keys(templates)],
+    resources: ['namespaces', 'pods', 'pods/ephemeralcontainers', ...Object.keys(templatePaths)],
     validate: (request) => {
       const { resource, namespace, object } = request;
       if (object === undefined) return undefined;
       if (resource.plural === 'namespaces')
         return validateNamespace(request, object, { iterateNamespace, settings });
       const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
-      const podOrTemplate = valueAt(object, templates[name] ?? []);
+      const podOrTemplate = valueAt(object, templatePaths[name] ?? []);
       if (namespace === undefined || !isJsonObject(podOrTemplate)) return undefined;
       const exemption = settings.findExemption(request, podOrTemplate);
       if (exemption !== undefined) {
@@ -81,9 +81,11 @@ function checkStandards(
   pod: JsonObject,
   standards: Standards,
 ): MaybePromise<void> {
-  const { enforce, audit, warn: warned } = standards;
+  const { enforce, audit, warn: warnStandard } = standards;
   const isPrivileged =
-    enforce.level === 'privileged' && audit.level === 'privileged' && warned.level === 'privileged';
+    enforce.level === 'privileged' &&
+    audit.level === 'privileged' &&
+    warnStandard.level === 'privileged';
   if (isPrivileged && request.annotate === undefined) return undefined;
   const isPod = request.resource.plural === 'pods';
   // Only Pods skip unchanged updates. Reapplying a workload warns about the current policy.
@@ -91,7 +93,7 @@ function checkStandards(
   // Audit first, so that rejected Pods are recorded too.
   return auditStandard(request, pod, audit)
     .then(() => (isPod ? enforceStandard(request, pod, enforce) : undefined))
-    .then(() => warn(request, pod, warned));
+    .then(() => warn(request, pod, warnStandard));
 }
 
 /**
@@ -102,8 +104,8 @@ const significantFields = ['containers', 'initContainers', 'ephemeralContainers'
 
 function isChanged(pod: JsonObject, old: KubeObject | undefined): boolean {
   if (old === undefined) return true;
-  const [now, before] = [getObject(pod, 'spec'), getObject(old, 'spec')];
-  return significantFields.some((field) => !semanticDeepEqual(now?.[field], before?.[field]));
+  const [current, before] = [getObject(pod, 'spec'), getObject(old, 'spec')];
+  return significantFields.some((field) => !semanticDeepEqual(current?.[field], before?.[field]));
 }
 
 async function enforceStandard(
@@ -111,10 +113,10 @@ async function enforceStandard(
   pod: JsonObject,
   standard: Standard,
 ): Promise<void> {
-  const found = await runNowOrIncrementally(findViolations(pod, standard));
+  const violations = await runNowOrIncrementally(findViolations(pod, standard));
   request.annotate?.('pod-security.kubernetes.io/enforce-policy', formatStandard(standard));
-  if (found.length === 0) return;
-  const message = `violates PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(found)}`;
+  if (violations.length === 0) return;
+  const message = `violates PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`;
   throw forbidden(request.resource, displayName(request), message);
 }
 
@@ -124,19 +126,19 @@ async function auditStandard(
   standard: Standard,
 ): Promise<void> {
   if (request.annotate === undefined) return;
-  const found = await runNowOrIncrementally(findViolations(pod, standard));
-  if (found.length > 0)
+  const violations = await runNowOrIncrementally(findViolations(pod, standard));
+  if (violations.length > 0)
     request.annotate(
       'pod-security.kubernetes.io/audit-violations',
-      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(found)}`,
+      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`,
     );
 }
 
 async function warn(request: AdmissionRequest, pod: JsonObject, standard: Standard): Promise<void> {
-  const found = await runNowOrIncrementally(findViolations(pod, standard));
-  if (found.length > 0)
+  const violations = await runNowOrIncrementally(findViolations(pod, standard));
+  if (violations.length > 0)
     request.warn(
-      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(found)}`,
+      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`,
     );
 }
 
@@ -166,30 +168,34 @@ async function validateNamespace(
       );
     return;
   }
-  const [{ enforce }, old] = [labels, before].map((each) =>
-    resolveStandards(each, settings.defaults),
-  ) as [Standards, Standards]; // Safe because two label sets are mapped.
+  const { enforce } = resolveStandards(labels, settings.defaults);
+  const old = resolveStandards(before, settings.defaults);
   if (request.oldObject === undefined || !isTightened(enforce, old.enforce)) return;
-  const names = new Map<string, string[]>();
+  const podNamesBySummary = new Map<string, string[]>();
   for await (const pod of iterateNamespace(pods, name)) {
-    const found = await runNowOrIncrementally(findViolations(pod, enforce));
-    const titles = found.map(({ title }: Violation) => title);
+    const violations = await runNowOrIncrementally(findViolations(pod, enforce));
+    const titles = violations.map(({ title }: Violation) => title);
     if (titles.length === 0) continue;
     const summary = titles.join(', ');
-    names.set(summary, [...(names.get(summary) ?? []), pod.metadata.name ?? '']);
+    podNamesBySummary.set(summary, [
+      ...(podNamesBySummary.get(summary) ?? []),
+      pod.metadata.name ?? '',
+    ]);
   }
-  if (names.size === 0) return;
+  if (podNamesBySummary.size === 0) return;
   const standard = JSON.stringify(formatStandard(enforce));
   request.warn(
     `existing pods in namespace ${JSON.stringify(name)} violate the new PodSecurity enforce level ${standard}`,
   );
-  const lines = [...names].map(([summary, [first = '', ...others]]) => {
+  const lines = [...podNamesBySummary].map(([summary, [first = '', ...others]]) => {
     const more = others.length === 1 ? ' (and 1 other pod)' : ` (and ${others.length} other pods)`;
     return `${first}${others.length === 0 ? '' : more}: ${summary}`;
   });
   for (const line of lines.sort()) request.warn(line);
 }
 
-const isTightened = (now: Standard, before: Standard): boolean =>
-  isStricter(now, before) ||
-  (now.level !== 'privileged' && now.level === before.level && now.version !== before.version);
+const isTightened = (current: Standard, before: Standard): boolean =>
+  isStricter(current, before) ||
+  (current.level !== 'privileged' &&
+    current.level === before.level &&
+    current.version !== before.version);

@@ -43,6 +43,7 @@ export interface Violation {
   readonly detail: string;
 }
 
+/** One check of the Pod Security Standards, which call their checks controls. */
 export interface Control {
   /** A `restricted` check overrides the `baseline` check with the same name. */
   readonly name: string;

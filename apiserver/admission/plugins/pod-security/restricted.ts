@@ -32,15 +32,15 @@ const linuxOnly =
     pod.isWindows && version >= 25 ? undefined : find(pod, version);
 
 function escalation({ containers }: PodView): Violation | undefined {
-  const bad = containers.filter(
+  const offenders = containers.filter(
     (container) =>
       getOptionalBool(securityContextOf(container), 'allowPrivilegeEscalation') !== false,
   );
-  return bad.length === 0
+  return offenders.length === 0
     ? undefined
     : {
         title: 'allowPrivilegeEscalation != false',
-        detail: `${formatNames('container', bad)} must set securityContext.allowPrivilegeEscalation=false`,
+        detail: `${formatNames('container', offenders)} must set securityContext.allowPrivilegeEscalation=false`,
       };
 }
 
@@ -82,14 +82,14 @@ function volumes({ spec }: PodView): Violation | undefined {
     Object.keys(volume).filter(
       (field) => field !== 'name' && isSet(volume, field) && !volumeTypes.has(field),
     );
-  const bad = getObjects(spec, 'volumes').filter((volume) => typesOf(volume).length > 0);
-  const types = sortedUnique(bad.flatMap(typesOf));
-  const verb = bad.length === 1 ? 'uses' : 'use';
-  return bad.length === 0
+  const offenders = getObjects(spec, 'volumes').filter((volume) => typesOf(volume).length > 0);
+  const types = sortedUnique(offenders.flatMap(typesOf));
+  const verb = offenders.length === 1 ? 'uses' : 'use';
+  return offenders.length === 0
     ? undefined
     : {
         title: 'restricted volume types',
-        detail: `${formatNames('volume', bad)} ${verb} restricted volume type${types.length === 1 ? '' : 's'} ${joinQuoted(types)}`,
+        detail: `${formatNames('volume', offenders)} ${verb} restricted volume type${types.length === 1 ? '' : 's'} ${joinQuoted(types)}`,
       };
 }
 
@@ -103,7 +103,9 @@ function nonRoot(pod: PodView): Violation | undefined {
   if (hasSetters(violators))
     return { title, detail: `${formatSetters(violators)} must not set ${field}=false` };
   if (getBool(pod.securityContext, 'runAsNonRoot')) return undefined;
-  const unset = pod.containers.filter((each) => !isSet(securityContextOf(each), 'runAsNonRoot'));
+  const unset = pod.containers.filter(
+    (container) => !isSet(securityContextOf(container), 'runAsNonRoot'),
+  );
   return unset.length === 0
     ? undefined
     : { title, detail: `pod or ${formatNames('container', unset)} must set ${field}=true` };
@@ -125,7 +127,7 @@ function seccomp(pod: PodView): Violation | undefined {
   if (hasSetters(violators))
     return { title, detail: `${formatSetters(violators)} must not set ${field} to "Unconfined"` };
   if (typeOf(pod.securityContext) !== '') return undefined;
-  const unset = pod.containers.filter((each) => typeOf(securityContextOf(each)) === '');
+  const unset = pod.containers.filter((container) => typeOf(securityContextOf(container)) === '');
   const expected = 'to "RuntimeDefault" or "Localhost"';
   return unset.length === 0
     ? undefined

@@ -33,7 +33,7 @@ export interface QuotaEvaluator {
   readonly tracks: (name: string) => boolean;
   readonly usage: (object: KubeObject, nowMs: number) => UsageList;
   /** True if an update can change the object's usage. */
-  readonly changes: boolean;
+  readonly changesOnUpdate: boolean;
   /** Returns true for the updates that are checked against quota. If absent, none are. */
   readonly isChecked?: (request: AdmissionRequest) => boolean;
   /** Returns an error message if the object omits a value that a quota on `names` requires. */
@@ -65,14 +65,14 @@ const evaluators: Readonly<Record<string, QuotaEvaluator>> = {
   pods: {
     tracks: isPodQuotaResource,
     usage: podUsage,
-    changes: true,
+    changesOnUpdate: true,
     isChecked: isChargedUpdate,
     checkConstraints: checkRequiredResources,
   },
   services: {
     tracks: (name) => name === 'count/services' || serviceNames.includes(name),
     usage: serviceUsage,
-    changes: true,
+    changesOnUpdate: true,
     isChecked: isPlainUpdate,
   },
   persistentvolumeclaims: {
@@ -80,14 +80,14 @@ const evaluators: Readonly<Record<string, QuotaEvaluator>> = {
       name === 'count/persistentvolumeclaims' ||
       pvcNames.some((pvcName) => name === pvcName || name.endsWith(storageClassInfix + pvcName)),
     usage: pvcUsage,
-    changes: true,
+    changesOnUpdate: true,
     isChecked: isPlainUpdate,
   },
   'resourceclaims.resource.k8s.io': {
     tracks: (name) =>
       name === 'count/resourceclaims.resource.k8s.io' || name.endsWith(deviceClassSuffix),
     usage: deviceUsage,
-    changes: true,
+    changesOnUpdate: true,
     isChecked: isPlainUpdate,
   },
 };
@@ -111,8 +111,8 @@ function objectCountEvaluator(name: string): QuotaEvaluator {
   const names = [`count/${name}`, ...(legacyCountNames.has(name) ? [name] : [])];
   return {
     tracks: (resourceName) => names.includes(resourceName),
-    usage: () => new Map(names.map((each) => [each, one])),
-    changes: false,
+    usage: () => new Map(names.map((quotaName) => [quotaName, one])),
+    changesOnUpdate: false,
   };
 }
 

@@ -66,9 +66,9 @@ export function checkQuotaCoverage(
   limited: readonly LimitedResource[],
 ): string | undefined {
   const kind = qualifiedName(resource);
-  const substrings = limited.filter((each) => each.kind === kind).flatMap(({ names }) => names);
-  const within = quotas.filter(({ scopes }) => matchesScopes(object, scopes));
-  const counted = new Set(within.flatMap(({ hard }) => [...hard.keys()]));
+  const substrings = limited.filter((entry) => entry.kind === kind).flatMap(({ names }) => names);
+  const matchingQuotas = quotas.filter(({ scopes }) => matchesScopes(object, scopes));
+  const counted = new Set(matchingQuotas.flatMap(({ hard }) => [...hard.keys()]));
   const uncovered = [...usage]
     .filter(
       ([name, { nano }]) => nano > 0n && substrings.some((substring) => name.includes(substring)),

@@ -45,10 +45,11 @@ function checkQuotas(
   evaluator: QuotaEvaluator,
   deps: QuotaCheckDeps,
 ): MaybePromise<WritePrecondition> {
-  return andThen(deps.listObjects(resourceQuotas, request.namespace ?? ''), (found) => {
-    const { entries, unchanged } = found;
+  return andThen(deps.listObjects(resourceQuotas, request.namespace ?? ''), (snapshot) => {
+    const { entries, unchanged } = snapshot;
     const isWithoutQuotas = entries.length === 0;
-    if (!isWithoutQuotas || deps.limited.length > 0) check(request, evaluator, found, deps.limited);
+    if (!isWithoutQuotas || deps.limited.length > 0)
+      enforceQuotas(request, evaluator, snapshot, deps.limited);
     const renew = (): MaybePromise<WritePrecondition> => checkQuotas(request, evaluator, deps);
     return quotaPrecondition(unchanged, isWithoutQuotas, renew);
   });
@@ -63,7 +64,7 @@ function isChecked(
   return operation === 'UPDATE' && isCheckedUpdate?.(request) === true;
 }
 
-function check(
+function enforceQuotas(
   request: AdmissionRequest,
   evaluator: QuotaEvaluator,
   { entries }: ListerSnapshot,

@@ -1,7 +1,6 @@
 // Tracks ResourceQuota usage. Every write of an object updates status.used of its namespace's
 // quotas in the same transaction. Usage therefore stays correct after the initial count, and a
 // write during a recount changes the quota, which invalidates that count.
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { Resource } from '../../../kinds/resource.js';
@@ -37,7 +36,7 @@ export function quotaUsageHook(
   const evaluator = getQuotaEvaluator(resource);
   if (evaluator === undefined) return undefined;
   return ({ location: { namespace, key }, before, after, preconditions }) => {
-    if (before !== undefined && after !== undefined && !evaluator.changes) return undefined;
+    if (before !== undefined && after !== undefined && !evaluator.changesOnUpdate) return undefined;
     if (namespace === undefined || preconditions.some(isWithoutQuotas)) return undefined;
     const { group, version, plural } = resourceQuotas;
     const quotas = resources.find(group, version, plural);
@@ -51,7 +50,9 @@ export function quotaUsageHook(
       key,
       quotaCodec: cache.kind.codec,
     };
-    return andThen(snapshotCache(cache, namespace), (found) => buildUsageUpdates(found, write));
+    return andThen(snapshotCache(cache, namespace), (snapshot) =>
+      buildUsageUpdates(snapshot, write),
+    );
   };
 }
 

@@ -29,9 +29,8 @@ export function checkNode({ request, node, deny }: NodeRuleContext): void {
     throw deny(`${subject} is not allowed to modify node ${quote(targetName)}`);
   if (object === undefined) return;
   const isNew = operation === 'CREATE';
-  const [source, before] = [object, oldObject].map((each) =>
-    valueAt(each, ['spec', 'configSource']),
-  );
+  const source = valueAt(object, ['spec', 'configSource']);
+  const before = valueAt(oldObject, ['spec', 'configSource']);
   if (isSet(object, 'spec', 'configSource') && !semanticDeepEqual(source, before))
     throw deny(
       isNew
@@ -46,12 +45,12 @@ export function checkNode({ request, node, deny }: NodeRuleContext): void {
       if (!semanticDeepEqual(valueAt(object, path), valueAt(oldObject, path)))
         throw deny(`${subject} is not allowed to modify ${path[1] ?? ''}`);
   }
-  const labels = forbiddenLabelChanges(
+  const changed = forbiddenLabelChanges(
     object.metadata.labels ?? {},
     oldObject?.metadata.labels ?? {},
   );
-  if (labels.length === 0) return;
-  const list = labels.join(', ');
+  if (changed.length === 0) return;
+  const list = changed.join(', ');
   throw deny(
     isNew
       ? `${subject} is not allowed to set the following labels: ${list}`
@@ -60,9 +59,9 @@ export function checkNode({ request, node, deny }: NodeRuleContext): void {
 }
 
 /** Returns the changed labels that a kubelet may not modify. */
-const forbiddenLabelChanges = (now: Labels, before: Labels): readonly string[] =>
-  [...new Set([...Object.keys(now), ...Object.keys(before)])]
-    .filter((key) => now[key] !== before[key] && isForbiddenLabel(key))
+const forbiddenLabelChanges = (labels: Labels, before: Labels): readonly string[] =>
+  [...new Set([...Object.keys(labels), ...Object.keys(before)])]
+    .filter((key) => labels[key] !== before[key] && isForbiddenLabel(key))
     .sort();
 
 /**
@@ -72,7 +71,7 @@ const forbiddenLabelChanges = (now: Labels, before: Labels): readonly string[] =
 function isForbiddenLabel(key: string): boolean {
   const domain = key.includes('/') ? key.slice(0, key.indexOf('/')) : '';
   const isIn = (...domains: readonly string[]): boolean =>
-    domains.some((each) => domain === each || domain.endsWith(`.${each}`));
+    domains.some((parent) => domain === parent || domain.endsWith(`.${parent}`));
   if (isIn('node-restriction.kubernetes.io')) return true;
   if (!isIn('kubernetes.io', 'k8s.io')) return false;
   return !kubeletLabels.has(key) && !isIn('kubelet.kubernetes.io', 'node.kubernetes.io');

@@ -44,11 +44,11 @@ const checkDeletion: NodeRule = ({ request, node, deny }) => {
 
 /** The fields that a kubelet may not change through pods/status, with the error text for each. */
 const forbiddenStatusFields = [
-  { path: ['metadata', 'labels'], why: 'update labels through pod status' },
-  { path: ['status', 'resourceClaimStatuses'], why: 'update resource claim statues' },
+  { path: ['metadata', 'labels'], message: 'update labels through pod status' },
+  { path: ['status', 'resourceClaimStatuses'], message: 'update resource claim statues' },
   {
     path: ['status', 'extendedResourceClaimStatus'],
-    why: 'update extended resource claim status',
+    message: 'update extended resource claim status',
   },
 ] as const;
 
@@ -56,9 +56,9 @@ const checkStatus: NodeRule = ({ request: { object, oldObject }, node, deny }) =
   const subject = `node ${quote(node)}`;
   if (!isBoundTo(oldObject, node))
     throw deny(`${subject} can only update pod status for pods with spec.nodeName set to itself`);
-  for (const { path, why: message } of forbiddenStatusFields) {
-    const [now, before] = [object, oldObject].map((pod) => valueAt(pod, path));
-    if (!semanticDeepEqual(now, before)) throw deny(`${subject} cannot ${message}`);
+  for (const { path, message } of forbiddenStatusFields) {
+    const [after, before] = [object, oldObject].map((pod) => valueAt(pod, path));
+    if (!semanticDeepEqual(after, before)) throw deny(`${subject} cannot ${message}`);
   }
 };
 
@@ -102,7 +102,7 @@ function validateMirrorPod(pod: KubeObject, node: string): string | undefined {
   const { ownerReferences: owners = [] } = pod.metadata;
   const [owner] = owners;
   const isOwner = owner?.apiVersion === 'v1' && owner.kind === 'Node' && owner.name === node;
-  const checks: readonly (readonly [boolean, string])[] = [
+  const checks: readonly (readonly [holds: boolean, message: string])[] = [
     [
       isMirrorPod(pod),
       `pod does not have ${quote(mirrorAnnotation)} annotation, ${subject} can only create mirror pods`,
@@ -144,11 +144,11 @@ const projectedReferences: Readonly<Record<string, string>> = {
 
 /** Describes the first API object that the Pod references, if any. */
 function findApiReference(pod: KubeObject): string | undefined {
-  const named = new Set<string>();
-  visitPodReferences(pod, (plural) => named.add(plural));
-  if (getObjects(pod, 'spec', 'resourceClaims').length > 0) named.add('resourceclaims');
+  const referenced = new Set<string>();
+  visitPodReferences(pod, (plural) => referenced.add(plural));
+  if (getObjects(pod, 'spec', 'resourceClaims').length > 0) referenced.add('resourceclaims');
   const first = ['serviceaccounts', 'secrets', 'configmaps', 'resourceclaims'].find((plural) =>
-    named.has(plural),
+    referenced.has(plural),
   );
   if (first !== undefined) return first;
   for (const volume of getObjects(pod, 'spec', 'volumes')) {

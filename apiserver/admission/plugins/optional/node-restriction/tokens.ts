@@ -20,8 +20,8 @@ export const checkToken: NodeRule = async (context) => {
   const pod = await boundPod(context, getObject(spec, 'boundObjectRef'));
   if (getString(pod, 'spec', 'nodeName') !== node)
     throw deny('node requested token bound to a pod scheduled on a different node');
-  const [audience = '', ...more] = getStrings(spec, 'audiences');
-  if (more.length > 0) throw deny('node may only request 0 or 1 audiences');
+  const [audience = '', ...otherAudiences] = getStrings(spec, 'audiences');
+  if (otherAudiences.length > 0) throw deny('node may only request 0 or 1 audiences');
   if (hasProjectedToken(pod, audience)) return;
   const missing = await searchCsiAudiences(context, pod, audience);
   if (missing === undefined) return;
