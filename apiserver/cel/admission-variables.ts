@@ -18,14 +18,14 @@ const stringFields = (...names: readonly string[]): SchemaNode => ({
   properties: Object.fromEntries(names.map((name) => [name, stringSchema])),
 });
 /** Names an object type. Objects with the same type name can be compared. */
-const named = (name: string, node: SchemaNode): SchemaNode => ({
+const withTypeName = (name: string, node: SchemaNode): SchemaNode => ({
   ...node,
   'x-type-name': `kubernetes.${name}`,
 });
 /** The only schema that maps to the CEL type `dyn`. */
 const dynSchema: SchemaNode = { 'x-kubernetes-int-or-string': true };
-const kind = named('GroupVersionKind', stringFields('group', 'version', 'kind'));
-const resource = named('GroupVersionResource', stringFields('group', 'version', 'resource'));
+const kind = withTypeName('GroupVersionKind', stringFields('group', 'version', 'kind'));
+const resource = withTypeName('GroupVersionResource', stringFields('group', 'version', 'resource'));
 
 /** The AdmissionRequest of admission.k8s.io, without `object` and `oldObject`. */
 const request: SchemaNode = {
@@ -40,7 +40,7 @@ const request: SchemaNode = {
     name: stringSchema,
     namespace: stringSchema,
     operation: stringSchema,
-    userInfo: named('UserInfo', {
+    userInfo: withTypeName('UserInfo', {
       type: 'object',
       properties: {
         username: stringSchema,
@@ -60,7 +60,7 @@ const integerSchema: SchemaNode = { type: 'integer' };
 
 const conditions: SchemaNode = {
   type: 'array',
-  items: named('NamespaceCondition', {
+  items: withTypeName('NamespaceCondition', {
     type: 'object',
     properties: {
       ...stringFields('type', 'status', 'reason', 'message').properties,
@@ -72,7 +72,7 @@ const conditions: SchemaNode = {
 const namespaceObject: SchemaNode = {
   type: 'object',
   properties: {
-    metadata: named('NamespaceMetadata', {
+    metadata: withTypeName('NamespaceMetadata', {
       type: 'object',
       properties: {
         ...stringFields('name', 'generateName', 'namespace', 'uid', 'resourceVersion').properties,
@@ -85,8 +85,11 @@ const namespaceObject: SchemaNode = {
         finalizers: stringListSchema,
       },
     }),
-    spec: named('NamespaceSpec', { type: 'object', properties: { finalizers: stringListSchema } }),
-    status: named('NamespaceStatus', {
+    spec: withTypeName('NamespaceSpec', {
+      type: 'object',
+      properties: { finalizers: stringListSchema },
+    }),
+    status: withTypeName('NamespaceStatus', {
       type: 'object',
       properties: { phase: stringSchema, conditions },
     }),

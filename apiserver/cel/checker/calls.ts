@@ -17,7 +17,7 @@ const specialOperators: ReadonlyMap<string, (call: Call, context: CheckerContext
 export function checkCall(call: Call, context: CheckerContext): Type {
   const checkSpecial = specialOperators.get(call.name);
   if (checkSpecial !== undefined) return checkSpecial(call, context);
-  const { name, target, args, at } = call;
+  const { name, target, args, offset } = call;
   const namespacedName = target && resolveNamespacedFunction(target, name, context);
   if (target !== undefined && namespacedName !== undefined)
     context.names.set(target, namespacedName);
@@ -26,10 +26,11 @@ export function checkCall(call: Call, context: CheckerContext): Type {
   if (isMember) argTypes.unshift(context.typeOf(target));
   const functionName = namespacedName ?? stripLeadingDot(name);
   const overloads = context.functions.get(functionName);
-  if (overloads === undefined) return context.reportError(at, undeclaredReference(functionName));
+  if (overloads === undefined)
+    return context.reportError(offset, undeclaredReference(functionName));
   const chosen = resolveOverloads(overloads, argTypes, isMember, context.inference);
   if (chosen === undefined)
-    return context.reportError(at, () =>
+    return context.reportError(offset, () =>
       noOverloadMessage(functionName, argTypes, isMember, context),
     );
   context.overloads.set(call, chosen.overloads);
@@ -67,15 +68,18 @@ function noOverloadMessage(
 function checkLogical(call: Call, context: CheckerContext): Type {
   context.overloads.set(call, context.functions.get(call.name) ?? []);
   const boolOperands = call.args.filter((operand) =>
-    context.expect(types.bool, context.typeOf(operand), operand.at),
+    context.expect(types.bool, context.typeOf(operand), operand.offset),
   );
   return boolOperands.length === call.args.length ? types.bool : types.error;
 }
 
 /** Type-checks an optional field selection, `a.?b`. */
-function checkOptionalSelect({ args: [operand, field], at }: Call, context: CheckerContext): Type {
+function checkOptionalSelect(
+  { args: [operand, field], offset }: Call,
+  context: CheckerContext,
+): Type {
   if (operand === undefined || field?.type !== 'literal') return types.error;
   context.typeOf(field);
   const name = typeof field.value === 'string' ? field.value : '';
-  return selectFieldType(context.typeOf(operand), name, { at, isOptional: true }, context);
+  return selectFieldType(context.typeOf(operand), name, { offset, isOptional: true }, context);
 }

@@ -19,16 +19,16 @@ export class IssueCollector {
   #maxOffset = -1;
 
   /** Records an issue. `message` is lazy, because formatting 100,000 messages would be slow. */
-  add(at: number, message: () => string): void {
-    if (this.all.length >= maxRetainedIssues && at >= this.#maxOffset) return;
+  add(offset: number, message: () => string): void {
+    if (this.all.length >= maxRetainedIssues && offset >= this.#maxOffset) return;
     if (this.all.length >= 2 * maxRetainedIssues) return;
-    this.#maxOffset = Math.max(this.#maxOffset, at);
-    this.all.push({ at, message: message() });
+    this.#maxOffset = Math.max(this.#maxOffset, offset);
+    this.all.push({ offset, message: message() });
   }
 
   /** Records a range of issues again, for a node that macro expansion uses twice. */
   repeat(from: number, to: number): void {
-    for (const { at, message } of this.all.slice(from, to)) this.add(at, () => message);
+    for (const { offset, message } of this.all.slice(from, to)) this.add(offset, () => message);
   }
 }
 
@@ -40,9 +40,9 @@ export class CheckerContext {
   readonly inference = new Inference();
   readonly overloads = new Map<Expression, readonly Overload[]>();
   readonly names = new Map<Expression, string>();
-  readonly #rule: TypingRule;
+  readonly #typingRule: TypingRule;
   readonly #issues = new IssueCollector();
-  readonly #size = new MacroExpansionLimit();
+  readonly #expansionLimit = new MacroExpansionLimit();
   readonly #types = new Map<Expression, Type>();
   /** For each node that has errors, their start and end index in the issue list. */
   readonly #issueRanges = new Map<Expression, readonly [number, number]>();
@@ -50,7 +50,7 @@ export class CheckerContext {
   constructor(environment: Environment, rule: TypingRule) {
     this.functions = environment.functions;
     this.scopes = new Scopes(environment);
-    this.#rule = rule;
+    this.#typingRule = rule;
   }
 
   /**
@@ -61,11 +61,11 @@ export class CheckerContext {
     const cached = this.#types.get(expression);
     if (cached !== undefined) {
       this.#issues.repeat(...(this.#issueRanges.get(expression) ?? [0, 0]));
-      this.#size.repeat(expression);
+      this.#expansionLimit.repeat(expression);
       return cached;
     }
     const from = this.#issues.all.length;
-    const type = this.#rule(expression, this);
+    const type = this.#typingRule(expression, this);
     this.#types.set(expression, type);
     const to = this.#issues.all.length;
     if (to > from) this.#issueRanges.set(expression, [from, to]);
@@ -73,20 +73,20 @@ export class CheckerContext {
   }
 
   /** Records a type error and returns the error type. */
-  reportError(at: number, message: () => string): Type {
-    this.#issues.add(at, message);
+  reportError(offset: number, message: () => string): Type {
+    this.#issues.add(offset, message);
     return types.error;
   }
 
-  expect(expected: Type, type: Type, at: number): boolean {
+  expect(expected: Type, type: Type, offset: number): boolean {
     const fits = this.inference.try(() => this.inference.unify(expected, type));
-    if (!fits) this.reportTypeMismatch(expected, type, at);
+    if (!fits) this.reportTypeMismatch(expected, type, offset);
     return fits;
   }
 
-  reportTypeMismatch(expected: Type, type: Type, at: number): void {
+  reportTypeMismatch(expected: Type, type: Type, offset: number): void {
     this.reportError(
-      at,
+      offset,
       () => `expected type '${this.formatType(expected)}' but found '${this.formatType(type)}'`,
     );
   }
@@ -101,7 +101,7 @@ export class CheckerContext {
     const finalize = this.inference.createFinalizer();
     for (const [node, found] of this.#types) this.#types.set(node, finalize(found));
     const { overloads, names } = this;
-    const issues = this.#size.isTooLarge ? [expansionTooLargeIssue] : this.#issues.all;
+    const issues = this.#expansionLimit.isTooLarge ? [expansionTooLargeIssue] : this.#issues.all;
     return { type: finalize(type), types: this.#types, overloads, names, issues };
   }
 }

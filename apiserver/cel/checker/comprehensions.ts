@@ -7,7 +7,7 @@ export function checkComprehension(loop: Comprehension, context: CheckerContext)
   const { accumulator, condition, range, result, second, start, step, variable } = loop;
   const variableTypes = iterationTypes(
     context.typeOf(range),
-    range.at,
+    range.offset,
     second !== undefined,
     context,
   );
@@ -18,8 +18,8 @@ export function checkComprehension(loop: Comprehension, context: CheckerContext)
       (name, index) => [name, variableTypes[index] ?? types.dyn] as const,
     );
     context.scopes.loops.within(variables, () => {
-      context.expect(types.bool, context.typeOf(condition), condition.at);
-      context.expect(accumulatorType, context.typeOf(step), step.at);
+      context.expect(types.bool, context.typeOf(condition), condition.offset);
+      context.expect(accumulatorType, context.typeOf(step), step.offset);
     });
     return context.inference.substitute(context.typeOf(result));
   });
@@ -31,7 +31,7 @@ export function checkComprehension(loop: Comprehension, context: CheckerContext)
  */
 function iterationTypes(
   range: Type,
-  at: number,
+  offset: number,
   isPair: boolean,
   context: CheckerContext,
 ): readonly [Type, Type?] {
@@ -42,7 +42,7 @@ function iterationTypes(
   if (type.kind === 'parameter' || (isDynOrError(type) && type !== types.any))
     return [types.dyn, types.dyn];
   const error = context.reportError(
-    at,
+    offset,
     () =>
       `expression of type '${context.formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
   );

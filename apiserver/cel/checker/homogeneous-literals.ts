@@ -58,7 +58,7 @@ function firstTypeMismatch(
   if (other === undefined) return undefined;
   const [expected, found] = [formatCelType(firstType), formatCelType(typeOf(other))];
   return {
-    at: other.expression.at,
+    offset: other.expression.offset,
     message: `expected type '${expected}' but found '${found}'`,
   };
 }

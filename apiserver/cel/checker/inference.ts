@@ -120,42 +120,42 @@ export class Inference {
   /** Substitutes all bound variables. Unbound variables remain. */
   substitute(type: Type): Type {
     if (type.kind === 'simple' || this.#sizes.has(type)) return type;
-    return this.#resolver((variable) => variable)(type);
+    return this.#createResolver((variable) => variable)(type);
   }
 
   /** Returns a memoizing function that substitutes bound variables and makes unbound ones `dyn`. */
   createFinalizer(): (type: Type) => Type {
-    return this.#resolver(() => types.dyn);
+    return this.#createResolver(() => types.dyn);
   }
 
-  #resolver(free: (variable: TypeVariable) => Type): (type: Type) => Type {
-    const resolved = this.#rebuilder((variable) => {
-      const resolve = this.resolve(variable);
-      return resolve.kind === 'parameter' ? free(resolve) : resolved(resolve);
+  #createResolver(mapUnbound: (variable: TypeVariable) => Type): (type: Type) => Type {
+    const substitute = this.#createRebuilder((variable) => {
+      const target = this.resolve(variable);
+      return target.kind === 'parameter' ? mapUnbound(target) : substitute(target);
     });
-    return resolved;
+    return substitute;
   }
 
   /** Replaces each variable by its name, ignoring bindings. Used for error messages. */
   withVariableNames(type: Type): Type {
-    return this.#rebuilder(({ name }) => abstractType(name))(type);
+    return this.#createRebuilder(({ name }) => abstractType(name))(type);
   }
 
   /** Returns a function that maps the variables in a type. Shared subtypes are rebuilt once. */
-  #rebuilder(mapVariable: (variable: TypeVariable) => Type): (type: Type) => Type {
-    const done = new Map<Type, Type>();
-    const rebuilt = (type: Type): Type => {
+  #createRebuilder(mapVariable: (variable: TypeVariable) => Type): (type: Type) => Type {
+    const cache = new Map<Type, Type>();
+    const rebuild = (type: Type): Type => {
       if (this.#sizes.has(type)) return type;
-      const before = done.get(type);
+      const before = cache.get(type);
       if (before !== undefined) return before;
       const result =
         type.kind === 'parameter'
           ? mapVariable(type)
-          : this.#limitSize(mapTypeParams(type, rebuilt));
-      done.set(type, result);
+          : this.#limitSize(mapTypeParams(type, rebuild));
+      cache.set(type, result);
       return result;
     };
-    return rebuilt;
+    return rebuild;
   }
 
   /** Replaces an oversized type by `dyn`. A type is measured only once it has no variables. */
@@ -196,12 +196,13 @@ export class Inference {
     return this.#ranks.get(variable) ?? 0;
   }
 
+  /** The occurs check: a variable must not be bound to a type that contains it. */
   #contains(type: Type, variable: TypeVariable): boolean {
     if (this.#sizes.has(type)) return false;
-    const resolve = this.#representative(type);
-    if (resolve === variable || ++this.#steps > maxSteps) return true;
-    const bound = resolve.kind === 'parameter' ? this.#bindings.get(resolve) : undefined;
+    const root = this.#representative(type);
+    if (root === variable || ++this.#steps > maxSteps) return true;
+    const bound = root.kind === 'parameter' ? this.#bindings.get(root) : undefined;
     if (bound !== undefined) return this.#contains(bound, variable);
-    return getTypeParams(resolve).some((param) => this.#contains(param, variable));
+    return getTypeParams(root).some((param) => this.#contains(param, variable));
   }
 }

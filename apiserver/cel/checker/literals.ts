@@ -53,18 +53,19 @@ function validateLiteralArgument({ name, args }: Call): CelIssue | undefined {
   const last = args.at(-1);
   const isValid = Object.hasOwn(literalValidators, name) ? literalValidators[name] : undefined;
   if (last?.type !== 'literal' || isValid?.(last.value) !== false) return undefined;
-  return { at: last.at, message: `invalid ${name} argument` };
+  return { offset: last.offset, message: `invalid ${name} argument` };
 }
 
 function validateFormatCall(
-  { at, target, args: [list] }: Call,
+  { offset, target, args: [list] }: Call,
   checked: CheckedAst,
 ): CelIssue | undefined {
   if (target?.type !== 'literal' || typeof target.value !== 'string' || list?.type !== 'list')
     return undefined;
   const argTypes = list.items.map((item) => checked.types.get(item) ?? types.dyn);
-  const found = validateFormatString(target.value, argTypes);
-  if (found === undefined) return undefined;
-  const invalidArg = found.at === undefined ? undefined : list.items[found.at];
-  return { at: invalidArg?.at ?? at, message: found.message };
+  const formatIssue = validateFormatString(target.value, argTypes);
+  if (formatIssue === undefined) return undefined;
+  const invalidArg =
+    formatIssue.argIndex === undefined ? undefined : list.items[formatIssue.argIndex];
+  return { offset: invalidArg?.offset ?? offset, message: formatIssue.message };
 }

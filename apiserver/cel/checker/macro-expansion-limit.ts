@@ -9,7 +9,7 @@ import type { CelIssue } from '../parser/source.js';
 const maxRepeatedNodes = 100_000;
 
 export const expansionTooLargeIssue: CelIssue = {
-  at: -1,
+  offset: -1,
   message: `expression is too large: macros expand to more than ${maxRepeatedNodes} nodes`,
 };
 

@@ -1,4 +1,4 @@
-// Helpers for qualified names.
+// Helpers for CEL's qualified names, such as `a.b.c` and `.a`.
 import type { Expression } from '../parser/ast.js';
 
 /** Strips the leading dot that makes a name bypass comprehension variables. */

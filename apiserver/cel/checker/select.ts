@@ -9,13 +9,18 @@ export const undeclaredReference = (name: string) => (): string =>
 
 export const checkIdentifier = (identifier: Identifier, context: CheckerContext): Type =>
   resolveName(identifier, context) ??
-  context.reportError(identifier.at, undeclaredReference(stripLeadingDot(identifier.name)));
+  context.reportError(identifier.offset, undeclaredReference(stripLeadingDot(identifier.name)));
 
 export function checkSelect(select: Select, context: CheckerContext): Type {
   const nameType = resolveName(select, context);
   if (nameType !== undefined) return nameType;
-  const { at, field, isTest, operand } = select;
-  const found = selectFieldType(context.typeOf(operand), field, { at, isOptional: false }, context);
+  const { offset, field, isTest, operand } = select;
+  const found = selectFieldType(
+    context.typeOf(operand),
+    field,
+    { offset, isOptional: false },
+    context,
+  );
   return isTest ? types.bool : found;
 }
 
@@ -38,12 +43,17 @@ function resolveName(
 export function selectFieldType(
   operand: Type,
   field: string,
-  { at, isOptional }: { readonly at: number; readonly isOptional: boolean },
+  { offset, isOptional }: { readonly offset: number; readonly isOptional: boolean },
   context: CheckerContext,
 ): Type {
   const type = context.inference.resolve(operand);
   const value = unwrapOptionalType(type);
-  const found = nonOptionalFieldType(context.inference.resolve(value ?? type), field, at, context);
+  const found = nonOptionalFieldType(
+    context.inference.resolve(value ?? type),
+    field,
+    offset,
+    context,
+  );
   return isOptional || value !== undefined ? optionalOf(found) : found;
 }
 
@@ -54,15 +64,15 @@ export const unwrapOptionalType = (type: Type): Type | undefined =>
 function nonOptionalFieldType(
   type: Type,
   field: string,
-  at: number,
+  offset: number,
   context: CheckerContext,
 ): Type {
   if (type.kind === 'map') return type.value;
   if (type.kind === 'object')
-    return type.fieldType(field) ?? context.reportError(at, () => `undefined field '${field}'`);
+    return type.fieldType(field) ?? context.reportError(offset, () => `undefined field '${field}'`);
   if (type.kind === 'parameter') context.inference.unify(type, types.dyn);
   else if (!isDynOrError(type))
-    context.reportError(at, () => noFieldSelectionMessage(type, context));
+    context.reportError(offset, () => noFieldSelectionMessage(type, context));
   return types.dyn;
 }
 

@@ -18,8 +18,11 @@ export type Type =
   | (Sized & { readonly kind: 'simple'; readonly name: SimpleName })
   | (Sized & { readonly kind: 'list'; readonly item: Type })
   | (Sized & { readonly kind: 'map'; readonly key: Type; readonly value: Type })
+  /** The type of a type value. `of` is the type that it denotes, if that is known. */
   | { readonly kind: 'type'; readonly of: Type | undefined }
-  /** `optional_type(T)`, or an opaque library type such as `net.IP`. */
+  /**
+   * `optional_type(T)`, or an opaque library type such as `net.IP`. `of` has the type arguments.
+   */
   | { readonly kind: 'abstract'; readonly name: string; readonly of: readonly Type[] }
   | { readonly kind: 'parameter'; readonly name: string }
   | ObjectType;

@@ -36,10 +36,10 @@ export function sizeOfType(type: Type): SizeRange | undefined {
 
 /** Returns the union of the sizes: 0 if there are none, and undefined if any is unknown. */
 export function unionOfSizes(sizes: readonly (SizeRange | undefined)[]): SizeRange | undefined {
-  let all: SizeRange | undefined;
+  let combined: SizeRange | undefined;
   for (const size of sizes) {
     if (size === undefined) return undefined;
-    all = all === undefined ? size : union(all, size);
+    combined = combined === undefined ? size : union(combined, size);
   }
-  return all ?? exactly(0);
+  return combined ?? exactly(0);
 }

@@ -190,9 +190,9 @@ class CostEstimator {
     const { variable, second } = loop;
     const isMap = this.#typeOf(loop.range).kind === 'map';
     const sizesAt = (step: 'item' | 'key'): ValueSizes => {
-      const place = this.#step(range.schemaPath, step);
+      const path = this.#step(range.schemaPath, step);
       const known = step === 'item' ? range.items : range.keys;
-      return { size: (place && sizeAt(place)) ?? known, schemaPath: place };
+      return { size: (path && sizeAt(path)) ?? known, schemaPath: path };
     };
     if (second === undefined) return [[variable, sizesAt(isMap ? 'key' : 'item')]];
     return [

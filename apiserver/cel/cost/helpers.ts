@@ -28,12 +28,14 @@ export interface CallArgs {
 
 export type CallEstimator = (call: CallArgs) => CallEstimate;
 
+/** The cost of reading one character or byte, as in cel-go. */
 export const traversalCostFactor = 0.1;
 export const one = exactly(1);
 export const zero = exactly(0);
 export const rangeAt = (ranges: readonly SizeRange[], index: number): SizeRange =>
   ranges[index] ?? zero;
 
+/** Builds an estimator from functions that map argument sizes to the cost and the result size. */
 export const estimator =
   (
     callCost: (sizes: readonly SizeRange[]) => SizeRange,
@@ -41,6 +43,7 @@ export const estimator =
   ): CallEstimator =>
   ({ costs, sizes }) => ({ cost: add(callCost(sizes), ...costs), size: size?.(sizes) });
 
+/** The cost of reading the argument at `index`, `factor` times. */
 export const traversalCost =
   (factor = 1, index = 0) =>
   (sizes: readonly SizeRange[]): SizeRange =>
@@ -50,6 +53,7 @@ export const sumOfSizes = (sizes: readonly SizeRange[]): SizeRange =>
   add(rangeAt(sizes, 0), rangeAt(sizes, 1));
 
 export const fixedCost = (cost: number): CallEstimator => estimator(() => exactly(cost));
+/** Builds table entries for a space-separated list of overload IDs. */
 export const forOverloads = (
   ids: string,
   estimate: CallEstimator,

@@ -114,7 +114,7 @@ export function compileCall(compiler: CompileContext, call: Call): Evaluator {
   return isConstant(call) ? foldConstant(run) : run;
 }
 
-const free: CostFunction = () => 0;
+const zeroCost: CostFunction = () => 0;
 const relativeIndexCost: CostFunction = () => 2;
 
 /** Returns the runtime cost function of a call, or undefined if the call costs 1. */
@@ -124,7 +124,7 @@ function findCostFunction(
   overloads: readonly Overload[],
 ): CostFunction | undefined {
   const [first, second] = args;
-  if (name === '@in' && second?.type === 'list' && isConstant(second)) return free;
+  if (name === '@in' && second?.type === 'list' && isConstant(second)) return zeroCost;
   if (name === '_[_]' && !isAttribute(first)) return relativeIndexCost;
   const [only] = overloads;
   const isKnown = only !== undefined && overloads.length === 1;

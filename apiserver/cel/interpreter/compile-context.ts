@@ -19,5 +19,5 @@ export interface CompileContext {
   nextNodeId: number;
   readonly typeOf: (expression: Expression) => Type;
   /** Allocates slots for loop variables while `work` compiles the code in their scope. */
-  within: <T>(names: readonly string[], work: (slots: readonly number[]) => T) => T;
+  withSlots: <T>(names: readonly string[], work: (slots: readonly number[]) => T) => T;
 }

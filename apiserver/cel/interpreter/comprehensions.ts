@@ -11,17 +11,17 @@ import type { CompileContext, Evaluator } from './compile-context.js';
 export function compileLoop(compiler: CompileContext, loop: Comprehension): Evaluator {
   const range = compiler.compile(loop.range);
   const start = compiler.compile(loop.start);
-  return compiler.within([loop.accumulator], ([accumulator = 0]) => {
+  return compiler.withSlots([loop.accumulator], ([accumulator = 0]) => {
     const names = loop.second === undefined ? [loop.variable] : [loop.variable, loop.second];
     const firstNodeId = compiler.nextNodeId;
-    const iteration = compiler.within(names, (slots) => ({
+    const iteration = compiler.withSlots(names, (slots) => ({
       slots,
       condition: compiler.compile(loop.condition),
       step:
         compileInPlaceStep(compiler, loop, accumulator) ??
         assigningStep(compiler.compile(loop.step), accumulator),
     }));
-    const nodeIds = { first: firstNodeId, own: compiler.nextNodeId++ };
+    const nodeIds = { first: firstNodeId, loop: compiler.nextNodeId++ };
     const result = compiler.compile(loop.result);
     const begin = (frame: Frame): CelValue | CelError => {
       const items = range(frame);
@@ -58,10 +58,10 @@ const fastLoop =
 function resumableLoop(
   begin: Begin,
   { slots: [first = 0, second], condition, step }: LoopBody,
-  nodeIds: { readonly first: number; readonly own: number },
+  nodeIds: { readonly first: number; readonly loop: number },
 ): LoopRunner {
   const getLoopState = (frame: Frame, loops: (LoopState | undefined)[]): LoopState | CelError => {
-    const saved = loops[nodeIds.own];
+    const saved = loops[nodeIds.loop];
     if (saved !== undefined) return saved;
     const items = begin(frame);
     if (items instanceof CelError) return items;
@@ -71,7 +71,7 @@ function resumableLoop(
       cost: frame.cost,
       isDone: false,
     };
-    return (loops[nodeIds.own] = { ...initial, current: undefined });
+    return (loops[nodeIds.loop] = { ...initial, current: undefined });
   };
   return (frame) => {
     const resumeState = frame.resumeState ?? new ResumeState();
@@ -82,7 +82,7 @@ function resumableLoop(
       if (state.current === undefined) {
         const next = state.items.next();
         if (next.done === true) break;
-        resumeState.clear(nodeIds.first, nodeIds.own);
+        resumeState.clear(nodeIds.first, nodeIds.loop);
         state.current = next.value;
       }
       frame.slots[first] = state.current[0];
@@ -207,12 +207,12 @@ function compileListAppend(
   const [, list] = args;
   const [item, ...others] = list?.type === 'list' ? list.items : [];
   if (name !== '_+_' || item === undefined || others.length > 0) return undefined;
-  const make = compiler.compile(item);
+  const evaluateItem = compiler.compile(item);
   return {
     begin: () => new ListAccumulator([]),
     end: identity,
     run: (frame) => {
-      const value = make(frame);
+      const value = evaluateItem(frame);
       // The cost of the accumulator variable, the list literal and the addition.
       frame.spend(1 + listCost + 1);
       const list = frame.slots[accumulator];

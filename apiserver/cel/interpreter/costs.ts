@@ -49,7 +49,7 @@ const quadraticCost: CostFunction = ([list]) => {
   const hasStrings = list instanceof CelList && typeof list.at(0) === 'string';
   return Math.floor(runtimeSize(list) ** 2 * (hasStrings ? 2 + traversalCostFactor : 2));
 };
-const number = (value: CelValue | undefined): number =>
+const intToNumber = (value: CelValue | undefined): number =>
   typeof value === 'bigint' ? Number(value) : 0;
 
 const joinCost: CostFunction = ([list, separator]) => {
@@ -81,6 +81,7 @@ const selectorCost: CostFunction = ([, text]) => {
   return listCost + traversal(size) + Math.ceil(size / 2) * (listCost + objectCost);
 };
 
+/** Builds table entries for a space-separated list of function names or overload IDs. */
 const forNames = (ids: string, cost: CostFunction): readonly (readonly [string, CostFunction])[] =>
   ids.split(' ').map((id) => [id, cost] as const);
 const listOverloadIds = (types: string, ...names: readonly string[]): string =>
@@ -88,7 +89,7 @@ const listOverloadIds = (types: string, ...names: readonly string[]): string =>
     .split(' ')
     .flatMap((type) => names.map((name) => `list_${type}_${name}`))
     .join(' ');
-const ordered = 'int uint double bool duration timestamp string bytes';
+const orderedTypes = 'int uint double bool duration timestamp string bytes';
 
 const comparisons = ['less', 'less_equals', 'greater', 'greater_equals'];
 
@@ -136,16 +137,19 @@ export const costsByOverload: ReadonlyMap<string, CostFunction> = new Map<string
   ...forNames('list_sets_contains_list list_sets_intersects_list', pairwiseCost(1)),
   ...forNames('list_sets_equivalent_list', pairwiseCost(2)),
   ...forNames(
-    `list_distinct ${listOverloadIds(ordered, 'sort', 'sortByAssociatedKeys')}`,
+    `list_distinct ${listOverloadIds(orderedTypes, 'sort', 'sortByAssociatedKeys')}`,
     listCreationCost(quadraticCost),
   ),
   ...forNames(
     'list_reverse list_flatten',
     listCreationCost(([list]) => runtimeSize(list)),
   ),
-  ['list_flatten_int', listCreationCost(([list, depth]) => runtimeSize(list) * number(depth))],
-  ['list_slice', listCreationCost(([, start, end]) => Math.max(0, number(end) - number(start)))],
-  ['lists_range', listCreationCost(([count]) => Math.max(0, number(count)))],
+  ['list_flatten_int', listCreationCost(([list, depth]) => runtimeSize(list) * intToNumber(depth))],
+  [
+    'list_slice',
+    listCreationCost(([, start, end]) => Math.max(0, intToNumber(end) - intToNumber(start))),
+  ],
+  ['lists_range', listCreationCost(([count]) => Math.max(0, intToNumber(count)))],
   [
     'contains_string',
     ([text, part]) => traversal(runtimeSize(text)) * traversal(runtimeSize(part)),

@@ -23,13 +23,16 @@ const maxWorkUnitsPerCall = 100_000;
 /** The work limit for a whole evaluation, across all time slices. */
 const maxWorkUnits = 400_000;
 
+// Work units count the traversals that CEL's cost model ignores (see `chargeTraversal`). They are
+// module state because library functions have no access to the frame. `Frame.run` restores them at
+// the start of each time slice.
 let workUnits = 0;
 let pauseAtWorkUnits = 0;
 let abortAtWorkUnits = maxWorkUnits;
 /**
  * The innermost running frame. A policy variable is evaluated inside the expression that uses it.
  */
-let running: Frame | undefined;
+let runningFrame: Frame | undefined;
 
 /** The result of a completed call, and the total cost at that point. */
 export interface CachedResult {
@@ -99,7 +102,7 @@ export class Frame {
 
   /** Runs one time slice of an evaluation. Nested frames share the slice of the outer frame. */
   static run<T>(frame: Frame, work: (frame: Frame) => T): T {
-    const outer = running;
+    const outer = runningFrame;
     if (outer === undefined) {
       workUnits = frame.#workUnitsBefore;
       pauseAtWorkUnits = workUnits + workUnitsPerTimeSlice;
@@ -107,11 +110,11 @@ export class Frame {
     }
     frame.cost = 0;
     frame.#pauseAfter(outer === undefined ? costPerTimeSlice : outer.#pauseAt - outer.cost);
-    running = frame;
+    runningFrame = frame;
     try {
       return work(frame);
     } finally {
-      running = outer;
+      runningFrame = outer;
       const spent = Math.max(0, frame.cost - frame.#costBefore);
       if (outer) outer.#pauseAfter(outer.#pauseAt - outer.#costBefore - spent);
       frame.#costBefore += spent;
@@ -140,6 +143,10 @@ export function withFreshBudget<T>(work: () => T): T {
 export function chargeTraversal(values = 1): void {
   workUnits += values;
   if (workUnits > abortAtWorkUnits) throw new CostLimitExceeded();
-  if (workUnits > pauseAtWorkUnits && running !== undefined && running.resumeState === undefined)
+  if (
+    workUnits > pauseAtWorkUnits &&
+    runningFrame !== undefined &&
+    runningFrame.resumeState === undefined
+  )
     throw new Paused();
 }

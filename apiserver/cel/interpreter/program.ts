@@ -82,7 +82,7 @@ class Compiler implements CompileContext {
   }
 
   /** Allocates slots for loop variables while `work` compiles the code in their scope. */
-  within<T>(names: readonly string[], work: (slots: readonly number[]) => T): T {
+  withSlots<T>(names: readonly string[], work: (slots: readonly number[]) => T): T {
     const first = this.#names.length;
     this.#names.push(...names);
     this.slots = Math.max(this.slots, this.#names.length);
@@ -172,7 +172,7 @@ class Compiler implements CompileContext {
   #list(expression: Extract<Expression, { type: 'list' }>): Evaluator {
     const { items, optional } = expression;
     const elements = items.map((item) => this.compile(item));
-    const make: Evaluator = (frame) => {
+    const evaluate: Evaluator = (frame) => {
       const values: CelValue[] = [];
       for (const [index, element] of elements.entries()) {
         const value = element(frame);
@@ -184,7 +184,7 @@ class Compiler implements CompileContext {
       frame.spend(listCost);
       return new ArrayList(values);
     };
-    return isConstant(expression) ? foldConstant(make) : make;
+    return isConstant(expression) ? foldConstant(evaluate) : evaluate;
   }
 
   #map(expression: Extract<Expression, { type: 'map' }>): Evaluator {
@@ -193,7 +193,7 @@ class Compiler implements CompileContext {
       value: this.compile(value),
       isOptional,
     }));
-    const make: Evaluator = (frame) => {
+    const evaluate: Evaluator = (frame) => {
       const entries = new Map<string, readonly [CelValue, CelValue]>();
       for (const element of elements) {
         const key = element.key(frame);
@@ -212,7 +212,7 @@ class Compiler implements CompileContext {
       frame.spend(mapCost);
       return new EntryMap(entries);
     };
-    return isConstant(expression) ? foldConstant(make) : make;
+    return isConstant(expression) ? foldConstant(evaluate) : evaluate;
   }
 
   #object(expression: ObjectLiteral): Evaluator {

@@ -17,7 +17,7 @@ import {
 import { chargeTraversal } from '../interpreter/frame.js';
 import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
 
-const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
+const checkedUint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 
 type IntegerOp = (a: bigint, b: bigint) => bigint;
 
@@ -25,19 +25,19 @@ const intOverload = (id: string, run: IntegerOp): Overload =>
   overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) => checkedInt(run(a, b)));
 const uintOverload = (id: string, run: IntegerOp): Overload =>
   overload(`${id}_uint64`, '(uint, uint) -> uint', (a: Uint, b: Uint) =>
-    uint(run(a.value, b.value)),
+    checkedUint(run(a.value, b.value)),
   );
 const doubleOverload = (id: string, run: (a: number, b: number) => number): Overload =>
   overload(`${id}_double`, '(double, double) -> double', run);
 
-const dividing =
+const withZeroCheck =
   (message: string, run: IntegerOp) =>
   (a: bigint, b: bigint): bigint | CelError =>
     b === 0n ? new CelError(message) : run(a, b);
 
-const divide = dividing('division by zero', (a, b) => a / b);
-const modulo = dividing('modulus by zero', (a, b) => a % b);
-const checked = (value: bigint | CelError, check: (value: bigint) => CelResult): CelResult =>
+const divide = withZeroCheck('division by zero', (a, b) => a / b);
+const modulo = withZeroCheck('modulus by zero', (a, b) => a % b);
+const checkRange = (value: bigint | CelError, check: (value: bigint) => CelResult): CelResult =>
   value instanceof CelError ? value : check(value);
 
 const integerOverloads = (
@@ -45,10 +45,10 @@ const integerOverloads = (
   run: (a: bigint, b: bigint) => bigint | CelError,
 ): readonly Overload[] => [
   overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) =>
-    checked(run(a, b), checkedInt),
+    checkRange(run(a, b), checkedInt),
   ),
   overload(`${id}_uint64`, '(uint, uint) -> uint', (a: Uint, b: Uint) =>
-    checked(run(a.value, b.value), uint),
+    checkRange(run(a.value, b.value), checkedUint),
   ),
 ];
 

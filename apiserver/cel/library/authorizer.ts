@@ -40,21 +40,21 @@ export type CelAuthorize = (request: CelAuthorizationRequest) => CelAuthorizatio
 class CheckBuilder extends OpaqueValue {
   readonly type;
   readonly authorize: CelAuthorize;
-  readonly about: Partial<CelAuthorizationRequest>;
+  readonly attributes: Partial<CelAuthorizationRequest>;
 
   constructor(name: string, authorize: CelAuthorize, attributes: Partial<CelAuthorizationRequest>) {
     super();
     this.type = abstractType(`kubernetes.authorization.${name}`);
     this.authorize = authorize;
-    this.about = attributes;
+    this.attributes = attributes;
   }
 
   equals(other: OpaqueValue): boolean {
     return other === this;
   }
 
-  extend(name: string, more: Partial<CelAuthorizationRequest>): CheckBuilder {
-    return new CheckBuilder(name, this.authorize, { ...this.about, ...more });
+  extend(name: string, added: Partial<CelAuthorizationRequest>): CheckBuilder {
+    return new CheckBuilder(name, this.authorize, { ...this.attributes, ...added });
   }
 }
 
@@ -92,10 +92,10 @@ const serviceAccount = (self: CheckBuilder, namespace: string, name: string): Ce
 };
 
 const check = (self: CheckBuilder, verb: string): CelResult =>
-  new Decision(self.authorize({ ...self.about, verb }));
+  new Decision(self.authorize({ ...self.attributes, verb }));
 
 /** An invalid selector is ignored, so it does not narrow the check. */
-const selector =
+const selectorSetter =
   (field: 'fieldSelector' | 'labelSelector', parse: (text: string) => unknown) =>
   (self: CheckBuilder, text: string): CelResult => {
     try {
@@ -107,7 +107,7 @@ const selector =
   };
 
 const typePrefix = 'kubernetes.authorization';
-const refine = (id: string, field: keyof CelAuthorizationRequest) => [
+const attributeSetter = (id: string, field: keyof CelAuthorizationRequest) => [
   overload(
     `resourcecheck_${id}`,
     `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
@@ -155,21 +155,21 @@ export const authorizerLibrary: Library = {
         requireNonEmpty('resource', resource, () => self.extend('ResourceCheck', { resource })),
     ),
   ],
-  subresource: refine('subresource', 'subresource'),
-  namespace: refine('namespace', 'namespace'),
-  name: refine('name', 'name'),
+  subresource: attributeSetter('subresource', 'subresource'),
+  namespace: attributeSetter('namespace', 'namespace'),
+  name: attributeSetter('name', 'name'),
   fieldSelector: [
     overload(
       'authorizer_fieldselector',
       `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
-      selector('fieldSelector', parseFieldSelector),
+      selectorSetter('fieldSelector', parseFieldSelector),
     ),
   ],
   labelSelector: [
     overload(
       'authorizer_labelselector',
       `${typePrefix}.ResourceCheck.(string) -> ${typePrefix}.ResourceCheck`,
-      selector('labelSelector', parseLabelSelector),
+      selectorSetter('labelSelector', parseLabelSelector),
     ),
   ],
   check: [

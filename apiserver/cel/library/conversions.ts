@@ -36,7 +36,7 @@ import {
 } from '../interpreter/time-parsing.js';
 
 const identity = (value: CelValue): CelResult => value;
-const uint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
+const checkedUint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 /**
  * Excludes both ends of the int64 range, because a double there may have been rounded into range.
  */
@@ -58,7 +58,7 @@ const stringToInt = (text: string): CelResult =>
     : conversionError('int');
 const stringToUint = (text: string): CelResult =>
   /^\d+$/.test(text) && text.length <= maxDigits
-    ? orError(uint(BigInt(text)), 'uint')
+    ? orError(checkedUint(BigInt(text)), 'uint')
     : conversionError('uint');
 const stringToDouble = (text: string): CelResult => {
   const special = /^([+-]?)(?:inf|infinity)$/i.exec(text);
@@ -184,7 +184,7 @@ export const conversionLibrary: Library = {
       (value: number) =>
         value >= 0 && value < 2 ** 64 ? new Uint(BigInt(Math.trunc(value))) : uintOverflow,
     ],
-    ['int', 'int64_to_uint64', uint],
+    ['int', 'int64_to_uint64', checkedUint],
     ['string', 'string_to_uint64', stringToUint],
   ]),
 };

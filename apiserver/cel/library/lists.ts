@@ -136,9 +136,9 @@ const slice = (list: CelList, start: bigint, end: bigint): CelResult => {
 const flatten = (list: CelList, depth = 1n): CelResult => {
   if (depth < 0n) return new CelError('level must be non-negative');
   const items: CelValue[] = [];
-  const add = (inner: CelList, left: bigint): void => {
+  const add = (inner: CelList, levelsLeft: bigint): void => {
     for (const item of inner) {
-      if (item instanceof CelList && left > 0n) add(item, left - 1n);
+      if (item instanceof CelList && levelsLeft > 0n) add(item, levelsLeft - 1n);
       else items.push(item);
       checkListSize(items.length);
     }
@@ -199,12 +199,12 @@ export const listExtLibrary: Library = {
   ),
 };
 
-const has = (list: CelList, value: CelValue): boolean => {
+const contains = (list: CelList, value: CelValue): boolean => {
   for (const item of list) if (celEquals(item, value)) return true;
   return false;
 };
 const containsAll = (list: CelList, others: CelList): boolean => {
-  for (const item of others) if (!has(list, item)) return false;
+  for (const item of others) if (!contains(list, item)) return false;
   return true;
 };
 
@@ -222,7 +222,7 @@ export const setLibrary: Library = {
       'list_sets_intersects_list',
       '(list<T>, list<T>) -> bool',
       (first: CelList, second: CelList) => {
-        for (const item of first) if (has(second, item)) return true;
+        for (const item of first) if (contains(second, item)) return true;
         return false;
       },
     ),

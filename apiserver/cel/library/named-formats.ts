@@ -15,7 +15,7 @@ import { readUrl } from '../../apimachinery/go-url.js';
 
 type Check = (text: string) => readonly string[];
 
-const name =
+const nameCheck =
   (kind: NameKind, isPrefix = false): Check =>
   (text) =>
     checkName(text, kind, isPrefix);
@@ -26,12 +26,12 @@ const openApiFormat =
     (formatCheck(format)?.(text) ?? true) ? [] : [message];
 
 const checks: Readonly<Record<string, Check>> = {
-  dns1123Label: name('dns-label'),
-  dns1123Subdomain: name('dns-subdomain'),
-  dns1035Label: name('dns1035-label'),
-  dns1123LabelPrefix: name('dns-label', true),
-  dns1123SubdomainPrefix: name('dns-subdomain', true),
-  dns1035LabelPrefix: name('dns1035-label', true),
+  dns1123Label: nameCheck('dns-label'),
+  dns1123Subdomain: nameCheck('dns-subdomain'),
+  dns1035Label: nameCheck('dns1035-label'),
+  dns1123LabelPrefix: nameCheck('dns-label', true),
+  dns1123SubdomainPrefix: nameCheck('dns-subdomain', true),
+  dns1035LabelPrefix: nameCheck('dns1035-label', true),
   qualifiedName: validateQualifiedName,
   labelValue: validateLabelValue,
   uri: (text) => {

@@ -127,7 +127,7 @@ export const quantityLibrary: Library = {
 
 interface SemverComponents {
   readonly numbers: readonly bigint[];
-  readonly pre: readonly string[];
+  readonly preRelease: readonly string[];
 }
 
 class SemverValue extends OpaqueValue {
@@ -154,14 +154,17 @@ const strictPattern = new RegExp(String.raw`^${number}\.${number}\.${number}${su
 const loosePattern = new RegExp(String.raw`^v?(\d+)(?:\.(\d+)(?:\.(\d+)${suffix})?)?$`);
 
 function parseSemver(text: string, isLoose = false): CelResult {
-  const [, major, minor = '0', patch = '0', pre] =
+  const [, major, minor = '0', patch = '0', preRelease] =
     (isLoose ? loosePattern : strictPattern).exec(text) ?? [];
   if (major === undefined) return new CelError('No Major.Minor.Patch elements found');
-  const ids = pre === undefined ? [] : pre.split('.');
+  const ids = preRelease === undefined ? [] : preRelease.split('.');
   const tooLarge = [major, minor, patch, ...ids].find(isTooLarge);
   if (tooLarge !== undefined)
     return new CelError(`strconv.ParseUint: parsing "${tooLarge}": value out of range`);
-  return new SemverValue({ numbers: [BigInt(major), BigInt(minor), BigInt(patch)], pre: ids });
+  return new SemverValue({
+    numbers: [BigInt(major), BigInt(minor), BigInt(patch)],
+    preRelease: ids,
+  });
 }
 
 /**
@@ -175,23 +178,23 @@ function isTooLarge(id: string): boolean {
 
 function compareVersions({ parts: first }: SemverValue, { parts: second }: SemverValue): number {
   for (const [index, number] of first.numbers.entries()) {
-    const found = compareAscending(number, second.numbers[index] ?? 0n);
-    if (found !== 0) return found;
+    const order = compareAscending(number, second.numbers[index] ?? 0n);
+    if (order !== 0) return order;
   }
   // A release sorts after all of its pre-releases.
-  if (first.pre.length === 0 || second.pre.length === 0)
-    return Math.sign(second.pre.length - first.pre.length);
-  for (const [index, name] of first.pre.entries()) {
-    const other = second.pre[index];
+  if (first.preRelease.length === 0 || second.preRelease.length === 0)
+    return Math.sign(second.preRelease.length - first.preRelease.length);
+  for (const [index, name] of first.preRelease.entries()) {
+    const other = second.preRelease[index];
     if (other === undefined) return 1;
-    const [isNumber, isOtherNumber] = [name, other].map((each) => /^\d+$/.test(each));
+    const [isNumber, isOtherNumber] = [name, other].map((id) => /^\d+$/.test(id));
     if (isNumber !== isOtherNumber) return isNumber ? -1 : 1;
-    const found = isNumber
+    const order = isNumber
       ? compareAscending(BigInt(name), BigInt(other))
       : compareAscending(name, other);
-    if (found !== 0) return found;
+    if (order !== 0) return order;
   }
-  return first.pre.length < second.pre.length ? -1 : 0;
+  return first.preRelease.length < second.preRelease.length ? -1 : 0;
 }
 
 const isVersion = (text: string, isLoose = false): boolean =>

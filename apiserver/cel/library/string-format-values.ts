@@ -34,6 +34,7 @@ function toFixed(value: number, precision: number): string {
   // JavaScript's toFixed uses an exponent for these numbers. They are always integers.
   if (Math.abs(value) >= 1e21)
     return `${BigInt(value)}${precision > 0 ? `.${'0'.repeat(precision)}` : ''}`;
+  // JavaScript rounds ties up. Sixty more digits show whether the value is exactly a tie.
   const exact = value.toFixed(Math.min(100, precision + 60));
   const cut = exact.length - Math.min(100 - precision, 60);
   const isHalf = /^50*$/.test(exact.slice(cut));

@@ -51,10 +51,8 @@ const doubleRenderer =
       : render(number, precision);
   };
 
-const [integerTypes, doubleTypes] = [
-  ['int', 'uint'],
-  ['double', 'string'],
-];
+const integerTypes = ['int', 'uint'];
+const doubleTypes = ['double', 'string'];
 const typeErrorMessages = {
   decimal: 'decimal clause can only be used on integers',
   octal: 'octal clause can only be used on integers',
@@ -122,24 +120,26 @@ const findClause = (verb: string): Clause | CelError => {
 export function formatString(pattern: string, values: readonly CelValue[]): FormatResult {
   let output = '';
   let from = 0;
-  let next = 0;
-  for (const { 0: all, 1: precision, 2: verb = '', index } of pattern.matchAll(clausePattern)) {
+  let argIndex = 0;
+  for (const { 0: clauseText, 1: precision, 2: verb = '', index } of pattern.matchAll(
+    clausePattern,
+  )) {
     output += pattern.slice(from, index);
-    from = index + all.length;
-    if (all === '%%') {
+    from = index + clauseText.length;
+    if (clauseText === '%%') {
       output += '%';
       continue;
     }
-    const value = values[next];
-    if (value === undefined) return new CelError(`index ${next} out of range`);
-    next++;
-    const found = findClause(verb);
-    if (found instanceof CelError) return found;
+    const value = values[argIndex];
+    if (value === undefined) return new CelError(`index ${argIndex} out of range`);
+    argIndex++;
+    const clause = findClause(verb);
+    if (clause instanceof CelError) return clause;
     const type = runtimeTypeName(typeOfValue(value));
-    if (found.acceptedTypes?.includes(type) === false)
-      return formatTypeError(found.typeErrorMessage, type);
+    if (clause.acceptedTypes?.includes(type) === false)
+      return formatTypeError(clause.typeErrorMessage, type);
     const digits = precision === undefined ? undefined : Math.min(maxPrecision, Number(precision));
-    const formatted = found.render(value, digits);
+    const formatted = clause.render(value, digits);
     if (formatted instanceof CelError) return formatted;
     output += formatted;
     checkStringLength(output.length);
@@ -148,28 +148,28 @@ export function formatString(pattern: string, values: readonly CelValue[]): Form
 }
 
 /**
- * Validates a format string against its argument types at compile time. In the result, `at` is the
- * index of the offending argument; it is absent if the error concerns the whole call.
+ * Validates a format string against its argument types at compile time. In the result, `argIndex`
+ * is the index of the offending argument; it is absent if the error concerns the whole call.
  */
 export function validateFormatString(
   pattern: string,
   argTypes: readonly Type[],
-): { readonly message: string; readonly at?: number } | undefined {
-  let next = 0;
-  for (const { 0: all, 2: verb = '' } of pattern.matchAll(clausePattern)) {
-    if (all === '%%') continue;
-    const type = argTypes[next];
-    if (type === undefined) return { message: `index ${next} out of range` };
-    const found = findClause(verb);
-    if (found instanceof CelError) return found;
+): { readonly message: string; readonly argIndex?: number } | undefined {
+  let argIndex = 0;
+  for (const { 0: clauseText, 2: verb = '' } of pattern.matchAll(clausePattern)) {
+    if (clauseText === '%%') continue;
+    const type = argTypes[argIndex];
+    if (type === undefined) return { message: `index ${argIndex} out of range` };
+    const clause = findClause(verb);
+    if (clause instanceof CelError) return clause;
     const name = runtimeTypeName(type);
-    if (name !== 'dyn' && found.acceptedTypes?.includes(name) === false)
-      return { message: formatTypeError(found.typeErrorMessage, name).message, at: next };
-    next++;
+    if (name !== 'dyn' && clause.acceptedTypes?.includes(name) === false)
+      return { message: formatTypeError(clause.typeErrorMessage, name).message, argIndex };
+    argIndex++;
   }
-  return argTypes.length > next
+  return argTypes.length > argIndex
     ? {
-        message: `too many arguments supplied to string.format (expected ${next}, got ${argTypes.length})`,
+        message: `too many arguments supplied to string.format (expected ${argIndex}, got ${argTypes.length})`,
       }
     : undefined;
 }

@@ -110,7 +110,7 @@ const escapes: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-const ascii = (text: string, pattern: RegExp, change: (letters: string) => string): string =>
+const changeCase = (text: string, pattern: RegExp, change: (letters: string) => string): string =>
   text.replace(pattern, change);
 
 export const stringExtLibrary: Library = {
@@ -141,12 +141,12 @@ export const stringExtLibrary: Library = {
   ],
   lowerAscii: [
     overload('string_lower_ascii', 'string.() -> string', (text: string) =>
-      ascii(text, /[A-Z]+/g, (letters) => letters.toLowerCase()),
+      changeCase(text, /[A-Z]+/g, (letters) => letters.toLowerCase()),
     ),
   ],
   upperAscii: [
     overload('string_upper_ascii', 'string.() -> string', (text: string) =>
-      ascii(text, /[a-z]+/g, (letters) => letters.toUpperCase()),
+      changeCase(text, /[a-z]+/g, (letters) => letters.toUpperCase()),
     ),
   ],
   trim: [overload('string_trim', 'string.() -> string', trim)],

@@ -34,12 +34,12 @@ export function splitBySubstring(text: string, separator: string): string[] {
   const pieces: string[] = [];
   let from = 0;
   for (
-    let at = indexOfSubstring(text, separator);
-    at >= 0;
-    at = indexOfSubstring(text, separator, from)
+    let index = indexOfSubstring(text, separator);
+    index >= 0;
+    index = indexOfSubstring(text, separator, from)
   ) {
-    pieces.push(text.slice(from, at));
-    from = at + separator.length;
+    pieces.push(text.slice(from, index));
+    from = index + separator.length;
   }
   return [...pieces, text.slice(from)];
 }

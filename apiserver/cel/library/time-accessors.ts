@@ -11,14 +11,14 @@ function zoneOffsetMinutes(zone: string, ms: number): number | undefined {
   const format = getZoneFormat(zone);
   if (format === undefined) return undefined;
   const parts = new Map(format.formatToParts(ms).map(({ type, value }) => [type, Number(value)]));
-  const at = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
+  const part = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
   const local = Date.UTC(
-    at('year'),
-    at('month') - 1,
-    at('day'),
-    at('hour') % 24,
-    at('minute'),
-    at('second'),
+    part('year'),
+    part('month') - 1,
+    part('day'),
+    part('hour') % 24,
+    part('minute'),
+    part('second'),
   );
   return Math.round((local - ms) / 60_000);
 }
@@ -29,18 +29,18 @@ const formats = new Map<string, Intl.DateTimeFormat | undefined>();
 function getZoneFormat(zone: string): Intl.DateTimeFormat | undefined {
   if (formats.has(zone)) return formats.get(zone);
   if (formats.size >= maxCachedFormats) formats.clear();
-  const number = 'numeric';
+  const numeric = 'numeric';
   let format: Intl.DateTimeFormat | undefined;
   try {
     format = new Intl.DateTimeFormat('en-US', {
       timeZone: zone,
       hour12: false,
-      year: number,
-      month: number,
-      day: number,
-      hour: number,
-      minute: number,
-      second: number,
+      year: numeric,
+      month: numeric,
+      day: numeric,
+      hour: numeric,
+      minute: numeric,
+      second: numeric,
     });
   } catch {
     // Unknown zones are cached too.
@@ -55,15 +55,15 @@ const dayOfYear: ComponentGetter = (date) =>
   Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000);
 
 const timestampAccessor = (name: string, read: ComponentGetter): readonly Overload[] => {
-  const at = ({ nanos }: Timestamp, zone?: string): CelResult => {
-    const { seconds, rest } = splitNanos(nanos);
+  const getComponent = ({ nanos }: Timestamp, zone?: string): CelResult => {
+    const { seconds, rest: fractionNanos } = splitNanos(nanos);
     const offset = zone === undefined ? 0 : zoneOffsetMinutes(zone, seconds * 1000);
     if (offset === undefined) return new CelError(`unknown time zone ${zone ?? ''}`);
-    return BigInt(read(new Date((seconds + offset * 60) * 1000), rest));
+    return BigInt(read(new Date((seconds + offset * 60) * 1000), fractionNanos));
   };
   return [
-    overload(`timestamp_to_${name}`, 'timestamp.() -> int', at),
-    overload(`timestamp_to_${name}_with_tz`, 'timestamp.(string) -> int', at),
+    overload(`timestamp_to_${name}`, 'timestamp.() -> int', getComponent),
+    overload(`timestamp_to_${name}_with_tz`, 'timestamp.(string) -> int', getComponent),
   ];
 };
 

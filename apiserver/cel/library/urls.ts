@@ -51,17 +51,19 @@ const unescapeQuery = (text: string): string => {
 function getQuery({ parts }: UrlValue): EntryMap {
   chargeTraversal(parts.query.length / charsPerWorkUnit);
   const values = new Map<string, CelValue[]>();
-  for (const componentGetter of parts.query.split('&')) {
-    if (componentGetter === '' || componentGetter.includes(';')) continue;
-    const at = componentGetter.indexOf('=');
-    const name = unescapeQuery(at < 0 ? componentGetter : componentGetter.slice(0, at));
-    const value = at < 0 ? '' : unescapeQuery(componentGetter.slice(at + 1));
-    const all = values.get(name);
-    if (all === undefined) values.set(name, [value]);
-    else all.push(value);
+  for (const pair of parts.query.split('&')) {
+    if (pair === '' || pair.includes(';')) continue;
+    const equalsIndex = pair.indexOf('=');
+    const name = unescapeQuery(equalsIndex < 0 ? pair : pair.slice(0, equalsIndex));
+    const value = equalsIndex < 0 ? '' : unescapeQuery(pair.slice(equalsIndex + 1));
+    const items = values.get(name);
+    if (items === undefined) values.set(name, [value]);
+    else items.push(value);
   }
   return new EntryMap(
-    new Map([...values].map(([name, all]) => [`"${name}`, [name, new ArrayList(all)] as const])),
+    new Map(
+      [...values].map(([name, items]) => [`"${name}`, [name, new ArrayList(items)] as const]),
+    ),
   );
 }
 

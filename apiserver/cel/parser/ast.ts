@@ -3,7 +3,7 @@ import type { CelValue } from '../interpreter/values.js';
 
 interface Positioned {
   /** The code point offset at which errors in this node are reported. */
-  readonly at: number;
+  readonly offset: number;
 }
 
 export interface Literal extends Positioned {

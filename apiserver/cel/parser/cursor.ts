@@ -17,7 +17,7 @@ export class Cursor {
 
   constructor(source: Source) {
     this.#tokens = tokenize(source, this.issues);
-    this.#end = { type: 'end', text: '<EOF>', at: source.codePoints.length };
+    this.#end = { type: 'end', text: '<EOF>', offset: source.codePoints.length };
   }
 
   /** Returns the token `count` positions ahead, or undefined past the end. */
@@ -48,12 +48,12 @@ export class Cursor {
     return this.is(text) ? this.next() : undefined;
   }
 
-  reportError(at: number, message: string): void {
-    this.issues.push({ at, message });
+  reportError(offset: number, message: string): void {
+    this.issues.push({ offset, message });
   }
 
   abort(message: string): never {
-    this.reportError(this.token.at, `Syntax error: ${message}`);
+    this.reportError(this.token.offset, `Syntax error: ${message}`);
     throw new ParseAborted();
   }
 
@@ -74,16 +74,18 @@ export class Cursor {
     if (found) return found;
     const quoted = text === '<EOF>' ? text : `'${text}'`;
     const expected =
-      others.length === 0 ? quoted : `{${[text, ...others].map((it) => `'${it}'`).join(', ')}}`;
-    const peek = this.#tokens[this.#index + 1];
-    if (peek?.text === text) {
+      others.length === 0
+        ? quoted
+        : `{${[text, ...others].map((candidate) => `'${candidate}'`).join(', ')}}`;
+    const nextToken = this.#tokens[this.#index + 1];
+    if (nextToken?.text === text) {
       const message = `Syntax error: extraneous input '${this.token.text}' expecting ${expected}`;
-      this.reportError(this.token.at, message);
+      this.reportError(this.token.offset, message);
       this.#index++;
       return this.next();
     }
     const isMissing =
-      others.length === 0 && this.#follows.at(-1)?.some((it) => this.is(it)) === true;
+      others.length === 0 && this.#follows.at(-1)?.some((candidate) => this.is(candidate)) === true;
     return this.abort(
       isMissing && [')', ']', '}'].includes(text)
         ? `missing ${quoted} at '${this.token.text}'`

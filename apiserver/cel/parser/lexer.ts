@@ -7,7 +7,7 @@ export type TokenType =
 export interface Token {
   readonly type: TokenType;
   readonly text: string;
-  readonly at: number;
+  readonly offset: number;
 }
 
 const symbols = '== != <= >= && || [ ] { } ( ) . , - ! ? : + * / % < >'.split(' ');
@@ -55,11 +55,11 @@ export function tokenize(source: Source, issues: CelIssue[]): readonly Token[] {
   const tokens: Token[] = [];
   const isAscii = codePoints.length === text.length;
   let index = 0;
-  let at = 0;
+  let offset = 0;
   let unclosed = 0;
   const advance = (consumed: string): void => {
     index += consumed.length;
-    at += isAscii ? consumed.length : Array.from(consumed).length;
+    offset += isAscii ? consumed.length : Array.from(consumed).length;
   };
   while (index < text.length && unclosed < maxUnclosedStrings && issues.length < maxLexerIssues) {
     whitespaceOrComment.lastIndex = index;
@@ -68,10 +68,13 @@ export function tokenize(source: Source, issues: CelIssue[]): readonly Token[] {
       advance(skipped);
       continue;
     }
-    const token = tokenAt(text, index, at);
+    const token = tokenAt(text, index, offset);
     if (token === undefined) {
       const unrecognized = unrecognizedTextAt(text, index);
-      issues.push({ at, message: `Syntax error: token recognition error at: '${unrecognized}'` });
+      issues.push({
+        offset,
+        message: `Syntax error: token recognition error at: '${unrecognized}'`,
+      });
       advance(unrecognized);
     } else {
       tokens.push(token);
@@ -79,19 +82,19 @@ export function tokenize(source: Source, issues: CelIssue[]): readonly Token[] {
       if (emptyString.test(token.text) && text[index] === text[index - 1]) unclosed++;
     }
   }
-  tokens.push({ type: 'end', text: '<EOF>', at });
+  tokens.push({ type: 'end', text: '<EOF>', offset });
   return tokens;
 }
 
-function tokenAt(text: string, index: number, at: number): Token | undefined {
+function tokenAt(text: string, index: number, offset: number): Token | undefined {
   for (const [type, pattern] of patterns) {
     pattern.lastIndex = index;
     const found = pattern.exec(text)?.[0];
     if (found !== undefined)
-      return { type: keywords.has(found) ? 'symbol' : type, text: found, at };
+      return { type: keywords.has(found) ? 'symbol' : type, text: found, offset };
   }
-  const symbol = symbols.find((each) => text.startsWith(each, index));
-  return symbol === undefined ? undefined : { type: 'symbol', text: symbol, at };
+  const symbol = symbols.find((candidate) => text.startsWith(candidate, index));
+  return symbol === undefined ? undefined : { type: 'symbol', text: symbol, offset };
 }
 
 /**

@@ -4,13 +4,13 @@ import type { Call, Expression, Identifier, Comprehension, Select } from './ast.
 
 /** An error in a macro call, positioned at the offending argument. */
 export interface MacroIssue {
-  readonly at: number;
+  readonly offset: number;
   readonly message: string;
 }
 
 interface MacroCall {
   /** The offset given to generated nodes. */
-  readonly at: number;
+  readonly offset: number;
   readonly target: Expression | undefined;
   readonly args: readonly Expression[];
 }
@@ -29,17 +29,17 @@ const unused = '#unused';
 
 /** Creates AST nodes that share one source offset. */
 class Builder {
-  readonly #at: number;
-  constructor(at: number) {
-    this.#at = at;
+  readonly #offset: number;
+  constructor(offset: number) {
+    this.#offset = offset;
   }
 
   literal(value: boolean | bigint): Expression {
-    return { type: 'literal', at: this.#at, value };
+    return { type: 'literal', offset: this.#offset, value };
   }
 
   name(name: string): Identifier {
-    return { type: 'identifier', at: this.#at, name };
+    return { type: 'identifier', offset: this.#offset, name };
   }
 
   get accumulator(): Identifier {
@@ -47,27 +47,27 @@ class Builder {
   }
 
   call(name: string, ...args: readonly Expression[]): Call {
-    return { type: 'call', at: this.#at, name, args };
+    return { type: 'call', offset: this.#offset, name, args };
   }
 
   member(target: Expression, name: string, ...args: readonly Expression[]): Call {
-    return { type: 'call', at: this.#at, name, target, args };
+    return { type: 'call', offset: this.#offset, name, target, args };
   }
 
   list(...items: readonly Expression[]): Expression {
-    return { type: 'list', at: this.#at, items, optional: new Set() };
+    return { type: 'list', offset: this.#offset, items, optional: new Set() };
   }
 
   map(): Expression {
-    return { type: 'map', at: this.#at, entries: [] };
+    return { type: 'map', offset: this.#offset, entries: [] };
   }
 
   test(field: Select): Select {
-    return { ...field, at: this.#at, isTest: true };
+    return { ...field, offset: this.#offset, isTest: true };
   }
 
-  loop(fields: Omit<Comprehension, 'type' | 'at'>): Comprehension {
-    return { type: 'loop', at: this.#at, ...fields };
+  loop(fields: Omit<Comprehension, 'type' | 'offset'>): Comprehension {
+    return { type: 'loop', offset: this.#offset, ...fields };
   }
 
   /** Binds `name` to `value` within `result`, using a comprehension with no iterations. */
@@ -92,7 +92,7 @@ class Builder {
 const has: Expand = ({ args: [field] }, build) =>
   field?.type === 'select' && !field.isTest
     ? build.test(field)
-    : { at: field?.at ?? 0, message: 'invalid argument to has() macro' };
+    : { offset: field?.offset ?? 0, message: 'invalid argument to has() macro' };
 
 interface Variables {
   readonly variable: string;
@@ -107,48 +107,56 @@ function variablesOf(
   const names: string[] = [];
   for (const arg of args) {
     if (arg.type !== 'identifier' || arg.name.startsWith('.'))
-      return { at: arg.at, message: invalidNameMessage };
+      return { offset: arg.offset, message: invalidNameMessage };
     if (arg.name === accumulatorName || arg.name === oldAccumulatorName)
-      return { at: arg.at, message: 'iteration variable overwrites accumulator variable' };
+      return { offset: arg.offset, message: 'iteration variable overwrites accumulator variable' };
     if (names.includes(arg.name))
-      return { at: arg.at, message: `duplicate variable name: ${arg.name}` };
+      return { offset: arg.offset, message: `duplicate variable name: ${arg.name}` };
     names.push(arg.name);
   }
   const [variable = '', second] = names;
   return { variable, second };
 }
 
-type Folded = Pick<Comprehension, 'start' | 'condition' | 'step' | 'result'>;
+type LoopParts = Pick<Comprehension, 'start' | 'condition' | 'step' | 'result'>;
 
 /** Builds a comprehension's body from the arguments that follow its variables. */
-type Fold = (build: Builder, rest: readonly Expression[], names: Variables) => Folded;
+type BuildLoopParts = (
+  build: Builder,
+  bodyArgs: readonly Expression[],
+  names: Variables,
+) => LoopParts;
 
-const noIdentifier = 'argument is not an identifier';
-const loop =
-  (variables: 1 | 2, fold: Fold, invalidNameMessage = 'argument must be a simple name'): Expand =>
+const notIdentifierMessage = 'argument is not an identifier';
+const loopMacro =
+  (
+    variables: 1 | 2,
+    buildParts: BuildLoopParts,
+    invalidNameMessage = 'argument must be a simple name',
+  ): Expand =>
   ({ target, args }, build) => {
     const names = variablesOf(args.slice(0, variables), invalidNameMessage);
     // Safe because comprehension macros always have a target.
     if ('message' in names || target === undefined) return names as MacroIssue;
-    const folded = fold(build, args.slice(variables), names);
-    return build.loop({ ...names, range: target, accumulator: accumulatorName, ...folded });
+    const parts = buildParts(build, args.slice(variables), names);
+    return build.loop({ ...names, range: target, accumulator: accumulatorName, ...parts });
   };
 
-const isTrue = (build: Builder): Expression => build.literal(true);
+const trueLiteral = (build: Builder): Expression => build.literal(true);
 
 /** Builds a comprehension that collects items. With two arguments, the first is a filter. */
-const collecting = (
+const collectInto = (
   build: Builder,
   [first, second]: readonly Expression[],
   start: Expression,
   add: (item: Expression) => Expression,
-): Folded => {
+): LoopParts => {
   const item = second ?? first ?? start;
   const step =
     second === undefined || first === undefined
       ? add(item)
       : build.conditional(first, add(item), build.accumulator);
-  return { start, condition: isTrue(build), step, result: build.accumulator };
+  return { start, condition: trueLiteral(build), step, result: build.accumulator };
 };
 
 const appending =
@@ -156,23 +164,23 @@ const appending =
   (item: Expression): Expression =>
     build.call('_+_', build.accumulator, build.list(item));
 
-const all = (build: Builder, [test]: readonly Expression[]): Folded => ({
+const all = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
   start: build.literal(true),
   condition: build.call('@not_strictly_false', build.accumulator),
   step: build.call('_&&_', build.accumulator, test ?? build.accumulator),
   result: build.accumulator,
 });
 
-const exists = (build: Builder, [test]: readonly Expression[]): Folded => ({
+const exists = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
   start: build.literal(false),
   condition: build.call('@not_strictly_false', build.call('!_', build.accumulator)),
   step: build.call('_||_', build.accumulator, test ?? build.accumulator),
   result: build.accumulator,
 });
 
-const existsOne = (build: Builder, [test]: readonly Expression[]): Folded => ({
+const existsOne = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
   start: build.literal(0n),
-  condition: isTrue(build),
+  condition: trueLiteral(build),
   step: build.conditional(
     test ?? build.accumulator,
     build.call('_+_', build.accumulator, build.literal(1n)),
@@ -181,23 +189,32 @@ const existsOne = (build: Builder, [test]: readonly Expression[]): Folded => ({
   result: build.call('_==_', build.accumulator, build.literal(1n)),
 });
 
-const map = (build: Builder, rest: readonly Expression[]): Folded =>
-  collecting(build, rest, build.list(), appending(build));
+const map = (build: Builder, bodyArgs: readonly Expression[]): LoopParts =>
+  collectInto(build, bodyArgs, build.list(), appending(build));
 
-const filter = (build: Builder, [test]: readonly Expression[], { variable }: Variables): Folded =>
-  collecting(build, [test ?? isTrue(build), build.name(variable)], build.list(), appending(build));
+const filter = (
+  build: Builder,
+  [test]: readonly Expression[],
+  { variable }: Variables,
+): LoopParts =>
+  collectInto(
+    build,
+    [test ?? trueLiteral(build), build.name(variable)],
+    build.list(),
+    appending(build),
+  );
 
 const transformMap = (
   build: Builder,
-  rest: readonly Expression[],
+  bodyArgs: readonly Expression[],
   { variable }: Variables,
-): Folded =>
-  collecting(build, rest, build.map(), (value) =>
+): LoopParts =>
+  collectInto(build, bodyArgs, build.map(), (value) =>
     build.call('cel.@mapInsert', build.accumulator, build.name(variable), value),
   );
 
-const transformMapEntry = (build: Builder, rest: readonly Expression[]): Folded =>
-  collecting(build, rest, build.map(), (entry) =>
+const transformMapEntry = (build: Builder, bodyArgs: readonly Expression[]): LoopParts =>
+  collectInto(build, bodyArgs, build.map(), (entry) =>
     build.call('cel.@mapInsert', build.accumulator, entry),
   );
 
@@ -206,7 +223,10 @@ const optionalMacro =
   (wrap: (build: Builder, value: Expression) => Expression): Expand =>
   ({ target, args: [name, value] }, build) => {
     if (target === undefined || name?.type !== 'identifier' || value === undefined)
-      return { at: name?.at ?? 0, message: 'optMap() variable name must be a simple identifier' };
+      return {
+        offset: name?.offset ?? 0,
+        message: 'optMap() variable name must be a simple identifier',
+      };
     const bound = build.bind(name.name, build.member(target, 'value'), value);
     return build.conditional(
       build.member(target, 'hasValue'),
@@ -221,11 +241,11 @@ const unsortableNodeTypes = ['literal', 'map', 'object'];
 const sortBy: Expand = ({ target, args: [name, key] }, build) => {
   if (target !== undefined && unsortableNodeTypes.includes(target.type))
     return {
-      at: target.at,
+      offset: target.offset,
       message:
         'sortBy can only be applied to a list, identifier, comprehension, call or select expression',
     };
-  const names = variablesOf(name === undefined ? [] : [name], noIdentifier);
+  const names = variablesOf(name === undefined ? [] : [name], notIdentifierMessage);
   // Safe because `sortBy` always has a target and a key.
   if ('message' in names || target === undefined || key === undefined) return names as MacroIssue;
   const sorted = build.name('@__sortBy_input__');
@@ -234,7 +254,7 @@ const sortBy: Expand = ({ target, args: [name, key] }, build) => {
   return build.bind(sorted.name, target, build.member(sorted, '@sortByAssociatedKeys', keys));
 };
 
-const member = (argCounts: readonly number[], expand: Expand): Macro => ({
+const memberMacro = (argCounts: readonly number[], expand: Expand): Macro => ({
   isMember: true,
   argCounts,
   expand,
@@ -242,20 +262,26 @@ const member = (argCounts: readonly number[], expand: Expand): Macro => ({
 
 const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
   ['has', [{ isMember: false, argCounts: [1], expand: has }]],
-  ['all', [member([2], loop(1, all)), member([3], loop(2, all))]],
-  ['exists', [member([2], loop(1, exists)), member([3], loop(2, exists))]],
-  ['exists_one', [member([2], loop(1, existsOne)), member([3], loop(2, existsOne))]],
-  ['existsOne', [member([2], loop(1, existsOne)), member([3], loop(2, existsOne))]],
-  ['map', [member([2, 3], loop(1, map, noIdentifier))]],
-  ['filter', [member([2], loop(1, filter, noIdentifier))]],
-  ['sortBy', [member([2], sortBy)]],
-  ['transformList', [member([3, 4], loop(2, map))]],
-  ['transformMap', [member([3, 4], loop(2, transformMap))]],
-  ['transformMapEntry', [member([3, 4], loop(2, transformMapEntry))]],
+  ['all', [memberMacro([2], loopMacro(1, all)), memberMacro([3], loopMacro(2, all))]],
+  ['exists', [memberMacro([2], loopMacro(1, exists)), memberMacro([3], loopMacro(2, exists))]],
+  [
+    'exists_one',
+    [memberMacro([2], loopMacro(1, existsOne)), memberMacro([3], loopMacro(2, existsOne))],
+  ],
+  [
+    'existsOne',
+    [memberMacro([2], loopMacro(1, existsOne)), memberMacro([3], loopMacro(2, existsOne))],
+  ],
+  ['map', [memberMacro([2, 3], loopMacro(1, map, notIdentifierMessage))]],
+  ['filter', [memberMacro([2], loopMacro(1, filter, notIdentifierMessage))]],
+  ['sortBy', [memberMacro([2], sortBy)]],
+  ['transformList', [memberMacro([3, 4], loopMacro(2, map))]],
+  ['transformMap', [memberMacro([3, 4], loopMacro(2, transformMap))]],
+  ['transformMapEntry', [memberMacro([3, 4], loopMacro(2, transformMapEntry))]],
   [
     'optMap',
     [
-      member(
+      memberMacro(
         [2],
         optionalMacro((build, value) => build.call('optional.of', value)),
       ),
@@ -264,7 +290,7 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
   [
     'optFlatMap',
     [
-      member(
+      memberMacro(
         [2],
         optionalMacro((_build, value) => value),
       ),
@@ -274,12 +300,12 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
 
 /** Returns the expansion or an error, or undefined if the call is not a macro. */
 export function expandMacro(call: Call): Expression | MacroIssue | undefined {
-  const { name, target, args, at } = call;
+  const { name, target, args, offset } = call;
   const found = macros
     .get(name)
     ?.find(
       ({ isMember, argCounts }) =>
         isMember === (target !== undefined) && argCounts.includes(args.length),
     );
-  return found?.expand({ at, target, args }, new Builder(at));
+  return found?.expand({ offset, target, args }, new Builder(offset));
 }

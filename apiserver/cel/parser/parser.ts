@@ -19,7 +19,7 @@ export function parse(source: Source, limits = defaultLimits): ParseResult {
   const { length } = source.codePoints;
   if (length > limits.maxCodePoints) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.maxCodePoints}`;
-    return { issues: [{ at: -1, message }] };
+    return { issues: [{ offset: -1, message }] };
   }
   return new Parser(source, limits).read();
 }
@@ -69,27 +69,32 @@ class Parser {
     this.#cursor.expect(':');
     const whenFalse = this.#expression();
     this.#depth--;
-    return { type: 'call', at: question.at, name: '_?_:_', args: [condition, whenTrue, whenFalse] };
+    return {
+      type: 'call',
+      offset: question.offset,
+      name: '_?_:_',
+      args: [condition, whenTrue, whenFalse],
+    };
   }
 
   /** Parses a chain of terms joined by one logical operator, such as `a || b || c`. */
   #logical(operator: string, operand: () => Expression): Expression {
-    const terms: Term[] = [{ at: -1, expression: operand() }];
+    const terms: Term[] = [{ offset: -1, expression: operand() }];
     for (let found = this.#cursor.take(operator); found; found = this.#cursor.take(operator))
-      terms.push({ at: found.at, expression: operand() });
+      terms.push({ offset: found.offset, expression: operand() });
     return balancedTree(operatorName(operator), terms);
   }
 
   #relation(): Expression {
     const product = (): Expression => this.#binary(products, 'sum', () => this.#unary());
     const sum = (): Expression => this.#binary(sums, 'sum', product);
-    return this.#within('relation', () =>
-      this.#binary(relations, 'relation', () => this.#within('sum', sum)),
+    return this.#withDepthLimit('relation', () =>
+      this.#binary(relations, 'relation', () => this.#withDepthLimit('sum', sum)),
     );
   }
 
   /** Tracks recursion depth as cel-go does: separately for its relation and arithmetic rules. */
-  #within(rule: 'relation' | 'sum', read: () => Expression): Expression {
+  #withDepthLimit(rule: 'relation' | 'sum', read: () => Expression): Expression {
     if (++this.#depths[rule] > this.#limits.maxDepth) this.#stopTooDeep();
     const expression = read();
     this.#depths[rule]--;
@@ -98,7 +103,7 @@ class Parser {
 
   #stopTooDeep(): never {
     const message = `expression recursion limit exceeded: ${this.#limits.maxDepth}`;
-    this.#cursor.issues.push({ at: -1, message });
+    this.#cursor.issues.push({ offset: -1, message });
     throw new ParseAborted();
   }
 
@@ -114,12 +119,12 @@ class Parser {
       count++
     ) {
       if (count > this.#limits.maxDepth) {
-        this.#cursor.issues.push({ at: -1, message: 'max recursion depth exceeded' });
+        this.#cursor.issues.push({ offset: -1, message: 'max recursion depth exceeded' });
         throw new ParseAborted();
       }
-      const { text, at } = this.#cursor.next();
-      const right = this.#within(rule, operand);
-      left = { type: 'call', at, name: operatorName(text), args: [left, right] };
+      const { text, offset } = this.#cursor.next();
+      const right = this.#withDepthLimit(rule, operand);
+      left = { type: 'call', offset, name: operatorName(text), args: [left, right] };
     }
     return left;
   }
@@ -137,7 +142,7 @@ class Parser {
       if (count === 0) continue;
       const operand = this.#member();
       if (count % 2 === 0) return operand;
-      return { type: 'call', at: first.at, name: `${operator}_`, args: [operand] };
+      return { type: 'call', offset: first.offset, name: `${operator}_`, args: [operand] };
     }
     return this.#member();
   }
@@ -149,39 +154,45 @@ class Parser {
       // A method call counts as one more level.
       const depth = operand.type === 'call' && operand.target !== undefined ? count + 1 : count;
       if (depth <= this.#limits.maxDepth) continue;
-      this.#cursor.issues.push({ at: -1, message: 'max recursion depth exceeded' });
+      this.#cursor.issues.push({ offset: -1, message: 'max recursion depth exceeded' });
       throw new ParseAborted();
     }
     return operand;
   }
 
   #index(operand: Expression): Expression {
-    const { at } = this.#cursor.next();
+    const { offset } = this.#cursor.next();
     const isOptional = this.#cursor.take('?') !== undefined;
     const name = isOptional ? '_[?_]' : '_[_]';
     const index = this.#primary.index(isOptional);
     this.#cursor.expect(']');
-    return { type: 'call', at, name, args: [operand, index] };
+    return { type: 'call', offset, name, args: [operand, index] };
   }
 
   #select(operand: Expression): Expression {
-    const { at } = this.#cursor.next();
+    const { offset } = this.#cursor.next();
     const isOptional = this.#cursor.take('?') !== undefined;
     const { text: field, type } = this.#primary.fieldName() ?? this.#primary.abortOnMissingName();
     if (isOptional) {
-      const name: Expression = { type: 'literal', at, value: field };
-      return { type: 'call', at, name: '_?._', args: [operand, name] };
+      const name: Expression = { type: 'literal', offset, value: field };
+      return { type: 'call', offset, name: '_?._', args: [operand, name] };
     }
     const open = type === 'identifier' ? this.#cursor.take('(') : undefined;
-    if (open === undefined) return { type: 'select', at, operand, field, isTest: false };
+    if (open === undefined) return { type: 'select', offset, operand, field, isTest: false };
     const args = this.#primary.arguments();
-    return this.#primary.call({ type: 'call', at: open.at, name: field, target: operand, args });
+    return this.#primary.call({
+      type: 'call',
+      offset: open.offset,
+      name: field,
+      target: operand,
+      args,
+    });
   }
 }
 
 interface Term {
   /** The offset of the preceding operator. */
-  readonly at: number;
+  readonly offset: number;
   readonly expression: Expression;
 }
 
@@ -198,7 +209,10 @@ function balancedTree(name: string, terms: readonly Term[]): Expression {
       continue;
     }
     const args = [first.expression, term.expression];
-    pairs.push({ at: first.at, expression: { type: 'call', at: term.at, name, args } });
+    pairs.push({
+      offset: first.offset,
+      expression: { type: 'call', offset: term.offset, name, args },
+    });
     first = undefined;
   }
   if (first !== undefined && pairs.length === 0) return first.expression;

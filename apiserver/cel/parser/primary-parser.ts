@@ -49,11 +49,11 @@ export class PrimaryParser {
 
   /** Consumes a plain or backquoted field name. Returns undefined if there is none. */
   fieldName(): Token | undefined {
-    const { type, text, at } = this.#cursor.token;
+    const { type, text, offset } = this.#cursor.token;
     if (type === 'identifier') return this.#cursor.next();
     if (type !== 'quoted') return undefined;
     this.#cursor.next();
-    return { type, text: text.slice(1, -1), at };
+    return { type, text: text.slice(1, -1), offset };
   }
 
   /** Reports a missing field name after a dot. */
@@ -77,14 +77,14 @@ export class PrimaryParser {
     const expansion = expandMacro(call);
     if (expansion === undefined) return call;
     if (!('message' in expansion)) return expansion;
-    this.#cursor.reportError(expansion.at, expansion.message);
+    this.#cursor.reportError(expansion.offset, expansion.message);
     return call;
   }
 
   read(): Expression {
     const token = this.#cursor.token;
-    const { type, text, at } = token;
-    if (type === 'identifier') return this.#named('');
+    const { type, text, offset } = token;
+    if (type === 'identifier') return this.#identifierOrCall('');
     if (type === 'string' || type === 'bytes')
       return this.#literal(this.#cursor.next(), readStringLiteral);
     if (type === 'int' || type === 'uint' || type === 'double')
@@ -92,51 +92,60 @@ export class PrimaryParser {
     const constant = type === 'symbol' ? constants.get(text) : undefined;
     if (constant !== undefined) {
       this.#cursor.next();
-      return { type: 'literal', at, value: constant };
+      return { type: 'literal', offset, value: constant };
     }
     if (this.#cursor.take('-'))
-      return this.#literal({ ...this.#cursor.next(), at }, (number) => readNumber(number, '-'));
-    if (this.#cursor.take('.')) return this.#named('.');
+      return this.#literal({ ...this.#cursor.next(), offset }, (number) => readNumber(number, '-'));
+    if (this.#cursor.take('.')) return this.#identifierOrCall('.');
     if (this.#cursor.take('(')) {
       const inner = this.#cursor.withFollowSet([')'], this.#parent.expression);
       this.#cursor.expect(')');
       return inner;
     }
-    if (this.#cursor.take('[')) return this.#list(at);
-    if (this.#cursor.take('{')) return { type: 'map', at, entries: this.#entries() };
+    if (this.#cursor.take('[')) return this.#list(offset);
+    if (this.#cursor.take('{')) return { type: 'map', offset, entries: this.#entries() };
     return this.#recoverFromUnexpectedToken();
   }
 
   #recoverFromUnexpectedToken(expected = expectedInExpression): Expression {
-    const { text, at } = this.#cursor.token;
+    const { text, offset } = this.#cursor.token;
     const after = this.#cursor.peek(1);
     if (after === undefined || !beginsExpression(after))
       return this.#cursor.abort(`mismatched input '${text}' expecting ${expected}`);
-    this.#cursor.reportError(at, `Syntax error: extraneous input '${text}' expecting ${expected}`);
+    this.#cursor.reportError(
+      offset,
+      `Syntax error: extraneous input '${text}' expecting ${expected}`,
+    );
     this.#cursor.next();
     return this.#parent.unary();
   }
 
   #literal(token: Token, read: (token: Token) => LiteralResult): Expression {
     const found = read(token);
-    if (typeof found !== 'string') return { type: 'literal', at: token.at, value: found.value };
-    this.#cursor.reportError(token.at, found);
-    return { type: 'literal', at: token.at, value: null };
+    if (typeof found !== 'string')
+      return { type: 'literal', offset: token.offset, value: found.value };
+    this.#cursor.reportError(token.offset, found);
+    return { type: 'literal', offset: token.offset, value: null };
   }
 
   /** Parses a variable, a call, or an object literal such as `a.b.Name{…}`. */
-  #named(dot: '' | '.'): Expression {
-    const { text, at, type } = this.#cursor.next();
+  #identifierOrCall(dot: '' | '.'): Expression {
+    const { text, offset, type } = this.#cursor.next();
     if (type !== 'identifier') {
       this.#cursor.skip(-1);
       return this.abortOnMissingName();
     }
     const object = this.#objectName(dot + text);
     if (object !== undefined) return this.#object(object);
-    if (reserved.has(text)) this.#cursor.reportError(at, `reserved identifier: ${text}`);
+    if (reserved.has(text)) this.#cursor.reportError(offset, `reserved identifier: ${text}`);
     const open = this.#cursor.take('(');
-    if (open === undefined) return { type: 'identifier', at, name: dot + text };
-    return this.call({ type: 'call', at: open.at, name: dot + text, args: this.arguments() });
+    if (open === undefined) return { type: 'identifier', offset, name: dot + text };
+    return this.call({
+      type: 'call',
+      offset: open.offset,
+      name: dot + text,
+      args: this.arguments(),
+    });
   }
 
   /**
@@ -145,22 +154,22 @@ export class PrimaryParser {
    */
   #objectName(first: string): string | undefined {
     let name = first;
-    let read = 0;
+    let count = 0;
     while (
-      this.#cursor.peek(read)?.text === '.' &&
-      this.#cursor.peek(read + 1)?.type === 'identifier'
+      this.#cursor.peek(count)?.text === '.' &&
+      this.#cursor.peek(count + 1)?.type === 'identifier'
     ) {
-      name += `.${this.#cursor.peek(read + 1)?.text ?? ''}`;
-      read += 2;
+      name += `.${this.#cursor.peek(count + 1)?.text ?? ''}`;
+      count += 2;
     }
-    const open = this.#cursor.peek(read);
+    const open = this.#cursor.peek(count);
     if (open?.type !== 'symbol' || open.text !== '{') return undefined;
-    this.#cursor.skip(read);
+    this.#cursor.skip(count);
     return name;
   }
 
   #object(name: string): Expression {
-    const { at } = this.#cursor.next();
+    const { offset } = this.#cursor.next();
     const fields: Field[] = [];
     this.#commaSeparated('}', () => {
       const isOptional = this.#cursor.take('?') !== undefined;
@@ -171,9 +180,9 @@ export class PrimaryParser {
         );
       const colon = this.#cursor.expect(':');
       const value = this.#parent.expression();
-      fields.push({ at: colon.at, name: field.text, value, isOptional });
+      fields.push({ offset: colon.offset, name: field.text, value, isOptional });
     });
-    return { type: 'object', at, name, fields };
+    return { type: 'object', offset, name, fields };
   }
 
   arguments(): Expression[] {
@@ -192,14 +201,14 @@ export class PrimaryParser {
     return items;
   }
 
-  #list(at: number): Expression {
+  #list(offset: number): Expression {
     const items: Expression[] = [];
     const optional = new Set<number>();
     this.#commaSeparated(']', () => {
       if (this.#cursor.take('?')) optional.add(items.length);
       items.push(this.#parent.expression());
     });
-    return { type: 'list', at, items, optional };
+    return { type: 'list', offset, items, optional };
   }
 
   #entries(): Entry[] {
@@ -207,8 +216,8 @@ export class PrimaryParser {
     this.#commaSeparated('}', () => {
       const isOptional = this.#cursor.take('?') !== undefined;
       const key = this.#cursor.withFollowSet([':'], this.#parent.expression);
-      const { at } = this.#cursor.expect(':');
-      entries.push({ at, key, value: this.#parent.expression(), isOptional });
+      const { offset } = this.#cursor.expect(':');
+      entries.push({ offset, key, value: this.#parent.expression(), isOptional });
     });
     return entries;
   }

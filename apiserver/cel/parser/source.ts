@@ -2,7 +2,7 @@
 // caret.
 export interface CelIssue {
   /** The offset in code points, or -1 if the error concerns the whole expression. */
-  readonly at: number;
+  readonly offset: number;
   readonly message: string;
 }
 
@@ -25,24 +25,24 @@ export class Source {
 
   /** Formats the issues in source order. */
   formatIssues(issues: readonly CelIssue[], name = this.#name): string {
-    const sorted = [...issues].sort((a, b) => a.at - b.at).slice(0, maxReportedIssues);
+    const sorted = [...issues].sort((a, b) => a.offset - b.offset).slice(0, maxReportedIssues);
     return sorted.map((issue) => this.#formatIssue(issue, name)).join('\n');
   }
 
-  #formatIssue({ at, message }: CelIssue, name: string): string {
-    if (at < 0) return `ERROR: ${name}:-1:0: ${message}`;
-    const before = this.codePoints.slice(0, at);
+  #formatIssue({ offset, message }: CelIssue, name: string): string {
+    if (offset < 0) return `ERROR: ${name}:-1:0: ${message}`;
+    const before = this.codePoints.slice(0, offset);
     const start = before.lastIndexOf('\n') + 1;
     const line = before.filter((point) => point === '\n').length + 1;
     const end = this.codePoints.indexOf('\n', start);
     const sourceLine = this.codePoints.slice(start, end < 0 ? undefined : end);
     const dots = sourceLine
-      .slice(0, at - start)
+      .slice(0, offset - start)
       .map((point) => (isWide(point) ? '．' : '.'))
       .join('');
-    const mark = isWide(this.codePoints[at] ?? '') ? '＾' : '^';
+    const mark = isWide(this.codePoints[offset] ?? '') ? '＾' : '^';
     const displayLine = sourceLine.join('').replaceAll('\t', ' ');
-    return `ERROR: ${name}:${line}:${at - start + 1}: ${message}\n | ${displayLine}\n | ${dots}${mark}`;
+    return `ERROR: ${name}:${line}:${offset - start + 1}: ${message}\n | ${displayLine}\n | ${dots}${mark}`;
   }
 }
 

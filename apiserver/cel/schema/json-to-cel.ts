@@ -41,8 +41,8 @@ class ConversionCache {
     return names;
   }
 
-  keyedOf(json: readonly Json[], make: () => KeyedList): KeyedList {
-    const list = this.#keyed?.get(json) ?? make();
+  keyedOf(json: readonly Json[], create: () => KeyedList): KeyedList {
+    const list = this.#keyed?.get(json) ?? create();
     if (json.length > minCachedSize) (this.#keyed ??= new Map()).set(json, list);
     return list;
   }
@@ -187,10 +187,10 @@ class JsonFields extends CelMap {
   }
 
   #unknownFields(): JsonObject {
-    const rest: JsonObject = {};
+    const unknown: JsonObject = {};
     for (const name of this.#cache.namesOf(this.#json))
-      if (this.#keyOf(name) === undefined) setKey(rest, name, this.#json[name] ?? null);
-    return rest;
+      if (this.#keyOf(name) === undefined) setKey(unknown, name, this.#json[name] ?? null);
+    return unknown;
   }
 
   /** Returns a field's CEL name, or undefined if the schema does not declare it. */

@@ -32,10 +32,10 @@ export class KeyedList extends CelList {
   override customEquals(other: CelList): boolean {
     if (other.size !== this.size) return false;
     chargeTraversal(this.size / itemsPerWorkUnit);
-    const own = this.#indexed(this);
+    const itemsByKey = this.#indexed(this);
     for (const [key, item] of this.#indexed(other)) {
-      const same = own.get(key);
-      if (same === undefined || !celEquals(same, item)) return false;
+      const match = itemsByKey.get(key);
+      if (match === undefined || !celEquals(match, item)) return false;
     }
     return true;
   }

@@ -103,10 +103,7 @@ function maxStringSize(node: SchemaNode): number {
   const isString = leafOf(node)?.type === types.string;
   const enumValues = isString ? (node.enum ?? []).filter((value) => typeof value === 'string') : [];
   if (enumValues.length === 0) return maxStringBytes;
-  return enumValues.reduce(
-    (longest, stringSchema) => Math.max(longest, Buffer.byteLength(stringSchema)),
-    0,
-  );
+  return enumValues.reduce((longest, value) => Math.max(longest, Buffer.byteLength(value)), 0);
 }
 
 const mapValueSchema = ({ additionalProperties }: SchemaNode): SchemaNode | undefined =>
@@ -176,9 +173,9 @@ function listType(node: SchemaNode, items: SchemaNode, name: string): SchemaList
 const mapEntryOverhead = 6;
 
 function mapType(node: SchemaNode, value: SchemaNode, name: string): Type | undefined {
-  const found = typeOf(value, `${name}.@elem`);
+  const valueType = typeOf(value, `${name}.@elem`);
   const maxSize = limitOf(node, 'maxProperties') ?? maxCountPerRequest(value, mapEntryOverhead);
-  return found && { kind: 'map', key: types.string, value: found, maxSize };
+  return valueType && { kind: 'map', key: types.string, value: valueType, maxSize };
 }
 
 /** Returns an object type whose fields are converted on first access. */
