@@ -15,6 +15,7 @@ import { fromRoot } from './project.mjs';
  * @typedef {object} Overrides
  * @property {Record<string, string>} jsonNames
  * @property {string[]} extraMessages
+ * @property {Record<string, unknown>} constants
  * @property {Record<string, GoEncoding>} goEncodings
  * @property {Record<string, string[]>} pinned
  *
@@ -122,18 +123,29 @@ const jsonFields = (messages, message) =>
   );
 
 /**
+ * Parses the value of a `default` marker: JSON, or `ref(Name)` for a Go constant.
+ *
+ * @param {string} text
+ * @param {Overrides} overrides
+ * @returns {unknown}
+ */
+function parseDefault(text, { constants }) {
+  const name = /^ref\((.*)\)$/.exec(text)?.[1];
+  if (name === undefined) return JSON.parse(text);
+  if (name in constants) return constants[name];
+  throw new Error(`the default ${text} needs an entry in "constants" in overrides.json`);
+}
+
+/**
  * @param {string[]} markers
+ * @param {Overrides} overrides
  * @returns {Schema}
  */
-function markerKeywords(markers) {
+function markerKeywords(markers, overrides) {
   const value = markers.find((marker) => marker.startsWith('default='))?.slice('default='.length);
   const kept = markers.filter((marker) => !ignoredMarker.test(marker));
   return {
-    // A default of the form `ref(Name)` names a Go constant, and is not JSON.
-    default:
-      value === undefined || value.startsWith('ref(')
-        ? value
-        : /** @type {unknown} */ (JSON.parse(value)),
+    default: value === undefined ? undefined : parseDefault(value, overrides),
     'x-markers': kept.length > 0 ? kept : undefined,
   };
 }
@@ -197,7 +209,7 @@ function buildDefinition(name, published, descriptors, inputs) {
     const field = fields.find((candidate) => candidate.name === property);
     const path = `${message}.${property}`;
     const markers = field?.path === path ? field.markers : [];
-    const built = { ...schema, description: undefined, ...markerKeywords(markers) };
+    const built = { ...schema, description: undefined, ...markerKeywords(markers, overrides) };
     const known = current?.properties?.[property];
     properties[property] = known === undefined ? built : applyPins(path, built, known, overrides);
 

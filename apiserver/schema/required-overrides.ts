@@ -96,6 +96,7 @@ const enumsCheckedElsewhere: ReadonlySet<string> = new Set([
   'ScopedResourceSelectorRequirement.scopeName',
   'NetworkPolicyPort.protocol',
   'StatefulSetSpec.podManagementPolicy',
+  'StatefulSetUpdateStrategy.type',
   'Toleration.operator',
   'ValidationRule.reason',
 ]);

@@ -52,6 +52,7 @@ message Widget {
 const decided = {
   jsonNames: { 'toys.v1.Link.uRL': 'url' },
   extraMessages: [],
+  constants: {},
   goEncodings: {
     'toys.v1.Link.url': 'omitempty',
     'toys.v1.Widget.size': { zero: 0 },
@@ -153,4 +154,13 @@ it.each([
   expect(status).toBe(1);
   expect(read('resources.json')).toEqual([]);
   expect(Object.keys(read('protobuf.json'))).toEqual(['toys.v1.Widget']);
+});
+
+it('build-schemas resolves a default that names a Go constant, and rejects an unknown one', () => {
+  const files = { 'toys/generated.proto': proto.replace('default=3', 'default=ref(DefaultSize)') };
+  const { read } = regenerate({ constants: { DefaultSize: 5 } }, files);
+  expect(read('kubernetes-types.json').definitions[widget].properties.size.default).toBe(5);
+  expect(regenerate({}, files).stderr).toBe(
+    'error: the default ref(DefaultSize) needs an entry in "constants" in overrides.json\n',
+  );
 });

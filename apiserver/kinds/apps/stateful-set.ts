@@ -72,12 +72,26 @@ const rollingUpdate = objectValidator({
   ),
 });
 
+/** kube-apiserver prints its internal type, which has capitalized field names. */
+function toGoUpdateStrategy(strategy: JsonObject): JsonObject {
+  const rolling = getObject(strategy, 'rollingUpdate');
+  return {
+    Type: getString(strategy, 'type'),
+    RollingUpdate: rolling
+      ? { Partition: rolling['partition'] ?? 0, MaxUnavailable: rolling['maxUnavailable'] ?? null }
+      : null,
+  };
+}
+
 const updateStrategy = objectValidator(
   dependingOn('type', {
     OnDelete: {
       rollingUpdate: ifSet(alwaysInvalid("only allowed for updateStrategy 'RollingUpdate'")),
     },
-    otherwise: { rollingUpdate },
+    RollingUpdate: { rollingUpdate },
+    otherwise: (strategy, ctx) => {
+      ctx.invalid('', toGoUpdateStrategy(strategy), "must be 'RollingUpdate' or 'OnDelete'");
+    },
   }),
 );
 

@@ -252,6 +252,14 @@ describe('other workloads', () => {
     ]);
   });
 
+  it.each(['Recreate', 'Other'])('a StatefulSet rejects the update strategy %s', (type) => {
+    const sets = strategyOf('statefulsets.apps');
+    const old = created(sets, objectOf('StatefulSet', 'db', { spec }));
+    expect(updateErrors(sets, old, (next) => set(next, 'spec.updateStrategy', { type }))).toEqual([
+      `spec.updateStrategy: Invalid value: {"Type":"${type}","RollingUpdate":null}: must be 'RollingUpdate' or 'OnDelete'`,
+    ]);
+  });
+
   it('a DaemonSet cannot set both maxSurge and maxUnavailable', () => {
     const object = objectOf('DaemonSet', 'agent', { spec });
     expect(created(strategyOf('daemonsets.apps'), object)).toMatchObject({
