@@ -96,13 +96,13 @@ export const supportedFlags = {
   'initial-election-tick-advance': {
     value: '',
     default: 'true',
-    help: 'Shorten the first election timeout, so that a cluster starts sooner. Enabled by default.',
+    help: 'Shorten the first election timeout, so that a cluster starts sooner.',
     parse: boolean,
   },
   'strict-reconfig-check': {
     value: '',
     default: 'true',
-    help: 'Reject membership changes that could cause a loss of quorum. Enabled by default.',
+    help: 'Reject membership changes that could cause a loss of quorum.',
     parse: boolean,
   },
   'max-learners': {
@@ -126,7 +126,7 @@ export const supportedFlags = {
   'enable-grpc-gateway': {
     value: '',
     default: 'true',
-    help: 'Serve the JSON gateway under /v3/. Enabled by default.',
+    help: 'Serve the JSON gateway under /v3/.',
     parse: boolean,
   },
   'host-whitelist': {

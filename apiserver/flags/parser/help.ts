@@ -67,7 +67,8 @@ function describeFlag(name: string, flag: Flag<unknown>, width: number): string 
   const { shorthand, value, default: defaultValue = '', help } = flag;
   const short = shorthand === undefined ? '' : `-${shorthand}, `;
   const left = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
-  const hasDefault = defaultValue !== '' && value !== '';
+  // A flag that takes no value is assumed to be off, unless its help says otherwise.
+  const hasDefault = value === '' ? defaultValue === 'true' : defaultValue !== '';
   const text = hasDefault ? `${help} (default ${defaultValue})` : help;
   const lines = wrap(text, Math.max(width, minWidth) - leftColumn);
   const [first = '', ...rest] = lines.map((line) => `${' '.repeat(leftColumn)}${line}`);

@@ -220,6 +220,12 @@ describe('server flags', () => {
     expect(groupsOf(flags).map(({ title }) => title)).not.toContain('Other');
   });
 
+  it('show the default of a flag without a value only if it is true', () => {
+    const flag = (value) => ({ value: '', default: value, help: 'Help.', parse: Boolean });
+    const help = describeGroups({ on: flag('true'), off: flag('false') }, 100);
+    expect(help.replace(/ +/g, ' ')).toBe(' --on Help. (default true)\n --off Help.');
+  });
+
   it('suggest the closest name for a misspelled flag', () => {
     expect(() => parseFlags(['--secure-prot=1'])).toThrow(
       'unknown flag: --secure-prot; did you mean --secure-port?',
