@@ -4,6 +4,7 @@ import { metadataText } from '../apimachinery/json/metadata-offsets.js';
 import { isJsonObject, type Json, type ObjectMeta } from '../apimachinery/kube-object.js';
 import { testControlsPrefix } from '../http/filters/request-info.js';
 import type { Reply, RequestContext } from '../http/request-context.js';
+import type { Resource } from '../kinds/resource.js';
 import { getString } from '../kinds/validation/field-accessors.js';
 import type { ApiDeps } from '../api-deps.js';
 import {
@@ -53,6 +54,10 @@ export class RequestLog {
   /** The latest revision that this server knows. */
   get revision(): number {
     return this.#deps.store.currentRevision ?? this.#deps.caches.revision;
+  }
+
+  get servedResources(): readonly Resource[] {
+    return this.#deps.resources.all();
   }
 
   /** Returns copies of the matching records, oldest first. */

@@ -35,6 +35,7 @@ import type {
   ExecScriptHandle,
   FaultHandle,
   FaultRule,
+  RequestMatch,
   RequestRecord,
   UnmatchedRule,
 } from './types.js';
@@ -103,12 +104,41 @@ export class TestControls {
   }
 
   requests(query: unknown = {}): RequestRecord[] {
-    return this.#deps.requestLog.find(validate(() => parseQuery(query)));
+    const parsed = validate(() => parseQuery(query));
+    // An empty result for a misspelled resource would let `no request was sent` pass unnoticed.
+    for (const name of this.#unservedResources(parsed))
+      if (this.#deps.requestLog.find({ resource: name }).length === 0)
+        throw new ClusterError(`invalid resource "${name}": ${this.#explainUnserved(name)}`);
+    return this.#deps.requestLog.find(parsed);
+  }
+
+  /** Returns the names without wildcards in `match.resource` that this server does not serve. */
+  #unservedResources({ resource = [] }: RequestMatch = {}): string[] {
+    const served = new Set(this.#deps.requestLog.servedResources.map(({ plural }) => plural));
+    return [resource].flat().filter((name) => /^[^*]+$/.test(name) && !served.has(name));
+  }
+
+  /** Returns the plural for the singular or short name of a served resource. */
+  #pluralOf(name: string): string | undefined {
+    return this.#deps.requestLog.servedResources.find(
+      ({ singular, shortNames }) => singular === name || shortNames.includes(name),
+    )?.plural;
+  }
+
+  #explainUnserved(name: string): string {
+    const plural = this.#pluralOf(name);
+    return plural === undefined
+      ? 'it is not served, and no logged request names it'
+      : `use the plural name "${plural}"`;
   }
 
   inject(input: unknown): FaultHandle {
     this.checkRunning();
     const rule = validate(() => parseFaultRule(input));
+    // Other unserved names are allowed, because their CRD may be created later.
+    for (const name of this.#unservedResources(rule.match))
+      if (this.#pluralOf(name) !== undefined)
+        throw new ClusterError(`invalid match.resource "${name}": ${this.#explainUnserved(name)}`);
     const { revision } = this.#deps.requestLog;
     if (rule.action.type === 'stale-read' && (rule.action.revision ?? 0) > revision)
       throw new ClusterError(`invalid action.revision: the current revision is ${revision}`);

@@ -82,6 +82,29 @@ describe('cluster.requests()', () => {
     );
   });
 
+  it.each([
+    ['configmap', 'use the plural name "configmaps"'],
+    ['cm', 'use the plural name "configmaps"'],
+    ['gadgets', 'it is not served, and no logged request names it'],
+  ])('rejects a query for the resource %s', (resource, reason) => {
+    expect(() => t.cluster.requests({ resource: ['pods', resource] })).toThrow(
+      `invalid resource "${resource}": ${reason}`,
+    );
+  });
+
+  it('finds the requests for a resource that is not served', async () => {
+    await t.api.get('/apis/example.com/v1/gadgets');
+    expect(t.cluster.requests({ resource: 'gadgets' })).toMatchObject([{ code: 404 }]);
+    expect(t.cluster.requests({ resource: 'gizmo*' })).toEqual([]);
+  });
+
+  it('rejects a fault rule for a singular name, but not for a resource that may be served later', () => {
+    const inject = (resource) =>
+      t.cluster.inject({ match: { resource }, optional: true, action: { type: 'delay', ms: 1 } });
+    expect(() => inject('pod')).toThrow('invalid match.resource "pod": use the plural name "pods"');
+    expect(inject('gadgets').count).toBe(0);
+  });
+
   it('shows a watch as open until it ends, also across a reset', async () => {
     const watch = await t.api.watch(`${configMaps}?watch=1&resourceVersion=0`);
     await t.cluster.reset();
