@@ -1,6 +1,6 @@
 // Parses and formats timestamps and durations with nanosecond precision. Timestamps span the years
 // 1 to 9999, and durations about 292 years.
-import { parseGoDuration } from '../../apimachinery/duration.js';
+import { parseGoDurationNanos } from '../../apimachinery/duration.js';
 import { parseTime } from '../../apimachinery/time.js';
 import { CelError, Duration, Timestamp, maxInt64, minInt64 } from './values.js';
 
@@ -58,29 +58,10 @@ export function splitNanos(nanos: bigint): { readonly seconds: number; readonly 
   return { seconds: Number((nanos - rest) / nanosPerSecond), rest: Number(rest) };
 }
 
-const unitNanos: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1000n,
-  µs: 1000n,
-  ms: 1_000_000n,
-  s: nanosPerSecond,
-  m: 60n * nanosPerSecond,
-  h: 3600n * nanosPerSecond,
-};
-
 export function parseDuration(text: string): Duration | CelError {
-  if (parseGoDuration(text) === undefined)
-    return new CelError(`time: invalid duration ${JSON.stringify(text)}`);
-  let nanos = 0n;
-  for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(
-    /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|ms|s|m|h)/g,
-  )) {
-    const size = unitNanos[unit] ?? 0n;
-    const digits = fraction.slice(0, 18);
-    nanos +=
-      BigInt(whole || 0) * size + (BigInt(digits || 0) * size) / 10n ** BigInt(digits.length);
-  }
-  return checkedDuration(text.startsWith('-') ? -nanos : nanos);
+  const nanos = parseGoDurationNanos(text);
+  if (nanos === undefined) return new CelError(`time: invalid duration ${JSON.stringify(text)}`);
+  return checkedDuration(nanos);
 }
 
 /** Formats a duration in seconds, such as `90.5s`. */

@@ -1,7 +1,7 @@
 // Parses cron schedules such as `*/15 8-18 * * mon-fri`. Error messages match robfig/cron, which
 // Kubernetes uses. Each field is a comma-separated list of items of the form `first[-last][/step]`.
 import { quote } from '../../../apimachinery/api-error.js';
-import { parseGoDuration } from '../../../apimachinery/duration.js';
+import { parseGoDuration, goDurationError } from '../../../apimachinery/duration.js';
 
 interface CronField {
   readonly min: number;
@@ -61,7 +61,7 @@ export function parseSchedule(schedule: string): Schedule | string {
     const duration = expression.slice(everyPrefix.length);
     const everyMs = parseGoDuration(duration);
     if (everyMs !== undefined) return { timeZone, everyMs };
-    return `failed to parse duration ${expression}: time: ${durationError(duration)}`;
+    return `failed to parse duration ${expression}: ${goDurationError(duration)}`;
   }
   const expanded = expression.startsWith('@') ? descriptors.get(expression) : expression;
   if (expanded === undefined) return `unrecognized descriptor: ${expression}`;
@@ -75,19 +75,6 @@ export function parseSchedule(schedule: string): Schedule | string {
     parsed.push(values);
   }
   return { timeZone, fields: parsed };
-}
-
-/**
- * Matches the valid prefix of a duration and one more number, and captures the invalid unit after
- * it.
- */
-const invalidUnitPattern =
-  /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|ms|s|m|h))*(?:\d+(?:\.\d*)?|\.\d+)([^\d.]*)/;
-
-function durationError(text: string): string {
-  const unit = invalidUnitPattern.exec(text)?.[1];
-  if (unit === undefined) return `invalid duration ${quote(text)}`;
-  return `${unit === '' ? 'missing unit' : `unknown unit ${quote(unit)}`} in duration ${quote(text)}`;
 }
 
 function parseField(text: string, field: CronField): FieldValues | string {
