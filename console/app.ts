@@ -2,6 +2,7 @@
 // control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
+import type { RequestRecord } from '../apiserver/test-controls/types.js';
 import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
 import { waitForDrain } from '../apiserver/http/response/util.js';
 import { StoreError } from '../store/index.js';
@@ -15,7 +16,6 @@ import { EventStream } from './event-stream.js';
 import type { KeyPage } from './key-list.js';
 import { ConsoleRequestError } from './control-commands.js';
 import { pageOfRequests } from './request-table.js';
-import type { RequestRow } from './request-table-types.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
@@ -38,7 +38,7 @@ export interface ConsoleAppDeps {
    */
   readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
   /** Returns the request log, oldest first. It is undefined if there is none. */
-  readonly requests: (() => readonly RequestRow[]) | undefined;
+  readonly requests: (() => readonly RequestRecord[]) | undefined;
   readonly now: () => number;
 }
 
@@ -181,7 +181,7 @@ async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): 
 function readRequestLog(
   { requests, permissions }: ConsoleAppDeps,
   { user }: Viewer,
-): readonly RequestRow[] {
+): readonly RequestRecord[] {
   if (requests === undefined) throw new ConsoleRequestError('this console has no request log');
   if (permissions.keyFilter(user) !== undefined)
     throw new ConsoleRequestError('only administrators can read the request log');

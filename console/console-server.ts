@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
+import type { RequestRecord } from '../apiserver/test-controls/types.js';
 import { withPipelining } from '../runtime/net/http1-pipelining.js';
 import type { Clock } from '../runtime/clock.js';
 import type { KeyValueStore } from '../store/index.js';
@@ -16,7 +17,6 @@ import { EventBatcher } from './event-batcher.js';
 import type { MemberLink } from './member-link.js';
 import { ConsoleRequestError, ControlCommands } from './control-commands.js';
 import type { MemberProcesses } from './processes.js';
-import type { RequestRow } from './request-table-types.js';
 import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
@@ -52,7 +52,7 @@ export interface ConsoleOptions {
   /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
   /** Returns the request log, oldest first. Without it, the UI has no request table. */
-  readonly requests?: (() => readonly RequestRow[]) | undefined;
+  readonly requests?: (() => readonly RequestRecord[]) | undefined;
   /** The first view. The default is the timeline. With `keys`, all keys are listed with sizes. */
   readonly opensOn?: 'requests' | 'keys' | undefined;
   /** The URL of the etcd API, which the UI displays. */

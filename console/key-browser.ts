@@ -1,5 +1,6 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
+import type { RequestRecord } from '../apiserver/test-controls/types.js';
 import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../store/index.js';
 import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
@@ -8,7 +9,7 @@ import { keyHistory } from './key-history.js';
 import { listKeys, toKeyRow, type KeyPage } from './key-list.js';
 import { objectTable, type ObjectTable, type TableQuery } from './object-table.js';
 import { changesOfRequest } from './request-table.js';
-import type { RequestChange, RequestRow } from './request-table-types.js';
+import type { RequestChange } from './request-table-types.js';
 import { getKind, parseStoredObject, formatStoredValue } from './stored-value.js';
 import type { ConsoleEvent, KeyChange } from './events.js';
 import { summarizeObject } from './value-summary.js';
@@ -48,7 +49,7 @@ export class KeyBrowser {
     return objectTable(this.#store, this.root, query, mayRead);
   }
 
-  changesOf(request: RequestRow): Promise<readonly RequestChange[]> {
+  changesOf(request: RequestRecord): Promise<readonly RequestChange[]> {
     return changesOfRequest(this.#store, this.root, request);
   }
 

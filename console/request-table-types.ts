@@ -1,27 +1,6 @@
 // The query and the responses of the request table, shared by the server and the UI.
+import type { RequestRecord } from '../apiserver/test-controls/types.js';
 import type { FieldChange } from './events.js';
-
-/** The fields of a record of the request log that the console shows. */
-export interface RequestRow {
-  readonly id: number;
-  readonly time: string;
-  readonly user: string;
-  readonly userAgent: string;
-  readonly verb: string;
-  readonly resource: string;
-  readonly subresource: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly path: string;
-  readonly open: boolean;
-  readonly code?: number;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly revision?: number;
-  readonly changed?: boolean;
-  readonly durationMs: number;
-  readonly fault?: { readonly id: number; readonly type: string };
-}
 
 /** The values of the status filter, apart from status codes. */
 export const statusFilters = {
@@ -45,7 +24,7 @@ export interface RequestFilter {
 
 export interface RequestPage {
   /** Newest first. */
-  readonly rows: readonly RequestRow[];
+  readonly rows: readonly RequestRecord[];
   readonly total: number;
   readonly matching: number;
   /** The number of matching requests that are newer than this page. */

@@ -1,13 +1,9 @@
 // Filters and pages the request log for the request table, and finds the change that a request made.
+import type { RequestRecord } from '../apiserver/test-controls/types.js';
 import type { KeyValueStore, WatchEvent } from '../store/index.js';
 import { prefixEnd } from '../store/index.js';
 import { keyHistory } from './key-history.js';
-import type {
-  RequestChange,
-  RequestFilter,
-  RequestPage,
-  RequestRow,
-} from './request-table-types.js';
+import type { RequestChange, RequestFilter, RequestPage } from './request-table-types.js';
 
 const rowsPerPage = 100;
 const maxKeysPerRequest = 10;
@@ -15,10 +11,10 @@ const maxKeysPerRequest = 10;
 const deletionSearchRevisions = 100;
 
 /** A failure on a Lease is never hidden, because it stops a controller from leading. */
-const isBackground = ({ resource, code = 0, fault }: RequestRow): boolean =>
+const isBackground = ({ resource, code = 0, fault }: RequestRecord): boolean =>
   (resource === 'leases' || resource === 'events') && code < 400 && fault === undefined;
 
-function hasStatus(row: RequestRow, status: string): boolean {
+function hasStatus(row: RequestRecord, status: string): boolean {
   if (status === 'rejected') return (row.code ?? 0) >= 400;
   if (status === 'fault') return row.fault !== undefined;
   if (status === 'changed') return row.changed === true;
@@ -27,7 +23,7 @@ function hasStatus(row: RequestRow, status: string): boolean {
 }
 
 /** @param log The whole request log, oldest first. */
-export function pageOfRequests(log: readonly RequestRow[], filter: RequestFilter): RequestPage {
+export function pageOfRequests(log: readonly RequestRecord[], filter: RequestFilter): RequestPage {
   const { user, resource, status, showsBackground, beforeId } = filter;
   const matching = log.filter(
     (row) =>
@@ -36,7 +32,7 @@ export function pageOfRequests(log: readonly RequestRow[], filter: RequestFilter
       hasStatus(row, status),
   );
   const older = beforeId === 0 ? matching : matching.filter(({ id }) => id < beforeId);
-  const distinct = (valueOf: (row: RequestRow) => string): string[] =>
+  const distinct = (valueOf: (row: RequestRecord) => string): string[] =>
     [...new Set(log.map(valueOf))].filter((value) => value !== '').sort();
   return {
     rows: older.slice(-rowsPerPage).reverse(),
@@ -53,7 +49,7 @@ export function pageOfRequests(log: readonly RequestRow[], filter: RequestFilter
 export async function changesOfRequest(
   store: KeyValueStore,
   root: string,
-  request: RequestRow,
+  request: RequestRecord,
 ): Promise<readonly RequestChange[]> {
   if (request.changed !== true || request.revision === undefined) return [];
   const oldest = Math.max(1, (await store.status()).compactRevision);
@@ -88,7 +84,7 @@ async function eventsOfRequest(
     namespace,
     name,
     revision: last,
-  }: RequestRow & { revision: number },
+  }: RequestRecord & { revision: number },
   oldest: number,
 ): Promise<readonly WatchEvent[]> {
   // These requests are answered with a Status instead of the object.

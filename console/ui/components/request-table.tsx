@@ -1,11 +1,7 @@
 // The request table: the request log with its filters, and the change that a selected request made.
 import { signal } from '@preact/signals';
-import {
-  statusFilters,
-  type RequestChange,
-  type RequestPage,
-  type RequestRow,
-} from '../../request-table-types.js';
+import type { RequestRecord } from '../../../apiserver/test-controls/types.js';
+import { statusFilters, type RequestChange, type RequestPage } from '../../request-table-types.js';
 import { shortUserName } from '../captions/client-kinds.js';
 import { added, dim, errorLine, type PanelLine } from '../captions/detail-panel.js';
 import { formatDuration, pluralize, shortKey } from '../captions/format.js';
@@ -18,7 +14,7 @@ const refreshMs = 1000;
 const filters = signal({ user: '', resource: '', status: '' });
 /** The upper bound of each page that leads to the displayed one. It is empty for the newest page. */
 const pageBounds = signal<readonly number[]>([]);
-const selected = signal<RequestRow | undefined>(undefined);
+const selected = signal<RequestRecord | undefined>(undefined);
 
 export function RequestTable({ app }: { readonly app: AppState }) {
   const { pad, barY } = app.layout.value;
@@ -143,10 +139,10 @@ const formatTime = (time: string): string =>
     fractionalSecondDigits: 3,
   });
 
-const formatStatus = ({ code, open }: RequestRow): string =>
+const formatStatus = ({ code, open }: RequestRecord): string =>
   String(code ?? (open ? 'open' : 'closed'));
 
-function Row({ row }: { readonly row: RequestRow }) {
+function Row({ row }: { readonly row: RequestRecord }) {
   const {
     id,
     time,
@@ -187,7 +183,7 @@ function Row({ row }: { readonly row: RequestRow }) {
   );
 }
 
-function Details({ app, request }: { readonly app: AppState; readonly request: RequestRow }) {
+function Details({ app, request }: { readonly app: AppState; readonly request: RequestRecord }) {
   const { verb, path, user, userAgent, durationMs, reason = '', message, fault, changed } = request;
   return (
     <aside aria-label="Request details">
