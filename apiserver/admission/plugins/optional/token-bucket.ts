@@ -1,6 +1,7 @@
 // A token-bucket rate limiter per key, with capacity `burst` and refill rate `perSecond`. Beyond
 // `maxKeys` keys, the least recently used bucket is evicted and starts full when it is next used.
 import { createHash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 
 export interface TokenBucketOptions {
   readonly perSecond: number;
@@ -15,23 +16,22 @@ interface Bucket {
 
 export class TokenBuckets {
   readonly #rate: TokenBucketOptions;
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets: LRUCache<string, Bucket>;
 
   constructor(rate: TokenBucketOptions) {
     this.#rate = rate;
+    // The `max` option would allocate all entries in advance.
+    this.#buckets = new LRUCache({ maxSize: rate.maxKeys, sizeCalculation: () => 1 });
   }
 
   /** Takes one token. Returns false if the key has exceeded its rate. */
   take(rawKey: string, nowMs: number): boolean {
     const key = hashIfLong(rawKey);
-    const { perSecond, burst, maxKeys } = this.#rate;
+    const { perSecond, burst } = this.#rate;
     const { tokens, updatedMs } = this.#buckets.get(key) ?? { tokens: burst, updatedMs: nowMs };
     const available = Math.min(burst, tokens + (Math.max(0, nowMs - updatedMs) / 1000) * perSecond);
     const hasToken = available >= 1;
-    this.#buckets.delete(key); // Reinsert to keep the map in LRU order.
     this.#buckets.set(key, { tokens: hasToken ? available - 1 : available, updatedMs: nowMs });
-    const [oldest] = this.#buckets.keys();
-    if (this.#buckets.size > maxKeys && oldest !== undefined) this.#buckets.delete(oldest);
     return hasToken;
   }
 }
