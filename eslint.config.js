@@ -206,16 +206,18 @@ export const mayImport = {
     'apiserver/flags/parser/suggest',
     'store/index',
   ],
-  // Browser code may import only the console's event types, its lessons and shell quoting.
+  // Browser code may import only the types of its responses, its lessons and shell quoting.
   'console/ui': [
     'console/events',
     'console/request-table-types',
     'console/lessons',
+    'apiserver/test-controls/types',
     'apiserver/apimachinery/shell-quote',
   ],
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,
+    'apiserver/test-controls/types',
     'apiserver/storage',
     'apiserver/kinds',
     'apiserver/crd',
@@ -300,17 +302,13 @@ const packageImporters = {
   '@peculiar/asn1-x509': ['apiserver/pki/'],
   '@peculiar/asn1-schema': ['apiserver/pki/'],
   asn1js: ['apiserver/pki/'],
-  'lru-cache': ['runtime/ttl-cache'],
+  'lru-cache': ['runtime/ttl-cache', 'apiserver/admission/plugins/optional/token-bucket'],
   msgpackr: ['store/consensus/msgpack'],
   'msgpackr/pack': ['store/consensus/msgpack'],
   protobufjs: ['scripts/kubernetes-release'],
   bcryptjs: ['store/auth/'],
   '@noble/ciphers/salsa.js': ['apiserver/encryption/ciphers'],
-  jose: [
-    'store/auth/',
-    'apiserver/auth/authentication/service-account/jwt',
-    'apiserver/auth/authentication/oidc/',
-  ],
+  jose: ['runtime/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
   preact: ['console/ui/'],
   '@preact/signals': ['console/ui/'],
 };

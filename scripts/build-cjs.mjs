@@ -6,6 +6,12 @@ import { entryPoints, fromRoot, root } from './project.mjs';
 
 const outdir = 'dist/bundle/commonjs';
 
+// jose is only an ES module, which neither Jest nor Node.js 22 before 22.12 can require(). A separate
+// file calls import() instead. Module#require loads that file with Node.js's loader, even in Jest.
+const joseImporter = 'import-jose.js';
+const banner = `const urlOfBundle=require('node:url').pathToFileURL(__filename).href;
+const importJoseFromCommonJs=()=>new(require('node:module').Module)(__filename).require(__dirname+'/${joseImporter}')();`;
+
 export function buildCommonJs() {
   // The server commands also start from this file, because V8 can cache its compiled code.
   const getters = Object.entries({ ...entryPoints, program: 'cli/program.ts' }).map(
@@ -19,9 +25,10 @@ export function buildCommonJs() {
     // jest supports import() only with --experimental-vm-modules.
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'urlOfBundle' },
-    banner: { js: "const urlOfBundle=require('node:url').pathToFileURL(__filename).href;" },
+    banner: { js: banner },
   });
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
+  writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
   for (const name of Object.keys(entryPoints)) {
     const code = `module.exports = require('./all.js').${name};\n`;
     writeFileSync(fromRoot(outdir, `${name}.js`), code);

@@ -1,8 +1,8 @@
 // Signs and verifies JWTs with etcd's claims: `username`, `revision` (the auth revision at issue
 // time) and `exp`. They need no shared state and survive a restart. After any change to users or
 // roles, using one fails with 'auth-old-revision'.
-import { jwtVerify, SignJWT } from 'jose';
 import type { Clock } from '../../runtime/clock.js';
+import { loadJose } from '../../runtime/jose.js';
 import { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
 import type { JwtOption } from './token-option.js';
@@ -15,6 +15,7 @@ export async function signToken(
   authRevision: number,
 ): Promise<string> {
   if (!option.signKey) throw new StoreError('auth-failed');
+  const { SignJWT } = await loadJose();
   return new SignJWT({ username: user, revision: authRevision })
     .setProtectedHeader({ alg: option.algorithm, typ: 'JWT' })
     .setExpirationTime(Math.floor((clock.now() + option.ttlMs) / 1000))
@@ -27,6 +28,7 @@ export async function verifyJwtCaller(
   clock: Clock,
   token: string,
 ): Promise<Caller> {
+  const { jwtVerify } = await loadJose();
   try {
     const { payload } = await jwtVerify(token, option.verifyKey, {
       algorithms: [option.algorithm],

@@ -69,28 +69,40 @@ setImmediate(() => process.exit());`;
 
 it('works under jest with CommonJS and no flags, including the dependencies that load on first use', async () => {
   await writeFile(join(project, 'package.json'), '{}');
-  await Promise.all(['@grpc', 'express', 'prom-client', 'ws'].map(link));
+  await Promise.all(['@grpc', 'express', 'jose', 'prom-client', 'ws'].map(link));
   const text = `const { startCluster } = require('frontdesk');
 const { startStore } = require('frontdesk/store');
 const https = require('node:https');
 test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) }, 30_000);
-const get = (cluster, path) => {
+const request = (cluster, path, body) => {
   const pem = (name) => Buffer.from(cluster.kubeconfig.match(name + '-data: "?([^"\\\\s]+)')[1], 'base64');
   const tls = { ca: pem('authority'), cert: pem('certificate'), key: pem('key') };
-  return new Promise((resolve) => https.get(cluster.url + path, tls, resolve));
+  const options = { ...tls, method: body ? 'POST' : 'GET', headers: { 'content-type': 'application/json' } };
+  return new Promise((resolve) => https.request(cluster.url + path, options, resolve).end(body));
 };
 test('metrics', async () => {
   const cluster = await startCluster();
-  const response = await get(cluster, '/metrics');
+  const response = await request(cluster, '/metrics');
   expect((await response.toArray()).join('')).toContain('process_cpu_seconds_total');
   await cluster.stop();
 }, 30_000);
 test('a watch under fake timers', async () => {
   const cluster = await startCluster();
   jest.useFakeTimers();
-  const response = await get(cluster, '/api/v1/namespaces?watch=1');
+  const response = await request(cluster, '/api/v1/namespaces?watch=1');
   expect((await response.take(1).toArray()).join('')).toContain('"ADDED"');
   jest.useRealTimers();
+  await cluster.stop();
+}, 30_000);
+test('a ServiceAccount token', async () => {
+  const cluster = await startCluster();
+  const client = cluster.client();
+  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'app', namespace: 'default' } };
+  await client.create(account);
+  const response = await request(cluster, '/api/v1/namespaces/default/serviceaccounts/app/token', '{}');
+  const { token } = JSON.parse((await response.toArray()).join('')).status;
+  const review = await client.create({ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', metadata: {}, spec: { token } });
+  expect(review.status.user.username).toBe('system:serviceaccount:default:app');
   await cluster.stop();
 }, 30_000);
 test('the etcd API', async () => {
@@ -155,7 +167,7 @@ it('ships NOTICE and the license of every bundled package', async () => {
     const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1];
     if (name !== undefined) bundled.add(name);
   }
-  expect(bundled).toContain('jose');
+  expect(bundled).toContain('lru-cache');
 
   const licenses = await readFile(inPackage('THIRD_PARTY_LICENSES'), 'utf8');
   for (const name of bundled) {

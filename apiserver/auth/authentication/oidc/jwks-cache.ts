@@ -2,7 +2,8 @@
 // until it succeeds. The JWKS is refreshed periodically, and also when no cached key verifies a
 // token. The second kind of refresh is rate-limited, because any client can forge such a token.
 import { Agent } from 'node:https';
-import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
+import type { JWTVerifyGetKey } from 'jose';
+import { loadJose } from '../../../../runtime/jose.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { clientTlsOptions } from '../../../../runtime/net/tls-options.js';
 import { sleep, type Clock } from '../../../../runtime/clock.js';
@@ -126,7 +127,7 @@ export class JwksCache {
     this.#fetchedAtMs = this.#deps.clock.monotonic();
     try {
       const { keys } = await this.#fetch(this.#url);
-      this.#keys = createKeySet(keys);
+      this.#keys = await createKeySet(keys);
       return true;
     } catch (error) {
       this.#reportError(error);
@@ -151,8 +152,9 @@ const publicKeyFields = ['kty', 'kid', 'n', 'e', 'crv', 'x', 'y'];
  * Like kube-apiserver, it ignores a key's `alg` and `key_ops`, which issuers fill in loosely, and
  * treats an empty `kid` in a token as absent. Unlike kube-apiserver, it skips encryption keys.
  */
-function createKeySet(keys: Json | undefined): JWTVerifyGetKey {
+async function createKeySet(keys: Json | undefined): Promise<JWTVerifyGetKey> {
   if (!Array.isArray(keys)) throw new Error('JSON Web Key Set malformed');
+  const { createLocalJWKSet } = await loadJose();
   const keySet = createLocalJWKSet({
     keys: keys
       .filter(isJsonObject)
@@ -174,6 +176,7 @@ async function verify(
   keys: JWTVerifyGetKey,
   allowed: readonly string[],
 ): Promise<Uint8Array | undefined> {
+  const { compactVerify, errors } = await loadJose();
   const algorithms = [...allowed];
   try {
     return (await compactVerify(token, keys, { algorithms })).payload;

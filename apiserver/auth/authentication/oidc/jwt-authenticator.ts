@@ -1,7 +1,7 @@
 // Authenticates JWTs from external OIDC issuers. The unverified `iss` claim selects the issuer,
 // whose keys must then verify the signature.
 import { setMaxListeners } from 'node:events';
-import { decodeProtectedHeader } from 'jose';
+import { loadJose } from '../../../../runtime/jose.js';
 import { decodeUtf8 } from '../../../../runtime/utf8.js';
 import { errorMessage } from '../../../../runtime/error-message.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
@@ -108,7 +108,7 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
     keys: JwksCache,
     algorithms: readonly string[],
   ): Promise<JsonObject> {
-    const { alg = '' } = decodeHeader(token);
+    const { alg = '' } = await decodeHeader(token);
     if (!algorithms.includes(alg))
       throw new Error(
         `oidc: id token signed with unsupported algorithm, expected ${goList(algorithms)} got ${JSON.stringify(alg)}`,
@@ -119,7 +119,8 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
   }
 }
 
-function decodeHeader(token: string): { readonly alg?: string | undefined } {
+async function decodeHeader(token: string): Promise<{ readonly alg?: string | undefined }> {
+  const { decodeProtectedHeader } = await loadJose();
   try {
     return decodeProtectedHeader(token);
   } catch (error) {

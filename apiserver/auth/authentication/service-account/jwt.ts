@@ -1,13 +1,15 @@
-// Signs and verifies ServiceAccount tokens (RFC 7515) with jose. This module is loaded on first
-// use.
-import { compactVerify, decodeProtectedHeader, SignJWT } from 'jose';
+// Signs and verifies ServiceAccount tokens (RFC 7515).
+import { loadJose, type Jose } from '../../../../runtime/jose.js';
 import { decodeUtf8 } from '../../../../runtime/utf8.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import type { ServiceAccountKey, SigningKey } from './keys.js';
 
-export const sign = (claims: JsonObject, { id, algorithm, privateKey }: SigningKey) =>
-  new SignJWT(claims).setProtectedHeader({ alg: algorithm, kid: id }).sign(privateKey);
+export async function sign(claims: JsonObject, key: SigningKey): Promise<string> {
+  const { SignJWT } = await loadJose();
+  const header = { alg: key.algorithm, kid: key.id };
+  return new SignJWT(claims).setProtectedHeader(header).sign(key.privateKey);
+}
 
 export type VerificationResult =
   | { readonly type: 'signed'; readonly payload: Json }
@@ -21,12 +23,13 @@ export async function verify(
   token: string,
   keys: readonly ServiceAccountKey[],
 ): Promise<VerificationResult> {
-  const kid = keyIdOf(token);
+  const jose = await loadJose();
+  const kid = keyIdOf(token, jose);
   const candidates = kid === undefined ? keys : keys.filter(({ id }) => id === kid);
   if (candidates.length === 0) return { type: 'refused', why: 'invalid signature, no keys found' };
   for (const { publicKey, algorithm } of candidates) {
     try {
-      const { payload } = await compactVerify(token, publicKey, { algorithms: [algorithm] });
+      const { payload } = await jose.compactVerify(token, publicKey, { algorithms: [algorithm] });
       return { type: 'signed', payload: parseJson(decodeUtf8(payload)) };
     } catch {
       // Try the next key.
@@ -35,9 +38,9 @@ export async function verify(
   return { type: 'refused', why: 'go-jose/go-jose: error in cryptographic primitive' };
 }
 
-function keyIdOf(token: string): string | undefined {
+function keyIdOf(token: string, jose: Jose): string | undefined {
   try {
-    const { kid } = decodeProtectedHeader(token);
+    const { kid } = jose.decodeProtectedHeader(token);
     return typeof kid === 'string' && kid !== '' ? kid : undefined;
   } catch {
     return undefined;

@@ -24,9 +24,7 @@ import {
   LegacyTokenValidator,
   type LabelSecret,
 } from './legacy-tokens.js';
-import { loadOnDemand } from '../../../../runtime/file-descriptors.js';
-
-const loadJwt = loadOnDemand(() => import('./jwt.js'));
+import { sign, verify } from './jwt.js';
 
 export interface ServiceAccountTokenOptions {
   /** New tokens use the first issuer, and all issuers are accepted. */
@@ -75,7 +73,6 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   }
 
   async issue(claims: Omit<ServiceAccountClaims, 'issuer'>): Promise<string> {
-    const { sign } = await loadJwt();
     return sign(claimsJson({ ...claims, issuer: this.rules.issuers[0] ?? '' }), this.keys.signing);
   }
 
@@ -85,7 +82,6 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     account: BoundObjectRef,
     secret: string,
   ): Promise<string> {
-    const { sign } = await loadJwt();
     return sign(legacyClaimsJson(namespace, account, secret), this.keys.signing);
   }
 
@@ -99,7 +95,6 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
       // Unauthenticated clients can send many long tokens at once.
       await yieldIfOverBudget(token.length);
       if (this.#keys === undefined || !this.#hasOwnIssuer(token)) return undefined;
-      const { verify } = await loadJwt();
       const verified = await verify(token, this.keys.all);
       if (verified.type === 'refused') return verified;
       claims = readClaims(verified.payload) ?? readLegacyClaims(verified.payload);
