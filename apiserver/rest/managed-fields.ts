@@ -20,6 +20,7 @@ export function recordWrite(
     manager,
     now: request.subresource === 'scale' ? undefined : now, // Scale writes record no time.
     apiVersions: resource.apiVersions,
+    isLarge: write.yielder.isLarge,
     ...ownableFields(write),
   });
 }

@@ -1,14 +1,13 @@
 // Computes the fields that a manager owns by applying a value: leaves, list items and map entries,
 // but not the structs and lists that contain them.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import { runOrDefer, runDeferred, type Incremental } from '../../apimachinery/incremental.js';
 import {
   anything,
   type ListType,
   type MapType,
   type Type,
 } from '../../apimachinery/compiled-type.js';
-import { emptySet, createNode, type FieldSet } from './field-set.js';
+import { emptySet, createNode, type FieldSet, type MutableFieldSet } from './field-set.js';
 import { fieldPathElement } from './owned-fields.js';
 import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.js';
 
@@ -18,38 +17,24 @@ const leaf: FieldSet = emptySet;
 export const appliedFields = (type: Type, value: Json): FieldSet =>
   ownedNode(type, value, false) ?? emptySet;
 
-/** Like `appliedFields`, but yields while processing large maps and lists. */
-export function* appliedFieldsIncrementally(type: Type, value: Json): Incremental<FieldSet> {
-  const deferred: Incremental<void>[] = [];
-  const fields = ownedNode(type, value, false, deferred) ?? emptySet;
-  yield* runDeferred(deferred);
-  return fields;
-}
-
 /**
  * Returns the field set node for a value, or undefined if nothing at or below it is owned.
- * `ownsSelf` includes the value's own path. Once the node is known to be non-empty, the rest of a
- * large map or list is pushed onto `deferred`, if that is provided.
+ * `ownsSelf` includes the value's own path.
  */
-function ownedNode(
-  type: Type,
-  value: Json,
-  ownsSelf: boolean,
-  deferred?: Incremental<void>[],
-): FieldSet | undefined {
+function ownedNode(type: Type, value: Json, ownsSelf: boolean): FieldSet | undefined {
   switch (resolveValueKind(type, value)) {
     case 'scalar':
       return leaf;
     case 'list':
       if (type.list?.kind === 'atomic') return leaf;
       return (
-        (type.list && ownedListNode(type.list, asList(value) ?? [], ownsSelf, deferred)) ??
+        (type.list && ownedListNode(type.list, asList(value) ?? [], ownsSelf)) ??
         (ownsSelf ? leaf : undefined)
       );
     case 'map':
       if (type.map?.isAtomic === true) return leaf;
       return (
-        (type.map && ownedMapNode(type.map, asMap(value), ownsSelf, deferred)) ??
+        (type.map && ownedMapNode(type.map, asMap(value), ownsSelf)) ??
         (ownsSelf ? leaf : undefined)
       );
   }
@@ -59,18 +44,15 @@ function ownedListNode(
   list: ListType,
   value: readonly Json[],
   ownsSelf: boolean,
-  deferred: Incremental<void>[] | undefined,
 ): FieldSet | undefined {
-  const groups = [...groupItems(list, value)];
-  if (groups.length === 0) return undefined;
+  const groups = groupItems(list, value);
+  if (groups.size === 0) return undefined;
   const node = createNode(ownsSelf);
-  const add = ([element, items]: readonly [string, readonly Json[]]): void => {
-    const [item] = items;
-    const inner =
-      items.length === 1 && item !== undefined ? ownedNode(list.item, item, true, deferred) : leaf;
-    node[element] = inner ?? leaf;
-  };
-  runOrDefer(groups, add, deferred);
+  for (const [element, [item, duplicate]] of groups) {
+    // Items with a duplicate key are owned together, as one leaf.
+    const isUnique = item !== undefined && duplicate === undefined;
+    node[element] = (isUnique ? ownedNode(list.item, item, true) : undefined) ?? leaf;
+  }
   return node;
 }
 
@@ -78,23 +60,17 @@ function ownedMapNode(
   map: MapType,
   value: JsonObject | undefined,
   ownsSelf: boolean,
-  deferred: Incremental<void>[] | undefined,
 ): FieldSet | undefined {
   const names = definedKeys(value);
   // An empty map is a leaf.
   if (value === undefined || names.length === 0) return value === undefined ? undefined : leaf;
-  const node = createNode(ownsSelf);
-  const add = (name: string): boolean => {
+  let node: MutableFieldSet | undefined;
+  for (const name of names) {
     const fieldValue = value[name] ?? null;
     const field = map.fields.get(name);
     const type = field?.type ?? map.others ?? anything;
-    const inner =
-      fieldValue === null ? leaf : ownedNode(type, fieldValue, field === undefined, deferred);
-    if (inner !== undefined) node[fieldPathElement(field, name)] = inner;
-    return inner !== undefined;
-  };
-  const first = names.findIndex(add);
-  if (first < 0) return undefined;
-  runOrDefer(names.slice(first + 1), add, deferred);
+    const inner = fieldValue === null ? leaf : ownedNode(type, fieldValue, field === undefined);
+    if (inner !== undefined) (node ??= createNode(ownsSelf))[fieldPathElement(field, name)] = inner;
+  }
   return node;
 }

@@ -13,8 +13,9 @@ import {
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import { unclassifiedError } from '../patch-errors.js';
-import { appliedFieldsIncrementally } from './applied-fields.js';
+import { appliedFields } from './applied-fields.js';
 import { conflictError, conflictsOutside, type Conflicts } from './conflicts.js';
+import { checkFieldLimit } from './field-limit.js';
 import { pruneFields } from './prune-fields.js';
 import { difference, emptySet, equalSets, isEmpty, unionOf, type FieldSet } from './field-set.js';
 import { kubectlManager, fieldsOfLastApplied, refreshLastApplied } from './last-applied.js';
@@ -23,12 +24,12 @@ import {
   managerId,
   decodeStoredManagers,
   withFields,
-  encodeManagersIncrementally,
+  encodeManagers,
   type Manager,
   type Managers,
 } from './managers.js';
 import { getOwnProperty } from './safe-properties.js';
-import { mergeIncrementally } from './merge-values.js';
+import { mergeValues } from './merge-values.js';
 import {
   changesBetween,
   findConflicts,
@@ -55,7 +56,7 @@ export interface ApplyInput extends WriteInput {
  * Returns a new object to store, including managedFields, before defaulting and validation. It
  * equals `live` if the configuration changes nothing.
  * @throws 409 with one cause per conflicting field, 400 if the configuration contains
- * managedFields, or 500 if it does not match the schema.
+ * managedFields, 413 if it has too many fields, or 500 if it does not match the schema.
  */
 export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> {
   const { applied, type } = input;
@@ -63,6 +64,8 @@ export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> 
   const sentManagedFields = getOwnProperty(applied.metadata, 'managedFields');
   if (sentManagedFields !== undefined && sentManagedFields !== null)
     throw badRequest('metadata.managedFields must be nil');
+  checkFieldLimit(input, applied);
+  yield;
   const errors = typeErrors(type, applied);
   if (errors.length > 0) throw typedPatchError(applied, errors);
   yield;
@@ -103,23 +106,24 @@ class ApplyOperation {
   }
 
   *run(): Incremental<KubeObject> {
-    yield* this.#readManagers();
+    this.#readManagers();
     yield;
     const { applied, now } = this.#input;
     const writerId = managerId(this.#writer);
     const last = this.#managers.get(writerId);
-    const fields = this.#filter(yield* appliedFieldsIncrementally(this.#type, applied));
+    const fields = this.#filter(appliedFields(this.#type, applied));
     this.#managers.set(writerId, createManager(this.#writer, last?.time, fields));
     yield;
-    const merged = yield* mergeIncrementally(this.#type, this.#live ?? {}, applied);
+    const merged = asMap(mergeValues(this.#type, this.#live ?? {}, applied)) ?? {};
     yield;
     const result = yield* this.#prune(merged, fields, last);
     yield;
-    const changes = yield* changesBetween(this.#type, this.#live ?? {}, result, this.#filter);
+    const changes = changesBetween(this.#type, this.#live ?? {}, result, this.#filter);
     yield;
     this.#throwOnConflicts(findConflicts(this.#managers, changes, writerId));
     yield;
-    yield* removeFromOtherManagers(this.#managers, changes, writerId);
+    removeFromOtherManagers(this.#managers, changes, writerId);
+    yield;
     const owned = stripUnownedFields(fields);
     yield;
     const hasSameFields =
@@ -140,7 +144,7 @@ class ApplyOperation {
    * Loads the managers. The fields of an object without managedFields are assigned to
    * "before-first-apply".
    */
-  *#readManagers(): Incremental<void> {
+  #readManagers(): void {
     const { live, applied, now } = this.#input;
     const managers = decodeStoredManagers(live?.metadata.managedFields);
     const removedVersion = findRemovedApiVersion(managers, this.#input);
@@ -152,7 +156,7 @@ class ApplyOperation {
       managers.set(id, withFields(manager, reconcileFields(this.#type, manager.fields)));
     this.#managers = managers;
     if (managers.size > 0 || this.#live === undefined) return;
-    const { added } = yield* changesBetween(this.#type, {}, this.#live, this.#filter);
+    const { added } = changesBetween(this.#type, {}, this.#live, this.#filter);
     const before: Manager = {
       name: 'before-first-apply',
       operation: 'Update',
@@ -178,7 +182,7 @@ class ApplyOperation {
     const owned = unionOf([...this.#managers.values()].map((manager) => manager.fields));
     yield;
     const { type, applied } = this.#input;
-    return yield* pruneFields({ type, value: merged, dropped, owned, applied });
+    return pruneFields({ type, value: merged, dropped, owned, applied });
   }
 
   #throwOnConflicts(found: Conflicts): void {
@@ -201,7 +205,7 @@ class ApplyOperation {
       // Type validation has already checked that metadata is a map.
       metadata: asMap(object['metadata']) ?? {},
     };
-    setManagedFields(finished, yield* encodeManagersIncrementally(this.#managers));
+    setManagedFields(finished, encodeManagers(this.#managers));
     return finished;
   }
 }

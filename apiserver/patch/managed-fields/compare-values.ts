@@ -3,13 +3,6 @@
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import {
-  runToCompletion,
-  entriesPerStep,
-  runOrDefer,
-  runOrDeferSteps,
-  type Incremental,
-} from '../../apimachinery/incremental.js';
-import {
   anything,
   type ListType,
   type MapType,
@@ -17,15 +10,9 @@ import {
 } from '../../apimachinery/compiled-type.js';
 import { emptySet, type FieldSet, type MutableFieldSet } from './field-set.js';
 import { getOwnProperty } from './safe-properties.js';
-import { allFields, fieldPathElement, DeferredFields } from './owned-fields.js';
+import { allFields, fieldPathElement } from './owned-fields.js';
 import { isField } from './path-element.js';
-import {
-  asList,
-  asMap,
-  resolveValueKind,
-  groupItemsIncrementally,
-  definedKeys,
-} from './typed-value.js';
+import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.js';
 
 export interface Comparison {
   readonly added: FieldSet;
@@ -34,33 +21,22 @@ export interface Comparison {
   readonly removed: FieldSet;
 }
 
-export const compareValues = (type: Type, before: Json, after: Json): Comparison =>
-  runToCompletion(compareIncrementally(type, before, after));
-
-/** Like `compareValues`, but yields while processing large values. */
-export function* compareIncrementally(
-  type: Type,
-  before: Json,
-  after: Json,
-): Incremental<Comparison> {
+export function compareValues(type: Type, before: Json, after: Json): Comparison {
   const root = new DiffPosition();
-  yield* new ComparisonWalker({ position: root, type, before, after }).run();
+  compareAt(root, type, before, after);
   return root.comparison;
 }
 
 /** Compares two values as if they were a field with the given path element. */
 export function compareField(element: string, type: Type, before: Json, after: Json): Comparison {
   const root = new DiffPosition();
-  runToCompletion(
-    new ComparisonWalker({ position: new DiffPosition(root, element), type, before, after }).run(),
-  );
+  compareAt(new DiffPosition(root, element), type, before, after);
   return root.comparison;
 }
 
 /**
  * A position in both versions. Its nodes in the result sets, and their ancestors, are created on
- * the first difference. Deferred work on a large map then reaches them in constant time at any
- * depth.
+ * the first difference.
  */
 class DiffPosition {
   readonly #parent: DiffPosition | undefined;
@@ -107,146 +83,103 @@ class DiffPosition {
  */
 const maxEqualityCheckDepth = 4;
 
-interface Pair {
-  readonly position: DiffPosition;
-  readonly type: Type;
-  readonly before: Json;
-  readonly after: Json;
+function compareAt(position: DiffPosition, type: Type, before: Json, after: Json): void {
+  if (before === after) return;
+  const { map, list } = type;
+  const kind = resolveValueKind(type, before);
+  const hasKindChanged = kind !== resolveValueKind(type, after);
+  if (hasKindChanged) position.markModified();
+  // If a map changes to or from another kind of value, its entries count as removed or added.
+  if (map?.isAtomic === false && (kind === 'map' || hasKindChanged))
+    compareMaps(position, map, before, after);
+  else if (list !== undefined && list.kind !== 'atomic' && kind === 'list')
+    compareLists(position, list, before, after);
+  else if (!hasKindChanged && !equalJson(before, after)) position.markModified();
+}
+
+/** Compares a field or list item, either version of which may be absent. */
+function compareChild(
+  parent: DiffPosition,
+  element: string,
+  type: Type,
+  before: Json | undefined,
+  after: Json | undefined,
+): void {
+  if (before === undefined) {
+    if (after !== undefined) parent.put('added', element, allFields(type, after));
+  } else if (after === undefined) parent.put('removed', element, allFields(type, before));
+  else if (typeof before === 'object' || typeof after === 'object')
+    compareAt(new DiffPosition(parent, element), type, before, after);
+  else if (!equalJson(before, after)) parent.put('modified', element);
+}
+
+function compareMaps(position: DiffPosition, map: MapType, before: Json, after: Json): void {
+  const old = asMap(before) ?? {};
+  const current = asMap(after) ?? {};
+  const oldNames = definedKeys(old);
+  const names = definedKeys(current);
+  if (oldNames.length === 0 && names.length === 0 && !equalJson(before, after))
+    position.markModified();
+  let sharedCount = 0;
+  for (const name of names) {
+    const oldValue = getOwnProperty(old, name);
+    if (oldValue !== undefined) sharedCount++;
+    if (oldValue !== current[name]) compareEntry(position, map, name, oldValue, current[name]);
+  }
+  if (sharedCount === oldNames.length) return;
+  for (const name of oldNames)
+    if (getOwnProperty(current, name) === undefined)
+      compareEntry(position, map, name, old[name], undefined);
+}
+
+/** An absent field that Go always serializes is compared as its zero value. */
+function compareEntry(
+  position: DiffPosition,
+  map: MapType,
+  name: string,
+  before: Json | undefined,
+  after: Json | undefined,
+): void {
+  const field = map.fields.get(name);
+  const type = field?.type ?? map.others ?? anything;
+  const old = before === undefined ? field?.zero : before;
+  const current = after === undefined ? field?.zero : after;
+  compareChild(position, fieldPathElement(field, name), type, old, current);
+}
+
+function compareLists(position: DiffPosition, list: ListType, before: Json, after: Json): void {
+  if (position.listDepth < maxEqualityCheckDepth && equalJson(before, after)) return;
+  const oldItems = asList(before) ?? [];
+  const items = asList(after) ?? [];
+  if (oldItems.length + items.length === 0 && !equalJson(before, after)) position.markModified();
+  const oldGroups = groupItems(list, oldItems);
+  const groups = groupItems(list, items);
+  for (const [element, old] of oldGroups)
+    compareItems(position, list.item, element, old, groups.get(element) ?? []);
+  for (const [element, added] of groups)
+    if (!oldGroups.has(element)) compareItems(position, list.item, element, [], added);
 }
 
 /**
- * An unordered, iterative traversal. It uses constant stack for deep values, and defers large maps
- * and lists to the end.
+ * Compares the items with one key, normally at most one on each side. Items with a duplicate key
+ * are treated as a single atomic field.
  */
-class ComparisonWalker {
-  readonly #pairs: Pair[];
-  readonly #deferred: Incremental<void>[] = [];
-  /** Deferred work for large values that were added or removed entirely. */
-  readonly #deferredSubtrees = new DeferredFields();
-  /** The number of fields visited since the last yield. */
-  #visitedCount = 0;
-
-  constructor(pair: Pair) {
-    this.#pairs = [pair];
-  }
-
-  *run(): Incremental<void> {
-    for (;;) {
-      const pair = this.#pairs.pop();
-      const steps = pair === undefined ? this.#deferred.pop() : undefined;
-      if (pair !== undefined) this.#compare(pair);
-      else if (steps === undefined) break;
-      else if (steps.next().done !== true) this.#deferred.push(steps);
-      if (steps === undefined && this.#visitedCount < entriesPerStep) continue;
-      this.#visitedCount = 0;
-      yield;
-    }
-    yield* this.#deferredSubtrees.fill();
-  }
-
-  #compare({ position, type, before, after }: Pair): void {
-    if (before === after) return;
-    const { map, list } = type;
-    const shape = resolveValueKind(type, before);
-    const kindChanged = shape !== resolveValueKind(type, after);
-    if (kindChanged) position.markModified();
-    // If a map changes to or from another kind of value, its entries count as removed or added.
-    if (map?.isAtomic === false && (shape === 'map' || kindChanged))
-      this.#map(position, map, before, after);
-    else if (list !== undefined && list.kind !== 'atomic' && shape === 'list')
-      this.#list(position, list, before, after);
-    else if (!kindChanged && !equalJson(before, after)) position.markModified();
-  }
-
-  #map(position: DiffPosition, map: MapType, before: Json, after: Json): void {
-    const [old, current] = [asMap(before) ?? {}, asMap(after) ?? {}];
-    const [oldNames, names] = [definedKeys(old), definedKeys(current)];
-    if (oldNames.length === 0 && names.length === 0 && !equalJson(before, after))
-      position.markModified();
-    this.#visitedCount += names.length;
-    const compare = (name: string): void => {
-      const [oldValue, newValue] = [getOwnProperty(old, name), current[name]];
-      if (oldValue !== newValue) this.#field(position, map, name, oldValue, newValue);
-    };
-    const checkRemoved = (name: string): void => {
-      if (getOwnProperty(current, name) === undefined)
-        this.#field(position, map, name, old[name], undefined);
-    };
-    runOrDefer(names, compare, this.#deferred);
-    runOrDefer(oldNames, checkRemoved, this.#deferred);
-  }
-
-  #field(
-    position: DiffPosition,
-    map: MapType,
-    name: string,
-    before: Json | undefined,
-    after: Json | undefined,
-  ): void {
-    const field = map.fields.get(name);
-    const type = field?.type ?? map.others ?? anything;
-    const element = fieldPathElement(field, name);
-    const old = before === undefined ? field?.zero : before;
-    const current = after === undefined ? field?.zero : after;
-    if (old !== undefined && current !== undefined)
-      this.#pair(position, element, type, old, current);
-    else if (current !== undefined)
-      position.put('added', element, allFields(type, current, this.#deferredSubtrees));
-    else if (old !== undefined)
-      position.put('removed', element, allFields(type, old, this.#deferredSubtrees));
-  }
-
-  #pair(parent: DiffPosition, element: string, type: Type, before: Json, after: Json): void {
-    if (typeof before === 'object' || typeof after === 'object')
-      this.#pairs.push({ position: new DiffPosition(parent, element), type, before, after });
-    else if (!equalJson(before, after)) parent.put('modified', element);
-  }
-
-  #list(position: DiffPosition, list: ListType, before: Json, after: Json): void {
-    const [old, current] = [asList(before) ?? [], asList(after) ?? []];
-    const count = old.length + current.length;
-    const isShort = count <= entriesPerStep && position.listDepth < maxEqualityCheckDepth;
-    if (isShort && equalJson(before, after)) return;
-    if (count > 0)
-      runOrDeferSteps(this.#items(position, list, old, current), count, this.#deferred);
-    else if (!equalJson(before, after)) position.markModified();
-  }
-
-  *#items(
-    position: DiffPosition,
-    list: ListType,
-    before: readonly Json[],
-    after: readonly Json[],
-  ): Incremental<void> {
-    const old = yield* groupItemsIncrementally(list, before);
-    const current = yield* groupItemsIncrementally(list, after);
-    let count = 0;
-    for (const element of new Set([...old.keys(), ...current.keys()])) {
-      this.#item(position, list.item, element, old.get(element) ?? [], current.get(element) ?? []);
-      if (++count % entriesPerStep === 0) yield;
-    }
-  }
-
-  /**
-   * Compares the items with one key, normally one on each side. Items with a duplicate key are
-   * treated as a single atomic field.
-   */
-  #item(position: DiffPosition, type: Type, element: string, before: Json[], after: Json[]): void {
-    const [old, current] = [before[0], after[0]];
-    if (before.length === 1 && after.length === 1 && old !== undefined && current !== undefined)
-      this.#pair(position, element, type, old, current);
-    else if (before.length > 1 && after.length > 1) {
-      if (!equalJson(before, after)) position.put('modified', element);
-    } else {
-      if (current !== undefined) position.put('added', element, this.#fieldsOf(type, after));
-      if (old !== undefined) position.put('removed', element, this.#fieldsOf(type, before));
-    }
-  }
-
-  #fieldsOf(type: Type, items: readonly Json[]): FieldSet {
-    const [item] = items;
-    return items.length === 1 && item !== undefined
-      ? allFields(type, item, this.#deferredSubtrees)
-      : emptySet;
+function compareItems(
+  position: DiffPosition,
+  type: Type,
+  element: string,
+  before: Json[],
+  after: Json[],
+): void {
+  if (before.length <= 1 && after.length <= 1)
+    compareChild(position, element, type, before[0], after[0]);
+  else if (before.length > 1 && after.length > 1) {
+    if (!equalJson(before, after)) position.put('modified', element);
+  } else {
+    if (after.length > 0) position.put('added', element, fieldsOfItems(type, after));
+    if (before.length > 0) position.put('removed', element, fieldsOfItems(type, before));
   }
 }
+
+const fieldsOfItems = (type: Type, [item, duplicate]: readonly Json[]): FieldSet =>
+  item !== undefined && duplicate === undefined ? allFields(type, item) : emptySet;

@@ -4,7 +4,6 @@
 import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { type KubeObject } from '../../apimachinery/kube-object.js';
 import { internJson } from '../../apimachinery/json/interned.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import type { FieldSet } from './field-set.js';
 import { newFields } from './new-fields.js';
@@ -20,7 +19,7 @@ interface CachedFieldSet extends Pick<WriteInput, 'ignoreFields' | 'onlyFields'>
 
 const cache = new WeakMap<Type, CachedFieldSet[]>();
 
-export function* getCreatedFields(input: WriteInput, object: KubeObject): Incremental<FieldSet> {
+export function getCreatedFields(input: WriteInput, object: KubeObject): FieldSet {
   const { type, ignoreFields, onlyFields } = input;
   const entries = cache.get(type) ?? [];
   const value = withoutManagedFields(object);
@@ -31,7 +30,7 @@ export function* getCreatedFields(input: WriteInput, object: KubeObject): Increm
       matchesFingerprint(value, entry.fingerprint),
   );
   if (hit !== undefined) return hit.fields;
-  const fields = stripUnownedFields(createFieldFilter(input)(yield* newFields(type, value)));
+  const fields = stripUnownedFields(createFieldFilter(input)(newFields(type, value)));
   const fingerprint = computeFingerprint(type, value);
   if (fingerprint !== undefined) {
     internJson(fields);

@@ -1,7 +1,6 @@
 // Encodes field sets as FieldsV1 in kube-apiserver's element order, and decodes FieldsV1 sent by
 // clients.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
 import {
   childSet,
   emptySet,
@@ -10,7 +9,7 @@ import {
   type FieldSet,
   type MutableFieldSet,
 } from './field-set.js';
-import { canonicalElement, sortElements, sortElementsIncrementally } from './path-element.js';
+import { canonicalElement, sortElements } from './path-element.js';
 
 /** `parseFieldsV1` rejects sets that are nested deeper than any valid object. */
 const maxDepth = 1000;
@@ -18,42 +17,14 @@ const maxDepth = 1000;
 /** All leaves share this object, because most nodes are leaves. */
 const wireLeaf: JsonObject = Object.freeze({});
 
-const elementsPerStep = 1_000;
-
-/**
- * Encodes a set in kube-apiserver's element order. If `deferred` is provided, large nodes are left
- * empty and the work to fill them is pushed onto it. The result is incomplete until that has run.
- */
-export function toFieldsV1(set: FieldSet, deferred?: Incremental<void>[]): JsonObject {
+/** Encodes a set in kube-apiserver's element order. */
+export function toFieldsV1(set: FieldSet): JsonObject {
   const result: JsonObject = {};
-  const elements = Object.keys(set);
-  if (deferred !== undefined && elements.length > elementsPerStep)
-    deferred.push(fillNode(result, elements, set, deferred));
-  else
-    for (const element of sortElements(elements))
-      result[element] = wireNode(set, element, deferred);
-  return result;
-}
-
-function* fillNode(
-  result: JsonObject,
-  elements: readonly string[],
-  set: FieldSet,
-  deferred: Incremental<void>[],
-): Incremental<void> {
-  for (const [index, element] of (yield* sortElementsIncrementally(elements)).entries()) {
-    result[element] = wireNode(set, element, deferred);
-    if (index % elementsPerStep === 0) yield;
+  for (const element of sortElements(Object.keys(set))) {
+    const node = childSet(set, element);
+    result[element] = isEmpty(node) ? wireLeaf : toFieldsV1(node);
   }
-}
-
-function wireNode(
-  set: FieldSet,
-  element: string,
-  deferred: Incremental<void>[] | undefined,
-): JsonObject {
-  const node = childSet(set, element);
-  return isEmpty(node) ? wireLeaf : toFieldsV1(node, deferred);
+  return result;
 }
 
 /**

@@ -10,7 +10,6 @@ import {
   type JsonObject,
   type ManagedFieldsEntry,
 } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, unionOf, type FieldSet } from './field-set.js';
 import { parseFieldsV1, toFieldsV1 } from './fields-v1.js';
 
@@ -35,11 +34,14 @@ const ancientName = 'ancient-changes';
 /** Returns the same identifier string as kube-apiserver, because conflicts are sorted by it. */
 export function managerId(manager: Writer): string {
   const { name, operation, apiVersion, subresource } = manager;
-  const first = name === '' ? '' : `"manager":${quote(name)},`;
-  const version = operation === 'Update' ? `,"apiVersion":${quote(apiVersion)}` : '';
-  const last = subresource === '' ? '' : `,"subresource":${quote(subresource)}`;
+  const first = name === '' ? '' : `"manager":${quoteName(name)},`;
+  const version = operation === 'Update' ? `,"apiVersion":${quoteName(apiVersion)}` : '';
+  const last = subresource === '' ? '' : `,"subresource":${quoteName(subresource)}`;
   return `{${first}"operation":"${operation}"${version}${last}}`;
 }
+
+/** Skips the escaping for ordinary names, because every write computes each manager's ID. */
+const quoteName = (name: string): string => (/^[\w./-]*$/.test(name) ? `"${name}"` : quote(name));
 
 /** The part of a manager that identifies it. */
 export type Writer = Omit<Manager, 'time' | 'fields' | 'entry'>;
@@ -110,27 +112,11 @@ export function withFields(manager: Manager, fields: FieldSet): Manager {
   return fields === manager.fields ? manager : createManager(manager, manager.time, fields);
 }
 
-/** Like `encodeManagers`, but yields while encoding large field sets. */
-export function* encodeManagersIncrementally(
-  managers: Managers,
-): Incremental<ManagedFieldsEntry[] | undefined> {
-  const deferred: Incremental<void>[] = [];
-  const entries = encodeManagers(managers, deferred);
-  for (const steps of deferred) yield* steps;
-  return entries;
-}
-
-/**
- * Encodes the managers in kube-apiserver's order. Returns undefined if none owns any fields. See
- * `toFieldsV1` for `deferred`.
- */
-export function encodeManagers(
-  managers: Managers,
-  deferred?: Incremental<void>[],
-): ManagedFieldsEntry[] | undefined {
+/** Encodes the managers in kube-apiserver's order. Returns undefined if none owns any fields. */
+export function encodeManagers(managers: Managers): ManagedFieldsEntry[] | undefined {
   const written = [...managers.values()].filter(({ fields }) => !isEmpty(fields));
   if (written.length === 0) return undefined;
-  return written.sort(compareManagers).map((manager) => encodeManager(manager, deferred));
+  return written.sort(compareManagers).map(encodeManager);
 }
 
 const compareManagers = (a: Manager, b: Manager): number =>
@@ -140,13 +126,10 @@ const compareManagers = (a: Manager, b: Manager): number =>
   compareUtf8(a.apiVersion, b.apiVersion) ||
   compareUtf8(a.subresource, b.subresource);
 
-function encodeManager(
-  manager: Manager,
-  deferred: Incremental<void>[] | undefined,
-): ManagedFieldsEntry {
+function encodeManager(manager: Manager): ManagedFieldsEntry {
   const { entry, time, fields } = manager;
   if (entry !== undefined && stringOrEmpty(entry.time) === (time ?? '')) return entry;
-  return buildManagedFieldsEntry(manager, toFieldsV1(fields, deferred));
+  return buildManagedFieldsEntry(manager, toFieldsV1(fields));
 }
 
 /** Builds a managedFields entry. The keys of `fieldsV1` must already be in wire order. */
@@ -169,7 +152,7 @@ export function buildManagedFieldsEntry(
  * Merges the oldest Update managers, per API version, until their number is within the limit. The
  * first of each version joins the existing ancient-changes entry, or becomes it.
  */
-export function* capUpdateManagers(managers: Managers): Incremental<void> {
+export function capUpdateManagers(managers: Managers): void {
   if (managers.size <= maxUpdateManagers) return;
   const updates = [...managers].filter(([, { operation }]) => operation === 'Update');
   let excess = updates.length - maxUpdateManagers;
@@ -185,10 +168,7 @@ export function* capUpdateManagers(managers: Managers): Incremental<void> {
     buckets.set(ancientId, ids);
     if (id !== ancientId && ids.push(id) > 1) excess--;
   }
-  for (const [ancientId, ids] of buckets) {
-    yield;
-    mergeIntoAncient(managers, ancientId, ids);
-  }
+  for (const [ancientId, ids] of buckets) mergeIntoAncient(managers, ancientId, ids);
 }
 
 const asAncient = (manager: Manager): Manager => ({

@@ -1,20 +1,9 @@
 // Merges an applied configuration into a live value. Fields that the configuration omits are kept;
 // `pruneFields` removes them afterwards.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
-import {
-  runToCompletion,
-  entriesPerStep,
-  type Incremental,
-} from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
 import { getOwnProperty, setOwnProperty } from './safe-properties.js';
-import {
-  asMap,
-  tryItemElement,
-  groupItemsIncrementally,
-  mapFieldType,
-  definedKeys,
-} from './typed-value.js';
+import { asMap, tryItemElement, groupItems, mapFieldType, definedKeys } from './typed-value.js';
 
 /**
  * Merges two values, either of which may be absent. Mutates neither; the result may share structure
@@ -26,53 +15,41 @@ export const mergeValues = (
   applied: Json | undefined,
 ): Json | undefined => {
   if (live === undefined) return applied;
-  return applied === undefined ? live : runToCompletion(mergeNode(type, live, applied));
+  return applied === undefined ? live : mergeNode(type, live, applied);
 };
-
-/** Like `mergeValues` for whole objects, but yields while processing large maps and lists. */
-export function* mergeIncrementally(
-  type: Type,
-  live: JsonObject,
-  applied: JsonObject,
-): Incremental<JsonObject> {
-  return asMap(yield* mergeNode(type, live, applied)) ?? {};
-}
 
 /**
  * Atomic values are replaced by the applied value. An applied null or empty value removes nothing
  * from a granular map or list.
  */
-function* mergeNode(type: Type, live: Json, applied: Json): Incremental<Json> {
+function mergeNode(type: Type, live: Json, applied: Json): Json {
   const { map, list } = type;
   if (typeof live !== 'object' || live === null) return applied;
   if (Array.isArray(live)) {
     if (list === undefined || list.kind === 'atomic' || live.length === 0) return applied;
-    if (Array.isArray(applied)) return yield* mergeLists(list, live, applied);
+    if (Array.isArray(applied)) return mergeLists(list, live, applied);
   } else {
     if (map === undefined || map.isAtomic || definedKeys(live).length === 0) return applied;
     const appliedMap = asMap(applied);
-    if (appliedMap !== undefined) return yield* mergeMaps(map, live, appliedMap);
+    if (appliedMap !== undefined) return mergeMaps(map, live, appliedMap);
   }
   return applied === null ? live : applied;
 }
 
-function* mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): Incremental<JsonObject> {
+function mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): JsonObject {
   const result: JsonObject = {};
-  let count = 0;
   for (const name of definedKeys(live)) {
     const [old, appliedValue] = [live[name], getOwnProperty(applied, name)];
     const value =
       old === undefined || appliedValue === undefined
         ? old
-        : yield* mergeNode(mapFieldType(map, name), old, appliedValue);
+        : mergeNode(mapFieldType(map, name), old, appliedValue);
     if (value !== undefined) setOwnProperty(result, name, value);
-    if (++count % entriesPerStep === 0) yield;
   }
   for (const name of definedKeys(applied)) {
     const appliedValue = applied[name];
     if (appliedValue !== undefined && getOwnProperty(live, name) === undefined)
       setOwnProperty(result, name, appliedValue);
-    if (++count % entriesPerStep === 0) yield;
   }
   return result;
 }
@@ -81,12 +58,8 @@ function* mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): Increm
  * Merges associative lists in the configuration's order. Items that are only in the live list keep
  * their position relative to the shared items.
  */
-function* mergeLists(
-  list: ListType,
-  live: readonly Json[],
-  applied: readonly Json[],
-): Incremental<Json[]> {
-  const appliedByKey = yield* groupItemsIncrementally(list, applied);
+function mergeLists(list: ListType, live: readonly Json[], applied: readonly Json[]): Json[] {
+  const appliedByKey = groupItems(list, applied);
   const shared = new Map<string, SharedItem>();
   const liveOnly: LiveOnlyItem[] = [];
   for (const [index, item] of live.entries()) {
@@ -98,10 +71,8 @@ function* mergeLists(
       first.indexes.push(index);
       liveOnly.push({ index, item: undefined });
     }
-    if (index % entriesPerStep === entriesPerStep - 1) yield;
   }
   const result = new ListMerger(liveOnly);
-  let count = 0;
   for (const [element, [item]] of appliedByKey) {
     const old = shared.get(element);
     if (item === undefined) continue;
@@ -109,9 +80,8 @@ function* mergeLists(
     else
       result.addShared(
         old.indexes,
-        old.indexes.length > 1 ? item : yield* mergeNode(list.item, old.item, item),
+        old.indexes.length > 1 ? item : mergeNode(list.item, old.item, item),
       );
-    if (++count % entriesPerStep === 0) yield;
   }
   return result.finish();
 }

@@ -2,9 +2,8 @@
 // only owner, and a removed field has no owner. Identity fields and server-managed metadata are
 // never owned.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import type { Incremental } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
-import { compareIncrementally, type Comparison } from './compare-values.js';
+import { compareValues, type Comparison } from './compare-values.js';
 import type { Conflicts } from './conflicts.js';
 import {
   difference,
@@ -35,6 +34,8 @@ export interface WriteInput {
   readonly onlyFields?: readonly string[] | undefined;
   /** The API versions that the object can be converted to. If undefined, all are accepted. */
   readonly apiVersions?: ReadonlySet<string> | undefined;
+  /** True if the object is large enough that its fields must be counted against the limit. */
+  readonly isLarge?: boolean;
 }
 
 /** The fields that are never owned: identity and server-managed metadata. */
@@ -62,14 +63,6 @@ function pathSet(paths: readonly string[] | undefined): FieldSet | undefined {
   let set = parsedPaths.get(paths);
   if (set === undefined) parsedPaths.set(paths, (set = fieldSetFromPaths(paths)));
   return set;
-}
-
-/** Applies a field filter to each set of a comparison. */
-function filterComparison(
-  { added, modified, removed }: Comparison,
-  filter: (set: FieldSet) => FieldSet,
-): Comparison {
-  return { added: filter(added), modified: filter(modified), removed: filter(removed) };
 }
 
 /** Returns a filter that keeps the fields in `only`, if it is set, and drops those in `ignored`. */
@@ -101,13 +94,14 @@ export function findRemovedApiVersion(
   return [...managers.values()].find(({ apiVersion }) => !apiVersions.has(apiVersion))?.apiVersion;
 }
 
-export function* changesBetween(
+export function changesBetween(
   type: Type,
   before: JsonObject,
   after: JsonObject,
   filter: (set: FieldSet) => FieldSet,
-): Incremental<Comparison> {
-  return filterComparison(yield* compareIncrementally(type, before, after), filter);
+): Comparison {
+  const { added, modified, removed } = compareValues(type, before, after);
+  return { added: filter(added), modified: filter(modified), removed: filter(removed) };
 }
 
 /** Returns the fields that a change adds or modifies and that other managers own. */
@@ -128,21 +122,18 @@ export function findConflicts(
 }
 
 /** Removes the written and the deleted fields from every manager except the writer. */
-export function* removeFromOtherManagers(
+export function removeFromOtherManagers(
   managers: Managers,
   changes: Comparison,
   writerId: string,
-): Incremental<void> {
+): void {
   const written = union(changes.modified, changes.added);
   if (isEmpty(written) && isEmpty(changes.removed)) return;
   for (const [id, manager] of managers) {
     if (id === writerId) continue;
-    const remaining = difference(manager.fields, written);
-    if (remaining !== manager.fields) yield;
-    const fields = difference(remaining, changes.removed);
+    const fields = difference(difference(manager.fields, written), changes.removed);
     if (fields === manager.fields) continue;
     if (isEmpty(fields)) managers.delete(id);
     else managers.set(id, withFields(manager, fields));
-    yield;
   }
 }

@@ -3,7 +3,6 @@
 // equal elements are equal strings.
 import { compareAscending } from '../../../runtime/compare.js';
 import { parseJson } from '../../apimachinery/json/json.js';
-import { sortIncrementally, type Incremental } from '../../apimachinery/incremental.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.js';
@@ -86,19 +85,6 @@ export function sortElements(elements: readonly string[]): string[] {
     .map(toSortable)
     .sort(compareSortable)
     .map(({ element }) => element);
-}
-
-const elementsPerStep = 1_000;
-
-/** Like `sortElements`, but yields periodically. */
-export function* sortElementsIncrementally(elements: readonly string[]): Incremental<string[]> {
-  const sortable: SortableElement[] = [];
-  for (const element of elements) {
-    sortable.push(toSortable(element));
-    if (sortable.length % elementsPerStep === 0) yield;
-  }
-  const sorted = yield* sortIncrementally(sortable, compareSortable);
-  return sorted.map(({ element }) => element);
 }
 
 /** An element with its parsed sort key. */

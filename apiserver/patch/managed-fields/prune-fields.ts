@@ -2,7 +2,6 @@
 // to those fields are visited. A field that was never applied is removed only along with its
 // parent.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { entriesPerStep, type Incremental } from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
 import { isEmpty, isMember, type FieldSet } from './field-set.js';
 import { getOwnProperty, setOwnProperty } from './safe-properties.js';
@@ -11,7 +10,7 @@ import {
   asList,
   asMap,
   tryItemElement,
-  groupItemsIncrementally,
+  groupItems,
   mapFieldType,
   definedKeys,
 } from './typed-value.js';
@@ -28,32 +27,29 @@ export interface PruneTarget<Value extends Json = Json> {
   readonly applied: Json | undefined;
 }
 
-export function* pruneFields(object: PruneTarget<JsonObject>): Incremental<JsonObject> {
-  return asMap(yield* pruneValue(object)) ?? {};
+export function pruneFields(object: PruneTarget<JsonObject>): JsonObject {
+  return asMap(pruneValue(object)) ?? {};
 }
 
 /** Returns the pruned value, or undefined if pruning left nothing that an apply could own. */
-function* pruneValue(target: PruneTarget): Incremental<Json | undefined> {
+function pruneValue(target: PruneTarget): Json | undefined {
   const { type, value, dropped } = target;
   const { map, list } = type;
   if (isEmpty(dropped)) return value;
   if (Array.isArray(value) && list !== undefined && list.kind !== 'atomic')
-    return yield* pruneList(list, value, target);
-  return isJsonObject(value) && map?.isAtomic === false
-    ? yield* pruneMap(map, value, target)
-    : value;
+    return pruneList(list, value, target);
+  return isJsonObject(value) && map?.isAtomic === false ? pruneMap(map, value, target) : value;
 }
 
-function* pruneMap(
+function pruneMap(
   map: MapType,
   value: JsonObject,
   { dropped, owned, applied }: PruneTarget,
-): Incremental<JsonObject | undefined> {
+): JsonObject | undefined {
   const appliedChildren = asMap(applied) ?? {};
   const result: JsonObject = {};
   let [isAnyRemoved, isAnyEmptied] = [false, false];
-  for (const [index, name] of definedKeys(value).entries()) {
-    if (index % entriesPerStep === entriesPerStep - 1) yield;
+  for (const name of definedKeys(value)) {
     const field = map.fields.get(name);
     const element = fieldPathElement(field, name);
     const fieldValue = value[name];
@@ -66,7 +62,7 @@ function* pruneMap(
         applied: getOwnProperty(appliedChildren, name),
       };
       const target = { type: mapFieldType(map, name), value: fieldValue, ...context };
-      pruned = yield* pruneChild(target, field !== undefined);
+      pruned = pruneChild(target, field !== undefined);
     }
     if (pruned === removed) isAnyRemoved = true;
     else if (pruned === undefined) isAnyEmptied = true;
@@ -75,16 +71,15 @@ function* pruneMap(
   return !isAnyRemoved || isAnyEmptied || hasOwnable(map, result) ? result : undefined;
 }
 
-function* pruneList(
+function pruneList(
   list: ListType,
   value: readonly Json[],
   { dropped, owned, applied }: PruneTarget,
-): Incremental<Json[] | undefined> {
-  const appliedChildren = yield* groupItemsIncrementally(list, asList(applied) ?? []);
+): Json[] | undefined {
+  const appliedChildren = groupItems(list, asList(applied) ?? []);
   const result: Json[] = [];
   let removedCount = 0;
-  for (const [index, item] of value.entries()) {
-    if (index % entriesPerStep === entriesPerStep - 1) yield;
+  for (const item of value) {
     const element = tryItemElement(list, item) ?? '';
     const droppedChild = dropped[element];
     let pruned: PruneResult = item;
@@ -94,7 +89,7 @@ function* pruneList(
         owned: owned?.[element],
         applied: appliedChildren.get(element)?.[0],
       };
-      pruned = yield* pruneChild({ type: list.item, value: item, ...context }, false);
+      pruned = pruneChild({ type: list.item, value: item, ...context }, false);
     }
     if (pruned === removed) removedCount++;
     else if (pruned !== undefined) result.push(pruned);
@@ -102,7 +97,7 @@ function* pruneList(
   return removedCount > 0 && removedCount === value.length ? undefined : result;
 }
 
-const removed = Symbol('gone');
+const removed = Symbol('removed');
 
 /**
  * The result of pruning a child. Undefined means that it became empty: it is omitted, but does not
@@ -110,12 +105,12 @@ const removed = Symbol('gone');
  */
 type PruneResult = Json | undefined | typeof removed;
 
-function* pruneChild(target: PruneTarget, isDeclared: boolean): Incremental<PruneResult> {
+function pruneChild(target: PruneTarget, isDeclared: boolean): PruneResult {
   const { type, value, dropped, owned, applied } = target;
   // A declared field is kept as long as any manager owns something inside it.
   if (isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned))
     return !isDeclared || isOwnable(type, value) ? removed : value;
-  const content = yield* pruneValue(target);
+  const content = pruneValue(target);
   // Keeps an empty map or list from the configuration, although it owns no fields.
   return content === undefined ? applied : content;
 }

@@ -2,11 +2,6 @@
 // of its list items. The rules are those of structured-merge-diff's typed package.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
-  runToCompletion,
-  entriesPerStep,
-  type Incremental,
-} from '../../apimachinery/incremental.js';
-import {
   anything,
   type ListType,
   type MapType,
@@ -108,16 +103,9 @@ function itemProblem({ kind, keys }: ListType, item: Json): string {
 }
 
 /** Groups items by path element, in order of first appearance. Skips items that have none. */
-export const groupItems = (type: ListType, list: readonly Json[]): Map<string, Json[]> =>
-  runToCompletion(groupItemsIncrementally(type, list));
-
-export function* groupItemsIncrementally(
-  type: ListType,
-  list: readonly Json[],
-): Incremental<Map<string, Json[]>> {
+export function groupItems(type: ListType, list: readonly Json[]): Map<string, Json[]> {
   const groups = new Map<string, Json[]>();
-  for (const [index, item] of list.entries()) {
-    if (index % entriesPerStep === entriesPerStep - 1) yield;
+  for (const item of list) {
     const element = tryItemElement(type, item);
     if (element === undefined) continue;
     const group = groups.get(element);

@@ -6,6 +6,7 @@ import { equalJson } from '../../apimachinery/json/json.js';
 import { type KubeObject, type ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, union } from './field-set.js';
+import { checkFieldLimit } from './field-limit.js';
 import { getCreatedFields } from './field-set-cache.js';
 import {
   capUpdateManagers,
@@ -14,7 +15,7 @@ import {
   managerId,
   decodeClientManagers,
   decodeStoredManagers,
-  encodeManagersIncrementally,
+  encodeManagers,
   type Managers,
   type Writer,
 } from './managers.js';
@@ -34,12 +35,11 @@ export interface UpdateInput extends WriteInput {
 
 /**
  * Records a write in managedFields. A client may edit them, or clear them with [] or [{}]. If it
- * omits them, the live entries are used.
+ * omits them, the live entries are used. It yields between its passes over the object.
  */
 export function* recordUpdate(input: UpdateInput): Incremental<void> {
   const { live, updated } = input;
   const managers = currentManagers(input);
-  yield;
   // If a manager's API version no longer exists, kube-apiserver clears managedFields instead of
   // failing the update.
   if (findRemovedApiVersion(managers, input) !== undefined) {
@@ -53,12 +53,18 @@ export function* recordUpdate(input: UpdateInput): Incremental<void> {
   }
   // A create starts tracking. An existing object whose managedFields were cleared is not tracked
   // again until its next server-side apply.
-  if (live === undefined && managers.size === 0) {
-    setManagedFields(updated, yield* managedFieldsForCreate(input));
+  if (live !== undefined && managers.size === 0) {
+    setManagedFields(updated, undefined);
     return;
   }
-  if (managers.size > 0 || live === undefined) yield* recordChanges(input, managers);
-  setManagedFields(updated, yield* encodeManagersIncrementally(managers));
+  checkFieldLimit(input, updated);
+  yield;
+  if (managers.size === 0) {
+    setManagedFields(updated, managedFieldsForCreate(input));
+    return;
+  }
+  yield* recordChanges(input, managers);
+  setManagedFields(updated, encodeManagers(managers));
 }
 
 export function setManagedFields(
@@ -94,10 +100,8 @@ const isReset = (entries: readonly ManagedFieldsEntry[]): boolean =>
   entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] ?? {}).length === 0);
 
 /** Returns the managedFields of a new object, whose creator owns all of its fields. */
-function* managedFieldsForCreate(
-  input: UpdateInput,
-): Incremental<ManagedFieldsEntry[] | undefined> {
-  const fields = yield* getCreatedFields(input, input.updated);
+function managedFieldsForCreate(input: UpdateInput): ManagedFieldsEntry[] | undefined {
+  const fields = getCreatedFields(input, input.updated);
   return isEmpty(fields)
     ? undefined
     : [buildManagedFieldsEntry(createManager(writerOf(input), input.now, fields), fields)];
@@ -114,19 +118,18 @@ function* recordChanges(input: UpdateInput, managers: Managers): Incremental<voi
   const { live, updated, type, now } = input;
   const filter = createFieldFilter(input);
   const before = live === undefined ? {} : withoutManagedFields(live);
-  const changes = yield* changesBetween(type, before, withoutManagedFields(updated), filter);
+  const changes = changesBetween(type, before, withoutManagedFields(updated), filter);
   yield;
-  yield* removeFromOtherManagers(managers, changes, '');
+  removeFromOtherManagers(managers, changes, '');
+  yield;
   const fields = stripUnownedFields(union(changes.modified, changes.added));
-  yield;
   if (!isEmpty(fields)) {
     const writer = writerOf(input);
     const id = managerId(writer);
     const owned = union(fields, managers.get(id)?.fields ?? {});
     managers.set(id, createManager(writer, now, owned));
   }
-  yield;
-  yield* capUpdateManagers(managers);
+  capUpdateManagers(managers);
   yield;
 }
 

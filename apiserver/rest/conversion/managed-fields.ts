@@ -12,7 +12,7 @@ import { conflictError, conflictsOutside } from '../../patch/managed-fields/conf
 import { kubectlManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
 import {
   decodeStoredManagers,
-  encodeManagersIncrementally,
+  encodeManagers,
   type Managers,
 } from '../../patch/managed-fields/managers.js';
 import {
@@ -80,7 +80,7 @@ function* updateManagers(
   const theirs: Managers = new Map();
   for (const [id, manager] of managers)
     if (manager.apiVersion === next.apiVersion) theirs.set(id, manager);
-  const changes = yield* changesBetween(type, old, next, createFieldFilter(ownableFields(write)));
+  const changes = changesBetween(type, old, next, createFieldFilter(ownableFields(write)));
   yield;
   if (ownership === 'applied' && !write.parameters.force) {
     const found = findConflicts(theirs, changes, '');
@@ -91,7 +91,8 @@ function* updateManagers(
     if (conflicts.size > 0) throw conflictError(conflicts);
   }
   for (const id of theirs.keys()) managers.delete(id);
-  yield* removeFromOtherManagers(theirs, changes, '');
+  removeFromOtherManagers(theirs, changes, '');
   for (const [id, manager] of theirs) managers.set(id, manager);
-  setManagedFields(object, yield* encodeManagersIncrementally(managers));
+  yield;
+  setManagedFields(object, encodeManagers(managers));
 }

@@ -84,6 +84,7 @@ export function* applyTo(
     force: parameters.force,
     now,
     apiVersions: managerApiVersions(write),
+    isLarge: write.yielder.isLarge,
     ...ownableFields(write),
   });
   const merged = yield* mapPatchErrors(() => steps);

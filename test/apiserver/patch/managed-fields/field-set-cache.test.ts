@@ -14,7 +14,6 @@ import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields
 import { stripUnownedFields } from '../../../../apiserver/patch/managed-fields/ownership.js';
 import { collectGarbage } from '../../../support/garbage.js';
 import { customType, podType } from '../kubernetes-types.js';
-import { runToCompletion } from '../script.js';
 
 const scalars = fc.constantFrom<Json>('a', 'b', 1, true, null);
 const { any } = fc.letrec<{ any: Json }>((tie) => ({
@@ -46,11 +45,9 @@ const types: readonly (readonly [string, Type])[] = [
 
 it.each(types)('the cached field set of %s equals the computed one', (_, type) => {
   const fieldsOf = (object: KubeObject): string =>
-    JSON.stringify(
-      runToCompletion(getCreatedFields({ live: undefined, type, manager: '', now: '' }, object)),
-    );
+    JSON.stringify(getCreatedFields({ live: undefined, type, manager: '', now: '' }, object));
   const expected = (object: JsonObject): string =>
-    JSON.stringify(stripUnownedFields(runToCompletion(newFields(type, object))));
+    JSON.stringify(stripUnownedFields(newFields(type, object)));
   fc.assert(
     fc.property(
       any,
@@ -71,11 +68,9 @@ it.each(types)('the cached field set of %s equals the computed one', (_, type) =
 
 it('does not retain large strings from a request', async () => {
   const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
-    runToCompletion(
-      getCreatedFields(
-        { live: undefined, type: podType, manager: '', now: '' },
-        { apiVersion: 'v1', kind: 'Pod', metadata, spec },
-      ),
+    getCreatedFields(
+      { live: undefined, type: podType, manager: '', now: '' },
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec },
     );
   const labelled = (key: string): unknown => fieldsOf({ labels: { [key]: 'x' } }, {});
   expect(labelled('app')).toBe(labelled('app'));

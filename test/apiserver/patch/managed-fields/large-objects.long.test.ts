@@ -1,6 +1,7 @@
 // Tests objects near the request size limit. Each test takes under a second, but would take minutes
 // if the work were quadratic in the number of fields.
 import { describe, expect, it } from '@jest/globals';
+import { runToCompletion } from '../../../../runtime/scheduler/incremental.js';
 import type {
   Json,
   JsonObject,
@@ -10,13 +11,9 @@ import type {
 import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
 import { podType } from '../kubernetes-types.js';
 import { configMap, deployment, catchApiError, Script } from '../script.js';
-import {
-  compareIncrementally,
-  compareValues,
-} from '../../../../apiserver/patch/managed-fields/compare-values.js';
+import { compareValues } from '../../../../apiserver/patch/managed-fields/compare-values.js';
 import { childElements } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.js';
-import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 
 const count = 20_000;
 const makeFields = (value: string, length = count): Record<string, string> =>
@@ -79,46 +76,14 @@ describe('the ownership of 30,000 new items', () => {
   it.each([
     ['on create', undefined],
     ['on update', bare],
-  ])('is computed incrementally and sorted by port: %s', (_, live) => {
+  ])('is sorted by port: %s', (_, live) => {
     const updated: KubeObject = { ...structuredClone(live ?? pod), spec };
     const input = { live, updated, type: podType, manager: 'b', now: '' };
-    const steps = recordUpdate(input);
-    let count = 0;
-    while (steps.next().done !== true) count++;
-    expect(count).toBeGreaterThan(60);
+    runToCompletion(recordUpdate(input));
     const fields = updated.metadata.managedFields?.at(-1)?.fieldsV1;
     const isFirst = String.raw`"f:ports":{".":{},"k:{\"containerPort\":1,\"protocol\":\"TCP\"}"`;
     expect(JSON.stringify(fields)).toContain(isFirst);
     expect(JSON.stringify(fields).match(/"k:\{[^}]*containerPort/g)).toHaveLength(30_000);
-  });
-});
-
-describe('a comparison of long maps and lists', () => {
-  const ports = (from: number): Json =>
-    Array.from({ length: 1_500 }, (_, at) => ({ containerPort: from + at, name: `${at}` }));
-  const pod = (from: number, odd: JsonObject): JsonObject => ({
-    metadata: { labels: { ...makeFields(`${from}`, 1_500), [`only-${from}`]: '' } },
-    spec: { containers: [{ name: 'a', ports: ports(from) }, odd] },
-  });
-
-  it('gives the same result incrementally as synchronously', () => {
-    const before = pod(1, { name: 'b', resources: { limits: makeFields('1', 2_000) } });
-    const after = pod(500, { name: 'b', resources: { limits: makeFields('2', 3_000) } });
-    for (const [type, one, other] of [
-      [podType, before, after],
-      [podType, after, before],
-      [anything, makeFields('1', 2_000), makeFields('2', 1_500)],
-      [anything, { a: makeFields('1', 2_000) }, { a: 1 }],
-    ] as const) {
-      const steps = compareIncrementally(type, one, other);
-      let count = 0;
-      let step = steps.next();
-      for (; step.done !== true; step = steps.next()) count++;
-      expect(count).toBeGreaterThan(1);
-      const expected = compareValues(type, one, other);
-      for (const kind of ['added', 'modified', 'removed'] as const)
-        expect(toFieldsV1(step.value[kind])).toEqual(toFieldsV1(expected[kind]));
-    }
   });
 });
 

@@ -7,11 +7,8 @@ import type {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import {
-  mergeIncrementally,
-  mergeValues,
-} from '../../../../apiserver/patch/managed-fields/merge-values.js';
-import { customType, podType } from '../kubernetes-types.js';
+import { mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.js';
+import { customType } from '../kubernetes-types.js';
 import { Script } from '../script.js';
 
 const specType = (properties: Record<string, SchemaNode>): Type =>
@@ -51,20 +48,6 @@ describe('a merged list', () => {
     expect(mergeValues(type, { f: [{ x: 1 }, 'a'] }, { f: ['b', 'a'] })).toEqual({
       f: [{ x: 1 }, 'b', 'a'],
     });
-  });
-
-  it('is merged incrementally if it is long', () => {
-    const ports = (name: string): JsonObject => ({
-      spec: {
-        containers: [
-          { name, ports: Array.from({ length: 30_000 }, (_, at) => ({ containerPort: at, name })) },
-        ],
-      },
-    });
-    const steps = mergeIncrementally(podType, ports('a'), ports('a'));
-    let count = 1;
-    while (steps.next().done !== true) count++;
-    expect(count).toBeGreaterThan(60);
   });
 });
 

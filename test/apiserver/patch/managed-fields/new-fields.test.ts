@@ -6,7 +6,6 @@ import { compareValues } from '../../../../apiserver/patch/managed-fields/compar
 import { union } from '../../../../apiserver/patch/managed-fields/field-set.js';
 import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
-import { runToCompletion } from '../script.js';
 import { customType, deploymentType, podType } from '../kubernetes-types.js';
 
 const text = fc.constantFrom('a', 'b', '<', 'é', '\u{1f600}', '\uffee');
@@ -64,9 +63,7 @@ describe('the fields of a new object', () => {
         fc.property(objects, (object) => {
           const { added, modified } = compareValues(type, {}, object);
           const expected = toFieldsV1(union(modified, added));
-          expect(JSON.stringify(runToCompletion(newFields(type, object)))).toBe(
-            JSON.stringify(expected),
-          );
+          expect(JSON.stringify(newFields(type, object))).toBe(JSON.stringify(expected));
         }),
         { numRuns: 500 },
       );

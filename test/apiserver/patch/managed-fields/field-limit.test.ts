@@ -1,0 +1,18 @@
+import { expect, it } from '@jest/globals';
+import { checkFieldLimit } from '../../../../apiserver/patch/managed-fields/field-limit.js';
+import { podType } from '../kubernetes-types.js';
+
+const names = Array.from({ length: 100_001 }, (_, index) => String(index));
+const pod = (metadata, spec = {}) => ({ apiVersion: 'v1', kind: 'Pod', metadata, spec });
+const check = (object, live) => () =>
+  checkFieldLimit({ type: podType, live, manager: 'a', now: undefined, isLarge: true }, object);
+
+it('checkFieldLimit rejects more than 100,000 tracked fields, unless they are already stored', () => {
+  const large = pod({ finalizers: names });
+  expect(check(large, pod({}))).toThrow('the object has more than 100000 fields and list items');
+  expect(check(large, large)).not.toThrow();
+});
+
+it('checkFieldLimit counts an atomic list as one field', () => {
+  expect(check(pod({}, { containers: [{ name: 'a', args: names }] }), undefined)).not.toThrow();
+});
