@@ -64,8 +64,8 @@ export interface RunningServer extends TestSupport, ConsoleHost {
   stop(): Promise<void>;
 }
 
-/** What the steps of startup have built. */
-interface ServerParts extends Pick<RunningServer, 'kubeconfigPath' | 'kubeconfigs'> {
+/** The results of the steps of startup. */
+interface RunningServerDeps extends Pick<RunningServer, 'kubeconfigPath' | 'kubeconfigs'> {
   readonly deps: ApiDeps;
   readonly access: AccessControl;
   readonly served: ServedApi;
@@ -75,7 +75,7 @@ interface ServerParts extends Pick<RunningServer, 'kubeconfigPath' | 'kubeconfig
 export function createRunningServer(
   config: Config,
   context: ServerContext,
-  { deps, access, served, testSupport, kubeconfigPath, kubeconfigs }: ServerParts,
+  { deps, access, served, testSupport, kubeconfigPath, kubeconfigs }: RunningServerDeps,
 ): RunningServer {
   const { simulation } = context;
   const recorderSource = createRecorderSource(config, context);

@@ -1,5 +1,5 @@
-// What controllers and simulated nodes may use of the API server: clients to write, and listers to
-// read. server/create-controller-api.ts implements it.
+// The interface between the API server and its controllers and simulated nodes: clients to write,
+// and listers to read. server/create-controller-api.ts implements it.
 import type { KeyValue, KeyValueStore, Tracer } from '../../../store/index.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
