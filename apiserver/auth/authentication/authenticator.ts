@@ -117,8 +117,8 @@ export class Authenticator {
     requestedAudiences: readonly string[] = this.#serviceAccounts.rules.audiences,
     clientAddress?: ClientId,
   ): Promise<TokenReviewResult> {
-    const audiences = requestedAudiences.filter((one) =>
-      this.#serviceAccounts.rules.audiences.includes(one),
+    const audiences = requestedAudiences.filter((audience) =>
+      this.#serviceAccounts.rules.audiences.includes(audience),
     );
     const user = audiences.length === 0 ? undefined : await this.#userOfPlainToken(token);
     if (user !== undefined) return { user, audiences, errors: [] };
@@ -143,7 +143,7 @@ export class Authenticator {
     for (const authenticator of [this.#serviceAccounts, ...this.#externalAuthenticators]) {
       const result = await authenticator.authenticate(token, audiences, clientAddress);
       if (result?.type === 'user') return { ...result, errors: [] };
-      if (result !== undefined) errors.push(result.why);
+      if (result !== undefined) errors.push(result.message);
     }
     return { user: undefined, audiences: [], errors };
   }

@@ -26,8 +26,8 @@ export type TokenAuthResult =
       readonly audiences: readonly string[];
       readonly notes?: TokenNotes | undefined;
     }
-  /** `why` uses kube-apiserver's wording. */
-  | { readonly type: 'refused'; readonly why: string };
+  /** `message` uses kube-apiserver's wording. */
+  | { readonly type: 'refused'; readonly message: string };
 
 /** Authenticates tokens whose audiences are stated by the token itself or by its issuer. */
 export interface AudienceAwareAuthenticator {

@@ -30,9 +30,9 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
   async authenticateToken(token: string): Promise<UserInfo | undefined> {
     const [, id = '', secret = ''] = tokenPattern.exec(token) ?? [];
     if (id === '') return undefined;
-    const found = await this.#find('secrets', `kube-system/bootstrap-token-${id}`);
-    if (found === undefined) return undefined;
-    const object = found.read();
+    const entry = await this.#find('secrets', `kube-system/bootstrap-token-${id}`);
+    if (entry === undefined) return undefined;
+    const object = entry.read();
     const data = bootstrapData(object);
     const isValid =
       object['type'] === bootstrapTokenType &&
@@ -78,6 +78,6 @@ export function bootstrapTokenExpiryMs({
 }
 
 function constantTimeEqual(a: string, b: string): boolean {
-  const [one, other] = [Buffer.from(a), Buffer.from(b)];
-  return one.length === other.length && timingSafeEqual(one, other);
+  const [left, right] = [Buffer.from(a), Buffer.from(b)];
+  return left.length === right.length && timingSafeEqual(left, right);
 }

@@ -55,7 +55,7 @@ const responseShape = struct('TokenReview', {
 });
 
 export interface TokenWebhookOptions {
-  readonly place: WebhookEndpoint;
+  readonly endpoint: WebhookEndpoint;
   readonly client: WebhookClient;
   readonly version: 'v1' | 'v1beta1';
   /** The API server's audiences, which apply if the webhook's response lists none. */
@@ -119,14 +119,14 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
       else this.#failureCache.add(id, result, cacheTtlMs);
       return result;
     } catch (error) {
-      return { type: 'refused', why: errorMessage(error) };
+      return { type: 'refused', message: errorMessage(error) };
     } finally {
       this.#inFlight.delete(id);
     }
   }
 
   async #review([token, audiences]: ReviewRequest): Promise<TokenAuthResult | 'unknown'> {
-    const { client, place, version, signal, clock } = this.#options;
+    const { client, endpoint, version, signal, clock } = this.#options;
     const review = {
       kind: 'TokenReview',
       apiVersion: `authentication.k8s.io/${version}`,
@@ -136,14 +136,16 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
     };
     const retryOptions = { clock, signal, timeoutMs };
     const response = checkResponseKind(
-      await callWithRetry(client, place, JSON.stringify(review), retryOptions),
+      await callWithRetry(client, endpoint, JSON.stringify(review), retryOptions),
       { group: 'authentication.k8s.io', version, kind: 'TokenReview' },
     );
     checkTypes(response, responseShape);
     const status = getObject(response, 'status');
     const responseAudiences = getStrings(status, 'audiences');
-    const matchedAudiences = audiences.filter((one) =>
-      (responseAudiences.length > 0 ? responseAudiences : this.#options.audiences).includes(one),
+    const matchedAudiences = audiences.filter((audience) =>
+      (responseAudiences.length > 0 ? responseAudiences : this.#options.audiences).includes(
+        audience,
+      ),
     );
     if (matchedAudiences.length === 0) return 'unknown';
     if (getBool(status, 'authenticated'))
@@ -152,8 +154,8 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
         user: parseUser(getObject(status, 'user')),
         audiences: matchedAudiences,
       };
-    const why = getString(status, 'error');
-    return why === '' ? 'unknown' : { type: 'refused', why };
+    const message = getString(status, 'error');
+    return message === '' ? 'unknown' : { type: 'refused', message };
   }
 }
 

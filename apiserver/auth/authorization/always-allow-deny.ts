@@ -9,6 +9,7 @@ import {
   type RuleResolver,
 } from './authorizer.js';
 
+/** One entry of --authorization-mode. */
 export type Mode = Authorizer & RuleResolver;
 
 const allowed: Decision = { allowed: true, reason: '' };

@@ -27,13 +27,13 @@ interface IdentityAttribute {
   readonly namespace?: string;
   readonly subresource?: string;
   /** If set, constrained impersonation never allows this attribute, and this is the reason. */
-  readonly never?: string;
+  readonly forbiddenReason?: string;
 }
 
 /** A constrained impersonation mode. Its name appears in the verbs. */
 interface ImpersonationMode {
   readonly name: 'user-info' | 'serviceaccount' | 'arbitrary-node' | 'associated-node';
-  readonly claims: readonly IdentityAttribute[];
+  readonly identity: readonly IdentityAttribute[];
   /** The groups implied by the user name, in modes where the client cannot request groups. */
   readonly groups?: readonly string[];
 }
@@ -60,7 +60,12 @@ export async function authorizeImpersonation(
     const constraint = `impersonate:${mode.name}`;
     const verb = `impersonate-on:${mode.name}:${action.verb}`;
     const actionDenial = await firstDenial(authorizer, [{ ...action, verb }]);
-    const identityDenial = await firstDeniedAttribute(authorizer, action, constraint, mode.claims);
+    const identityDenial = await firstDeniedAttribute(
+      authorizer,
+      action,
+      constraint,
+      mode.identity,
+    );
     if (actionDenial === undefined && identityDenial === undefined) {
       const user = withImpliedGroups({ ...target, groups: mode.groups ?? target.groups });
       return { ...user, impersonation: { sender: action.user, target, constraint } };
@@ -115,8 +120,8 @@ async function authorizeUserAndImpersonator(
 ): Promise<Decision> {
   const decision = await authorizer.authorize(action);
   if (!decision.allowed) return decision;
-  const firstDenial = await impersonatorDenial(authorizer, action);
-  return firstDenial === undefined ? decision : { allowed: false, reason: firstDenial.message };
+  const denial = await impersonatorDenial(authorizer, action);
+  return denial === undefined ? decision : { allowed: false, reason: denial.message };
 }
 
 async function impersonatorDenial(
@@ -163,15 +168,15 @@ function* applicableModes(target: UserInfo, sender: UserInfo): Generator<Imperso
     const groups = [nodesGroup];
     // The permission to impersonate the associated node is not tied to a node name.
     if (serviceAccountNodeName(sender) === node)
-      yield { name: 'associated-node', claims: [{ plural: 'nodes', name: '*' }], groups };
-    yield { name: 'arbitrary-node', claims: [{ plural: 'nodes', name: node }], groups };
+      yield { name: 'associated-node', identity: [{ plural: 'nodes', name: '*' }], groups };
+    yield { name: 'arbitrary-node', identity: [{ plural: 'nodes', name: node }], groups };
   } else if (name.startsWith(serviceAccountPrefix)) {
     if (!hasAttributesBeyondName(target) && parseServiceAccountUsername(name) !== undefined)
-      yield { name: 'serviceaccount', claims: identityAttributes(target) };
+      yield { name: 'serviceaccount', identity: identityAttributes(target) };
   } else {
-    const claims = identityAttributes(target);
-    const [user, others] = [claims.slice(0, 1), claims.slice(1)];
-    yield { name: 'user-info', claims: [...user, ...forbiddenAttributes(target), ...others] };
+    const identity = identityAttributes(target);
+    const [user, others] = [identity.slice(0, 1), identity.slice(1)];
+    yield { name: 'user-info', identity: [...user, ...forbiddenAttributes(target), ...others] };
   }
 }
 
@@ -182,14 +187,18 @@ function* applicableModes(target: UserInfo, sender: UserInfo): Generator<Imperso
 function* forbiddenAttributes({ groups, extra }: UserInfo): Generator<IdentityAttribute> {
   const plural = 'groups';
   if (groups.includes(''))
-    yield { plural, name: '', never: 'impersonating the empty string group is not allowed' };
+    yield {
+      plural,
+      name: '',
+      forbiddenReason: 'impersonating the empty string group is not allowed',
+    };
   if (groups.includes(mastersGroup)) {
-    const never = `impersonating the ${mastersGroup} group is not allowed`;
-    yield { plural, name: mastersGroup, never };
+    const forbiddenReason = `impersonating the ${mastersGroup} group is not allowed`;
+    yield { plural, name: mastersGroup, forbiddenReason };
   }
   for (const [key, values] of Object.entries(extra)) {
-    const never = validateExtra(key, values);
-    if (never !== undefined) yield { plural: 'userextras', name: '', never };
+    const forbiddenReason = validateExtra(key, values);
+    if (forbiddenReason !== undefined) yield { plural: 'userextras', name: '', forbiddenReason };
   }
 }
 
@@ -230,11 +239,12 @@ async function firstDeniedAttribute(
   authorizer: Authorizer,
   action: Attributes,
   verb: string,
-  claims: readonly IdentityAttribute[],
+  identity: readonly IdentityAttribute[],
 ): Promise<ApiError | undefined> {
-  for (const { never, ...attribute } of claims) {
+  for (const { forbiddenReason, ...attribute } of identity) {
     const check = toAuthorizerAttributes(attribute, action, verb, authenticationGroup);
-    if (never !== undefined) return authorizationError(check, { reason: never });
+    if (forbiddenReason !== undefined)
+      return authorizationError(check, { reason: forbiddenReason });
     const denial = await firstDenial(authorizer, [check]);
     if (denial !== undefined) return denial;
   }

@@ -40,11 +40,11 @@ export class UnionAuthorizer implements Mode {
 
   /** Replaces the chain. Decisions that are in progress finish with the previous chain. */
   replace(chain: readonly NamedAuthorizer[]): void {
-    this.#chain = chain.map((each) => {
-      const id = `${each.type} ${each.name}`;
+    this.#chain = chain.map((authorizer) => {
+      const id = `${authorizer.type} ${authorizer.name}`;
       const decisions = this.#decisionCounts.get(id) ?? { allowed: 0, denied: 0 };
       this.#decisionCounts.set(id, decisions);
-      return { ...each, decisions };
+      return { ...authorizer, decisions };
     });
   }
 

@@ -78,7 +78,7 @@ async function openWebhook(
   });
   const headers = { 'User-Agent': 'kube-apiserver', ...endpoint.headers };
   return new WebhookTokenAuthenticator({
-    place: { ...endpoint, headers },
+    endpoint: { ...endpoint, headers },
     client,
     version,
     audiences,

@@ -23,7 +23,7 @@ export async function webhookSettingsFromFlags({
 }: Config['authorization']['webhook']): Promise<WebhookSettings> {
   const endpoint = await endpointFromKubeconfig(configFile);
   const defaults = { timeoutMs: maxTimeoutMs, failsClosed: false, conditions: [] };
-  return { ...defaults, ...flagSettings, name: 'default', place: endpoint };
+  return { ...defaults, ...flagSettings, name: 'default', endpoint };
 }
 
 /**
@@ -50,7 +50,7 @@ export async function webhookSettingsFromFile(
     version,
     timeoutMs,
     conditions,
-    place: await endpointFromKubeconfig(getString(connection, 'kubeConfigFile')),
+    endpoint: await endpointFromKubeconfig(getString(connection, 'kubeConfigFile')),
     authorizedTtlMs: ttl('authorizedTTL', '5m', 'cacheAuthorizedRequests'),
     unauthorizedTtlMs: ttl('unauthorizedTTL', '30s', 'cacheUnauthorizedRequests'),
     failsClosed: policy === 'Deny',

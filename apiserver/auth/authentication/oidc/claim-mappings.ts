@@ -130,17 +130,17 @@ function parseSource(
     };
   if (sourceKind !== 'expression') return undefined;
   const expression = getString(entry, 'expression');
-  const options = { about: 'claims', field: `${fieldPath}.expression` } as const;
+  const options = { variable: 'claims', field: `${fieldPath}.expression` } as const;
   const program = compileExpression(expression, options, errors);
   return program && { type: sourceKind, expression, program };
 }
 
-const reserved = /^([^/]+\.)?(k8s|kubernetes)\.io\//;
+const reservedDomainPattern = /^([^/]+\.)?(k8s|kubernetes)\.io\//;
 
 const validateExtraKey = (key: string): readonly string[] => [
   ...validateDomainPrefixedPath(key),
   ...(key === key.toLowerCase() ? [] : ['must be lowercase']),
-  ...(reserved.test(key)
+  ...(reservedDomainPattern.test(key)
     ? ['k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use']
     : []),
 ];
@@ -158,22 +158,22 @@ function parseExtraMappings(
     for (const message of validateExtraKey(key))
       errors.push(invalid(`${fieldPath}.key`, key, message));
     if (!keys.isNew(key, `${fieldPath}.key`)) continue;
-    const options = { about: 'claims', field: `${fieldPath}.valueExpression` } as const;
+    const options = { variable: 'claims', field: `${fieldPath}.valueExpression` } as const;
     const program = compileExpression(expression, options, errors);
     if (program !== undefined) extra.set(key, { expression, program });
   }
   return extra;
 }
 
-type ReadCondition = (rule: JsonObject, field: string) => readonly JwtValidationRule[];
+type RuleParser = (rule: JsonObject, field: string) => readonly JwtValidationRule[];
 
-function createRuleParser(about: CompileOptions['about'], errors: FieldError[]): ReadCondition {
+function createRuleParser(variable: CompileOptions['variable'], errors: FieldError[]): RuleParser {
   const duplicates = new DuplicateChecker(errors);
   return (rule, field) => {
     const expression = getString(rule, 'expression');
     const fieldPath = `${field}.expression`;
     if (expression !== '' && !duplicates.isNew(expression, fieldPath)) return [];
-    const options = { about, wanted: types.bool, field: fieldPath };
+    const options = { variable, resultType: types.bool, field: fieldPath };
     const program = compileExpression(expression, options, errors);
     return program === undefined
       ? []
@@ -188,14 +188,14 @@ function parseClaimValidationRules(
 ): Pick<ClaimRules, 'requiredClaims' | 'claimConditions'> {
   const requiredClaims = new Map<string, string>();
   const claims = new DuplicateChecker(errors);
-  const read = createRuleParser('claims', errors);
+  const parseRule = createRuleParser('claims', errors);
   const claimConditions = getObjects(entry, 'claimValidationRules').flatMap((rule, index) => {
     const fieldPath = `${field}.claimValidationRules[${index}]`;
     const sourceKind = validateEntry('condition', rule, fieldPath, errors);
     const claim = getString(rule, 'claim');
     if (sourceKind === 'claim' && claims.isNew(claim, `${fieldPath}.claim`))
       requiredClaims.set(claim, getString(rule, 'requiredValue'));
-    return sourceKind === 'expression' ? read(rule, fieldPath) : [];
+    return sourceKind === 'expression' ? parseRule(rule, fieldPath) : [];
   });
   return { requiredClaims, claimConditions };
 }
@@ -246,9 +246,9 @@ export function parseClaimRules(
     const others = [...extra.values(), ...claimConditions];
     validateEmailVerified(username, others, `${fieldPath}.username.expression`, errors);
   }
-  const read = createRuleParser('user', errors);
+  const parseRule = createRuleParser('user', errors);
   const userConditions = getObjects(entry, 'userValidationRules').flatMap((rule, index) =>
-    read(rule, `${field}.userValidationRules[${index}]`),
+    parseRule(rule, `${field}.userValidationRules[${index}]`),
   );
   return {
     username: username ?? placeholderSource,

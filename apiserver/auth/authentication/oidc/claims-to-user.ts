@@ -80,21 +80,21 @@ const claimLabels = { username: 'username claims', uid: 'uid claim' };
 async function mapString(
   { claims, variables }: Token,
   source: ClaimSource,
-  what: keyof typeof claimLabels,
+  label: keyof typeof claimLabels,
 ): Promise<string> {
   if (source.type === 'claim') {
     const { claim, prefix } = source;
     const value = ownValue(claims, claim);
-    const errorPrefix = `parse ${claimLabels[what]} ${JSON.stringify(claim)}`;
+    const errorPrefix = `parse ${claimLabels[label]} ${JSON.stringify(claim)}`;
     if (value === undefined) throw oidcError(`${errorPrefix}: claim not present`);
     if (value !== null && typeof value !== 'string')
       throw oidcError(`${errorPrefix}: ${unmarshalMessage(value, 'string')}`);
     return `${prefix}${value ?? ''}`;
   }
-  const errorPrefix = `error evaluating ${what} claim expression`;
+  const errorPrefix = `error evaluating ${label} claim expression`;
   const value = await evaluateOrThrow(source, variables, errorPrefix);
   if (typeof value === 'string') return value;
-  throw oidcError(`${errorPrefix}: ${what} claim expression must return a string`);
+  throw oidcError(`${errorPrefix}: ${label} claim expression must return a string`);
 }
 
 const evaluateOrThrow = (
@@ -176,10 +176,10 @@ function checkRequiredClaim(claims: JsonObject, claim: string, expected: string)
 async function checkValidationRules(
   conditions: readonly JwtValidationRule[],
   variables: Variables,
-  what: string,
+  label: string,
 ): Promise<void> {
   for (const condition of conditions) {
-    const errorPrefix = `error evaluating ${what}`;
+    const errorPrefix = `error evaluating ${label}`;
     if ((await evaluateOrThrow(condition, variables, errorPrefix)) !== true)
       throw oidcError(
         `${errorPrefix}: validation expression '${condition.expression}' failed: ${condition.message}`,

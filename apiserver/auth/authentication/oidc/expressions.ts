@@ -30,16 +30,17 @@ const variables = {
 } as const satisfies Readonly<Record<string, Type>>;
 
 export interface CompileOptions {
-  readonly about: keyof typeof variables;
+  /** The one variable that the expression may use. */
+  readonly variable: keyof typeof variables;
   /** The required result type. If undefined, any type is accepted. */
-  readonly wanted?: Type;
+  readonly resultType?: Type;
   readonly field: string;
 }
 
 /** Returns undefined and appends to `errors` if the expression is invalid. */
 export function compileExpression(
   text: string,
-  { about, wanted, field }: CompileOptions,
+  { variable, resultType, field }: CompileOptions,
   errors: FieldError[],
 ): CompiledExpression | undefined {
   if (text === '') {
@@ -47,8 +48,8 @@ export function compileExpression(
     return undefined;
   }
   try {
-    const compiled = compile(text, { variables: { [about]: variables[about] } });
-    if (wanted === undefined || isSameType(compiled.type, wanted)) return compiled;
+    const compiled = compile(text, { variables: { [variable]: variables[variable] } });
+    if (resultType === undefined || isSameType(compiled.type, resultType)) return compiled;
     errors.push(invalid(field, text, 'must evaluate to bool'));
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;

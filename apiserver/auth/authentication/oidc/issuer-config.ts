@@ -18,7 +18,7 @@ export interface IssuerConfig {
    * The PEM CA bundle that verifies the issuer's servers. If undefined, the system's root CAs are
    * used.
    */
-  readonly authority: string | undefined;
+  readonly caBundle: string | undefined;
   /** A token must have at least one of these audiences. */
   readonly audiences: readonly string[];
 }
@@ -31,8 +31,8 @@ interface IssuerContext {
 
 type Predicate = (value: string, context: IssuerContext) => boolean;
 type FieldCheck = readonly [
-  isSo: Predicate,
-  why: string | ((value: string, context: IssuerContext) => string),
+  isInvalid: Predicate,
+  message: string | ((value: string, context: IssuerContext) => string),
 ];
 
 const isHttps = (url: string): boolean => /^https:/i.test(url);
@@ -131,7 +131,7 @@ export function parseIssuerConfig(
     url: read('url'),
     discoveryUrl: read('discoveryURL'),
     audiences: parseAudiences(issuer, field, errors),
-    authority: read('certificateAuthority') || undefined,
+    caBundle: read('certificateAuthority') || undefined,
   };
   read('egressSelectorType');
   return config;

@@ -27,7 +27,7 @@ export class JwksCache {
   readonly #issuer: IssuerConfig;
   readonly #deps: JwksCacheDeps;
   readonly #agent: Agent;
-  #url = '';
+  #jwksUrl = '';
   #keys: JWTVerifyGetKey | undefined;
   #fetchedAtMs = -Infinity;
   #refreshing: Promise<boolean> | undefined;
@@ -35,7 +35,7 @@ export class JwksCache {
   constructor(issuer: IssuerConfig, deps: JwksCacheDeps) {
     this.#issuer = issuer;
     this.#deps = deps;
-    this.#agent = new Agent(clientTlsOptions({ ca: issuer.authority }));
+    this.#agent = new Agent(clientTlsOptions({ ca: issuer.caBundle }));
     deps.signal.addEventListener('abort', () => {
       this.#agent.destroy();
     });
@@ -51,7 +51,7 @@ export class JwksCache {
     let lastMessage = '';
     while (!signal.aborted) {
       try {
-        this.#url = await this.#discover();
+        this.#jwksUrl = await this.#discover();
         if (await this.#refresh()) {
           void this.#refreshLoop();
           return;
@@ -126,7 +126,7 @@ export class JwksCache {
   async #fetchKeys(): Promise<boolean> {
     this.#fetchedAtMs = this.#deps.clock.monotonic();
     try {
-      const { keys } = await this.#fetch(this.#url);
+      const { keys } = await this.#fetch(this.#jwksUrl);
       this.#keys = await createKeySet(keys);
       return true;
     } catch (error) {

@@ -49,9 +49,9 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
     // Every issuer adds an abort listener.
     setMaxListeners(0, options.signal);
     this.#issuers = new Map(
-      rules.map((each) => [
-        each.issuer.url,
-        { rules: each, keys: new JwksCache(each.issuer, options) },
+      rules.map((issuerRules) => [
+        issuerRules.issuer.url,
+        { rules: issuerRules, keys: new JwksCache(issuerRules.issuer, options) },
       ]),
     );
   }
@@ -72,7 +72,9 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
     token: string,
     requestedAudiences: readonly string[],
   ): Promise<TokenAuthResult | undefined> {
-    const audiences = requestedAudiences.filter((one) => this.#options.audiences.includes(one));
+    const audiences = requestedAudiences.filter((audience) =>
+      this.#options.audiences.includes(audience),
+    );
     if (audiences.length === 0 || token.length > maxTokenLength) return undefined;
     const cached = this.#cache.get(token);
     if (cached !== undefined) return { type: 'user', user: cached, audiences };
@@ -83,20 +85,22 @@ export class JwtAuthenticator implements AudienceAwareAuthenticator {
       const user = await this.#authenticateWithIssuer(token, issuer);
       return { type: 'user', user, audiences };
     } catch (error) {
-      return { type: 'refused', why: errorMessage(error) };
+      return { type: 'refused', message: errorMessage(error) };
     }
   }
 
   async #authenticateWithIssuer(token: string, { rules, keys }: Issuer): Promise<UserInfo> {
     const { clock, algorithms } = this.#options;
     const { claims, expiresAtMs } = await this.#verifyAndDecode(token, keys, algorithms)
-      .then((found) => ({
-        claims: found,
-        expiresAtMs: checkClaims(found, rules.issuer, clock.now()),
+      .then((decoded) => ({
+        claims: decoded,
+        expiresAtMs: checkClaims(decoded, rules.issuer, clock.now()),
       }))
       .catch((error: unknown) => {
-        const why = errorMessage(error);
-        throw new Error(keys.hasKeys ? `oidc: verify token: ${why}` : why, { cause: error });
+        const message = errorMessage(error);
+        throw new Error(keys.hasKeys ? `oidc: verify token: ${message}` : message, {
+          cause: error,
+        });
       });
     const user = await claimsToUser(claims, rules);
     this.#cache.add(token, user, Math.min(cacheTtlMs, expiresAtMs - clock.now()));

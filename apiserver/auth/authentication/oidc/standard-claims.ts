@@ -43,7 +43,7 @@ export function checkClaims(
     throw new Error(
       `oidc: id token issued by a different provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`,
     );
-  if (!tokenAudiences.some((one) => audiences.includes(one))) {
+  if (!tokenAudiences.some((audience) => audiences.includes(audience))) {
     const [only = ''] = audiences;
     const expected =
       audiences.length > 1 ? `in ${goList([...audiences].sort())}` : JSON.stringify(only);
@@ -62,8 +62,8 @@ export function checkClaims(
 
 function parseAudienceClaim(value: Json | undefined): readonly string[] {
   const tokenAudiences = Array.isArray(value) ? value : value === undefined ? [] : [value];
-  return tokenAudiences.map((one) => {
-    if (typeof one === 'string') return one;
+  return tokenAudiences.map((audience) => {
+    if (typeof audience === 'string') return audience;
     throw unmarshalError(value ?? null, 'aud', '[]string');
   });
 }

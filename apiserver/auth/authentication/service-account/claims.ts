@@ -71,23 +71,23 @@ export function readClaims(payload: Json): ServiceAccountClaims | undefined {
   if (!isJsonObject(privateClaims)) return undefined;
   const account = parseRef(privateClaims['serviceaccount']);
   if (account === undefined) return undefined;
-  const { aud, warnafter } = { aud: payload['aud'], warnafter: privateClaims['warnafter'] };
+  const { aud } = payload;
   return {
     issuer: stringOrEmpty(payload['iss']),
     id: stringOrEmpty(payload['jti']),
     audiences: (Array.isArray(aud) ? aud : [aud ?? ''])
       .map(stringOrEmpty)
-      .filter((one) => one !== ''),
-    issuedAt: seconds(payload['iat']) ?? 0,
-    notBefore: seconds(payload['nbf']) ?? 0,
+      .filter((audience) => audience !== ''),
+    issuedAt: asSeconds(payload['iat']) ?? 0,
+    notBefore: asSeconds(payload['nbf']) ?? 0,
     // A token without `exp` counts as expired. Only legacy Secret-based tokens never expire.
-    expiresAt: seconds(payload['exp']) ?? 0,
+    expiresAt: asSeconds(payload['exp']) ?? 0,
     namespace: stringOrEmpty(privateClaims['namespace']),
     account,
     secret: parseRef(privateClaims['secret']),
     pod: parseRef(privateClaims['pod']),
     node: parseRef(privateClaims['node']),
-    warnAfter: seconds(warnafter),
+    warnAfter: asSeconds(privateClaims['warnafter']),
   };
 }
 
@@ -96,5 +96,5 @@ function parseRef(value: Json | undefined): BoundObjectRef | undefined {
   return { name: stringOrEmpty(value['name']), uid: stringOrEmpty(value['uid']) };
 }
 
-const seconds = (value: Json | undefined): number | undefined =>
+const asSeconds = (value: Json | undefined): number | undefined =>
   typeof value === 'number' ? value : undefined;

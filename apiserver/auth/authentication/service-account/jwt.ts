@@ -13,7 +13,7 @@ export async function sign(claims: JsonObject, key: SigningKey): Promise<string>
 
 export type VerificationResult =
   | { readonly type: 'signed'; readonly payload: Json }
-  | { readonly type: 'refused'; readonly why: string };
+  | { readonly type: 'refused'; readonly message: string };
 
 /**
  * Verifies the signature. Each key is used only with its own algorithm, which rules out `none` and
@@ -26,7 +26,8 @@ export async function verify(
   const jose = await loadJose();
   const kid = keyIdOf(token, jose);
   const candidates = kid === undefined ? keys : keys.filter(({ id }) => id === kid);
-  if (candidates.length === 0) return { type: 'refused', why: 'invalid signature, no keys found' };
+  if (candidates.length === 0)
+    return { type: 'refused', message: 'invalid signature, no keys found' };
   for (const { publicKey, algorithm } of candidates) {
     try {
       const { payload } = await jose.compactVerify(token, publicKey, { algorithms: [algorithm] });
@@ -35,7 +36,7 @@ export async function verify(
       // Try the next key.
     }
   }
-  return { type: 'refused', why: 'go-jose/go-jose: error in cryptographic primitive' };
+  return { type: 'refused', message: 'go-jose/go-jose: error in cryptographic primitive' };
 }
 
 function keyIdOf(token: string, jose: Jose): string | undefined {

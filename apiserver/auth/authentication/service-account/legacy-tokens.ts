@@ -26,7 +26,7 @@ export type LabelSecret = (
 
 export class LegacyTokenValidator {
   readonly #find: FindObject;
-  readonly #label: LabelSecret;
+  readonly #labelSecret: LabelSecret;
   readonly #clock: Pick<Clock, 'now'>;
   /**
    * Secrets with a label update in flight. Many requests can use a token before the new label is
@@ -36,18 +36,18 @@ export class LegacyTokenValidator {
 
   constructor(find: FindObject, label: LabelSecret, clock: Pick<Clock, 'now'>) {
     this.#find = find;
-    this.#label = label;
+    this.#labelSecret = label;
     this.#clock = clock;
   }
 
   /** Returns an error message unless the Secret exists and contains this token. */
   async validate(token: string, claims: ServiceAccountClaims): Promise<string | undefined> {
-    const found = await this.#findSecret(claims);
-    if (found === undefined || getBoundObjectState(found).deletionTimestamp !== undefined)
+    const entry = await this.#findSecret(claims);
+    if (entry === undefined || getBoundObjectState(entry).deletionTimestamp !== undefined)
       return 'Token has been invalidated';
-    const data = found.read()['data'];
-    const copy = isJsonObject(data) ? data['token'] : undefined;
-    return copy === Buffer.from(token).toString('base64')
+    const data = entry.read()['data'];
+    const storedToken = isJsonObject(data) ? data['token'] : undefined;
+    return storedToken === Buffer.from(token).toString('base64')
       ? undefined
       : "Token does not match server's copy";
   }
@@ -58,11 +58,11 @@ export class LegacyTokenValidator {
    */
   async recordUse(claims: ServiceAccountClaims): Promise<TokenNotes | string> {
     const { namespace, account } = claims;
-    const found = await this.#findSecret(claims);
-    if (found === undefined) return 'Token has been invalidated';
-    this.#updateLastUsed(found);
-    const { name } = found;
-    if ((found.labels[invalidSinceLabel] ?? '') !== '')
+    const entry = await this.#findSecret(claims);
+    if (entry === undefined) return 'Token has been invalidated';
+    this.#updateLastUsed(entry);
+    const { name } = entry;
+    if ((entry.labels[invalidSinceLabel] ?? '') !== '')
       return `the token in secret ${namespace}/${name} for service account ${namespace}/${account.name} has been marked invalid. Use tokens from the TokenRequest API or manually created secret-based tokens, or remove the '${invalidSinceLabel}' label from the secret to temporarily allow use of this token`;
     const owner = await this.#find('serviceaccounts', `${namespace}/${account.name}`);
     const secrets = owner?.read()['secrets'];
@@ -84,17 +84,17 @@ export class LegacyTokenValidator {
 
   #updateLastUsed(secret: StoredEntry): void {
     const now = this.#clock.now();
-    const seen = secret.labels[lastUsedLabel];
+    const lastUsed = secret.labels[lastUsedLabel];
     // Tomorrow's date is accepted too, because servers' clocks may differ around midnight.
     if (
-      seen === formatDate(now) ||
-      seen === formatDate(now + dayMs) ||
+      lastUsed === formatDate(now) ||
+      lastUsed === formatDate(now + dayMs) ||
       this.#labelling.has(secret.path)
     )
       return;
     this.#labelling.add(secret.path);
     // A failed update is retried by a later request.
-    void this.#label(secret.read(), { [lastUsedLabel]: formatDate(now) })
+    void this.#labelSecret(secret.read(), { [lastUsedLabel]: formatDate(now) })
       .catch(() => undefined)
       .finally(() => this.#labelling.delete(secret.path));
   }
@@ -136,7 +136,9 @@ export function readLegacyClaims(payload: Json): ServiceAccountClaims | undefine
   const namespace = getClaim('namespace');
   const secret = { name: getClaim('secret.name'), uid: '' };
   const account = { name: getClaim('service-account.name'), uid: getClaim('service-account.uid') };
-  const isComplete = [namespace, secret.name, account.name, account.uid].every((one) => one !== '');
+  const isComplete = [namespace, secret.name, account.name, account.uid].every(
+    (value) => value !== '',
+  );
   if (!isComplete || payload['sub'] !== usernameFromClaims({ namespace, account }))
     return undefined;
   const unlimitedValidity = { issuedAt: 0, notBefore: 0, expiresAt: Infinity };

@@ -103,14 +103,15 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     }
     const legacyTokens = claims.issuer === legacyIssuer ? this.#legacyTokens : undefined;
     const tokenAudiences = legacyTokens === undefined ? claims.audiences : this.rules.audiences;
-    const matchedAudiences = tokenAudiences.filter((one) => audiences.includes(one));
+    const matchedAudiences = tokenAudiences.filter((audience) => audiences.includes(audience));
     if (matchedAudiences.length === 0) return refused(wrongAudience(tokenAudiences, audiences));
     const now = this.#clock.now();
-    const why =
+    const rejection =
       validateTimes(claims, now) ??
       (await legacyTokens?.validate(token, claims)) ??
       (await this.#validateObjects(claims));
-    const notes = why ?? (await legacyTokens?.recordUse(claims)) ?? staleTokenNotes(claims, now);
+    if (rejection !== undefined) return refused(rejection);
+    const notes = (await legacyTokens?.recordUse(claims)) ?? staleTokenNotes(claims, now);
     if (typeof notes === 'string') return refused(notes);
     return { type: 'user', user: userFromClaims(claims), audiences: matchedAudiences, notes };
   }
@@ -119,8 +120,8 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
    * Checks the unverified `iss` claim. Tokens of other issuers are left to other authenticators.
    */
   #hasOwnIssuer(token: string): boolean {
-    const [, payload, signature, ...more] = token.split('.', 4);
-    if (payload === undefined || signature === undefined || more.length > 0) return false;
+    const [, payload, signature, ...extraParts] = token.split('.', 4);
+    if (payload === undefined || signature === undefined || extraParts.length > 0) return false;
     if (token.length > maxTokenLength) return false;
     try {
       const claims = parseTrustedJson(Buffer.from(payload, 'base64url').toString());
@@ -137,9 +138,9 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
 
   async #validateObjects(claims: ServiceAccountClaims): Promise<string | undefined> {
     const { issuer, namespace, account, secret, pod, node } = claims;
-    const found = await this.#find('serviceaccounts', `${namespace}/${account.name}`);
-    if (found === undefined) return `serviceaccounts ${JSON.stringify(account.name)} not found`;
-    const { uid, deletionTimestamp } = getBoundObjectState(found);
+    const entry = await this.#find('serviceaccounts', `${namespace}/${account.name}`);
+    if (entry === undefined) return `serviceaccounts ${JSON.stringify(account.name)} not found`;
+    const { uid, deletionTimestamp } = getBoundObjectState(entry);
     if (this.#isDeletedBeyondLeeway(deletionTimestamp))
       return `service account ${namespace}/${account.name} has been deleted`;
     if (uid !== account.uid)
@@ -160,8 +161,8 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
     bound: BoundObjectRef | undefined,
   ): Promise<string | undefined> {
     if (bound === undefined) return undefined;
-    const found = await this.#find(`${kind}s`, `${pathPrefix}${bound.name}`);
-    const state = found && getBoundObjectState(found);
+    const entry = await this.#find(`${kind}s`, `${pathPrefix}${bound.name}`);
+    const state = entry && getBoundObjectState(entry);
     if (state === undefined || this.#isDeletedBeyondLeeway(state.deletionTimestamp))
       return 'service account token has been invalidated';
     const { uid } = state;
@@ -179,7 +180,7 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
   }
 }
 
-const refused = (why: string): TokenAuthResult => ({ type: 'refused', why });
+const refused = (message: string): TokenAuthResult => ({ type: 'refused', message });
 
 const wrongAudience = (
   tokenAudiences: readonly string[],

@@ -29,7 +29,7 @@ export async function populateNodeGraph(
   graph: NodeGraph,
   { resources, caches, signal }: AuthorizerInformerDeps,
 ): Promise<void> {
-  const syncs = Object.entries(updaters).map(([kind, tell]) => {
+  const syncs = Object.entries(updaters).map(([kind, update]) => {
     const [plural = '', ...group] = kind.split('.');
     const cache = () => {
       const resource = resources.find(group.join('.'), 'v1', plural);
@@ -40,7 +40,7 @@ export async function populateNodeGraph(
       clock: caches.clock,
       signal,
       onChange: ({ path, after }) => {
-        tell(graph, path, after?.read());
+        update(graph, path, after?.read());
       },
     });
     return informer.synced;

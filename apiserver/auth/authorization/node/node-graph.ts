@@ -58,10 +58,10 @@ export class NodeGraph {
   setVolume(name: string, volume: KubeObject | undefined): void {
     const before = this.#volumes.get(name);
     const after = volume && boundVolume(volume);
-    for (const [each, operation] of [[before, 'remove'] as const, [after, 'add'] as const]) {
-      if (each === undefined) continue;
-      this.#volumesByPvc[operation](each.claim, name);
-      for (const secret of each.secrets) this.#volumesBySecret[operation](secret, name);
+    for (const [bound, operation] of [[before, 'remove'] as const, [after, 'add'] as const]) {
+      if (bound === undefined) continue;
+      this.#volumesByPvc[operation](bound.claim, name);
+      for (const secret of bound.secrets) this.#volumesBySecret[operation](secret, name);
     }
     if (after === undefined) this.#volumes.delete(name);
     else this.#volumes.set(name, after);

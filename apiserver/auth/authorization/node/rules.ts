@@ -157,13 +157,13 @@ const ruleTable: Readonly<Record<string, readonly NodeRule[]>> = {
 };
 
 function compileRules(resourceRules: readonly NodeRule[]): NodeCheck {
-  const split = resourceRules.map(([verbs, subresource, ...conditions]) => ({
+  const rules = resourceRules.map(([verbs, subresource, ...conditions]) => ({
     verbs: verbs.split(' '),
     subresource,
     conditions,
   }));
   return (request) => {
-    const rule = split.find(
+    const rule = rules.find(
       ({ verbs, subresource }) =>
         (subresource === any || subresource === request.subresource) &&
         (verbs[0] === any || verbs.includes(request.verb)),

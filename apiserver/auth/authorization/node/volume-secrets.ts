@@ -21,15 +21,15 @@ const references: readonly (readonly [string, string])[] = [
 export function secretsOfVolume(volume: KubeObject): readonly string[] {
   const spec = getObject(volume, 'spec');
   const pvcNamespace = getString(spec, 'claimRef', 'namespace');
-  const found = references.flatMap(([source, reference]) => {
+  const secrets = references.flatMap(([source, reference]) => {
     const secret = getObject(spec, source, reference);
     return secret === undefined
       ? []
       : [[getString(secret, 'namespace'), getString(secret, 'name')]];
   });
   const azure = getObject(spec, 'azureFile');
-  found.push([getString(azure, 'secretNamespace'), getString(azure, 'secretName')]);
-  return found
+  secrets.push([getString(azure, 'secretNamespace'), getString(azure, 'secretName')]);
+  return secrets
     .filter(([, name]) => name !== '')
     .map(([namespace = '', name = '']) => `${namespace || pvcNamespace}/${name}`);
 }

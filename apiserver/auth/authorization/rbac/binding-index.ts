@@ -56,9 +56,9 @@ export class BindingIndex {
       if (existing.size === 0) this.#bySubject.delete(subject);
       return;
     }
-    const rest = existing.filter((grant) => grant.binding !== binding);
-    if (rest.length === 0) this.#bySubject.delete(subject);
-    else this.#bySubject.set(subject, rest);
+    const remaining = existing.filter((grant) => grant.binding !== binding);
+    if (remaining.length === 0) this.#bySubject.delete(subject);
+    else this.#bySubject.set(subject, remaining);
   }
 
   hasRole(subject: string, role: RoleRef): boolean {

@@ -126,7 +126,7 @@ const hasLongName = (rule: PolicyRule): boolean =>
 const formatMissing = (missing: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] =>
   [...missing]
     .flatMap(([line, verbs]) =>
-      (line.startsWith('Non') ? [...verbs].map((verb) => [verb]) : [[...verbs]]).map(
+      (line.startsWith('NonResourceURLs:') ? [...verbs].map((verb) => [verb]) : [[...verbs]]).map(
         (verbGroup) => `{${line}, Verbs:${goList(verbGroup)}}`,
       ),
     )

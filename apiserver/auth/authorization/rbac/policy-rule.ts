@@ -14,8 +14,8 @@ interface MergedRule {
  */
 export function readRules(role: JsonObject): readonly PolicyRule[] {
   const rules = role['rules'];
-  const read: MergedRule[] = [];
-  const known = new Map<string, MergedRule>();
+  const mergedRules: MergedRule[] = [];
+  const byKey = new Map<string, MergedRule>();
   let last: MergedRule | undefined;
   for (const json of Array.isArray(rules) ? rules : []) {
     if (!isJsonObject(json)) continue;
@@ -24,19 +24,21 @@ export function readRules(role: JsonObject): readonly PolicyRule[] {
     let found = last !== undefined && differsOnlyInNames(last.rule, rule) ? last : undefined;
     if (found === undefined) {
       const key = keyOf(rule);
-      found = known.get(key);
+      found = byKey.get(key);
       // Different rules can have the same key, because their strings may contain the separators.
       if (found === undefined || !differsOnlyInNames(found.rule, rule)) {
         last = { rule };
-        read.push(last);
-        known.set(key, last);
+        mergedRules.push(last);
+        byKey.set(key, last);
         continue;
       }
     }
     last = found;
     mergeNames(found, rule.resourceNames);
   }
-  return read.map(({ rule, names }) => (names ? { ...rule, resourceNames: [...names] } : rule));
+  return mergedRules.map(({ rule, names }) =>
+    names ? { ...rule, resourceNames: [...names] } : rule,
+  );
 }
 
 function mergeNames(merged: MergedRule, names: readonly string[]): void {

@@ -18,7 +18,7 @@ import type {
 import { ruleAllows } from './policy-rule.js';
 import { estimateRulesSize } from './role-rule-cache.js';
 import type { RoleRef } from './binding-index.js';
-import { formatSubject, RbacIndex, type MatchedGrant as HeldGrant } from './rbac-index.js';
+import { formatSubject, RbacIndex, type MatchedGrant } from './rbac-index.js';
 import type { Incremental } from '../../../../runtime/scheduler/incremental.js';
 
 export const rbacGroup = 'rbac.authorization.k8s.io';
@@ -57,25 +57,25 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
 
   /** Starts the informers. Decisions wait until they have synced. */
   start(deps: AuthorizerInformerDeps): void {
-    const role = ({ path, after }: InformerEvent): void => {
+    const onRoleChange = ({ path, after }: InformerEvent): void => {
       this.#index.setRole(path, after);
     };
-    const binding = ({ path, after }: InformerEvent): void => {
+    const onBindingChange = ({ path, after }: InformerEvent): void => {
       this.#index.setBinding(path, readEntry(after));
     };
     const kinds = {
-      clusterroles: role,
-      roles: role,
-      clusterrolebindings: binding,
-      rolebindings: binding,
+      clusterroles: onRoleChange,
+      roles: onRoleChange,
+      clusterrolebindings: onBindingChange,
+      rolebindings: onBindingChange,
     };
-    const syncs = Object.entries(kinds).map(([plural, tell]) => {
+    const syncs = Object.entries(kinds).map(([plural, onChange]) => {
       const { resources, caches, signal } = deps;
       const cache = () => {
         const resource = resources.find(rbacGroup, 'v1', plural);
         return resource && caches.for(resource);
       };
-      return startInformer({ cache, clock: caches.clock, signal, onChange: tell }).synced;
+      return startInformer({ cache, clock: caches.clock, signal, onChange }).synced;
     });
     this.#syncing = Promise.all(syncs).then(() => {
       this.#syncing = undefined;
@@ -117,7 +117,9 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
   /** Returns the users who have no permissions beyond those of system:authenticated. */
   async filterUnprivileged(users: readonly UserInfo[]): Promise<readonly UserInfo[]> {
     await this.#syncing;
-    return users.filter((user) => !user.groups.includes(mastersGroup) && !this.#index.names(user));
+    return users.filter(
+      (user) => !user.groups.includes(mastersGroup) && !this.#index.hasBindingFor(user),
+    );
   }
 
   /** Returns undefined if the role does not exist. */
@@ -152,8 +154,8 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
     const namespace = resource?.namespace ?? '';
     const { changes } = this.#index;
     let testCount = 0;
-    for (const effectiveRules of this.#index.grantsOf(user, namespace)) {
-      const { role } = effectiveRules.grant;
+    for (const matched of this.#index.grantsOf(user, namespace)) {
+      const { role } = matched.grant;
       const loading = this.#index.prepare(role);
       if (loading !== undefined) yield loading;
       const rules = this.#index.rulesOf(role);
@@ -169,7 +171,7 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
         const isStillAllowed = (): boolean =>
           this.#index.isBound(user, namespace, role) &&
           this.#index.rulesOf(role)?.some(isAllowed) === true;
-        if (this.#index.changes === changes || isStillAllowed()) return allowedBy(effectiveRules);
+        if (this.#index.changes === changes || isStillAllowed()) return allowedBy(matched);
       }
     }
     return {
@@ -183,15 +185,15 @@ const kindOf = ({ kind }: RoleRef): string => kind.toLowerCase();
 
 const readEntry = (entry: StoredEntry | undefined): KubeObject | undefined => entry?.read();
 
-function allowedBy(effectiveRules: HeldGrant): Decision {
-  const { role, binding } = effectiveRules.grant;
+function allowedBy(matched: MatchedGrant): Decision {
+  const { role, binding } = matched.grant;
   const [namespace = '', name] = binding.split('/');
   const [kind, path] =
     name === undefined ? ['ClusterRoleBinding', binding] : ['RoleBinding', `${name}/${namespace}`];
-  const of = `${role.kind} ${JSON.stringify(role.name)}`;
+  const roleText = `${role.kind} ${JSON.stringify(role.name)}`;
   return {
     allowed: true,
-    reason: `RBAC: allowed by ${kind} ${JSON.stringify(path)} of ${of} to ${formatSubject(effectiveRules)}`,
+    reason: `RBAC: allowed by ${kind} ${JSON.stringify(path)} of ${roleText} to ${formatSubject(matched)}`,
   };
 }
 

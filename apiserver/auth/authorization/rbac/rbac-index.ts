@@ -14,7 +14,7 @@ import { RoleRuleCache, type StoredRole } from './role-rule-cache.js';
 /** A grant, with the user or group name that it matched. */
 export interface MatchedGrant {
   readonly grant: Grant;
-  readonly holder: string;
+  readonly subjectName: string;
 }
 
 interface Binding {
@@ -26,7 +26,7 @@ interface Binding {
 interface SubjectLookup {
   readonly scope: BindingIndex;
   readonly key: string;
-  readonly holder: string;
+  readonly subjectName: string;
 }
 
 const userKey = (name: string): string => `User ${name}`;
@@ -95,8 +95,8 @@ export class RbacIndex {
    * per subject and scope.
    */
   *grantsOf(user: UserInfo, namespace: string): Generator<MatchedGrant> {
-    for (const { scope, key, holder } of this.#lookups(user, namespace))
-      for (const grant of scope.grantsFor(key)) yield { grant, holder };
+    for (const { scope, key, subjectName } of this.#lookups(user, namespace))
+      for (const grant of scope.grantsFor(key)) yield { grant, subjectName };
   }
 
   /**
@@ -113,8 +113,8 @@ export class RbacIndex {
     for (const scopeNamespace of namespace === '' ? [''] : ['', namespace]) {
       const scope = this.#scopes.get(scopeNamespace);
       if (scope === undefined) continue;
-      yield { scope, key: userKey(name), holder: name };
-      for (const group of groups) yield { scope, key: groupKey(group), holder: group };
+      yield { scope, key: userKey(name), subjectName: name };
+      for (const group of groups) yield { scope, key: groupKey(group), subjectName: group };
     }
   }
 
@@ -122,7 +122,7 @@ export class RbacIndex {
    * Returns true if a binding in any namespace names the user, or one of its groups other than
    * system:authenticated.
    */
-  names({ name, groups }: UserInfo): boolean {
+  hasBindingFor({ name, groups }: UserInfo): boolean {
     const groupKeys = groups.filter((group) => group !== authenticatedGroup).map(groupKey);
     const keys = [userKey(name), ...groupKeys];
     return [...this.#scopes.values()].some((scope) => keys.some((key) => scope.has(key)));
@@ -181,8 +181,8 @@ function subjectKey(
 const serviceAccountPrefix = 'system:serviceaccount:';
 
 /** Formats a subject for a decision's reason: `User "bob"` or `ServiceAccount "default/web"`. */
-export function formatSubject({ grant: { subjectKind }, holder }: MatchedGrant): string {
-  if (subjectKind !== 'ServiceAccount') return `${subjectKind} ${JSON.stringify(holder)}`;
-  const [scopeNamespace = '', ...name] = holder.slice(serviceAccountPrefix.length).split(':');
+export function formatSubject({ grant: { subjectKind }, subjectName }: MatchedGrant): string {
+  if (subjectKind !== 'ServiceAccount') return `${subjectKind} ${JSON.stringify(subjectName)}`;
+  const [scopeNamespace = '', ...name] = subjectName.slice(serviceAccountPrefix.length).split(':');
   return `${subjectKind} ${JSON.stringify(`${name.join(':')}/${scopeNamespace}`)}`;
 }

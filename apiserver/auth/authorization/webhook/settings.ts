@@ -5,7 +5,7 @@ import type { AuthExpression } from '../../cel-expression.js';
 export interface WebhookSettings {
   /** The name that labels the webhook's metrics. */
   readonly name: string;
-  readonly place: WebhookEndpoint;
+  readonly endpoint: WebhookEndpoint;
   /** The SubjectAccessReview API version to send. */
   readonly version: 'v1' | 'v1beta1';
   readonly timeoutMs: number;

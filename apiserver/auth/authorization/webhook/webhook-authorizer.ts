@@ -39,7 +39,7 @@ export class WebhookAuthorizer implements Mode {
   readonly #unauthorizedCache: TtlCache<Decision>;
 
   constructor(settings: WebhookSettings, deps: WebhookAuthorizerDeps) {
-    this.#settings = { ...settings, place: withTimeout(settings) };
+    this.#settings = { ...settings, endpoint: withTimeout(settings) };
     this.#deps = deps;
     this.#authorizedCache = new TtlCache(deps.clock);
     this.#unauthorizedCache = new TtlCache(deps.clock);
@@ -76,7 +76,7 @@ export class WebhookAuthorizer implements Mode {
     const { name, conditions } = this.#settings;
     const startMs = clock.monotonic();
     const matches = await evaluateMatchConditions(conditions, spec);
-    metrics.matched(name, matches, (clock.monotonic() - startMs) / 1000);
+    metrics.recordMatch(name, matches, (clock.monotonic() - startMs) / 1000);
     return matches;
   }
 
@@ -86,7 +86,7 @@ export class WebhookAuthorizer implements Mode {
     waiter: Attributes['waiter'],
   ): Promise<Json> {
     const { client, clock, metrics, signal } = this.#deps;
-    const { name, place, version, timeoutMs, failsClosed } = this.#settings;
+    const { name, endpoint, version, timeoutMs, failsClosed } = this.#settings;
     const apiVersion = `authorization.k8s.io/${version}`;
     const review = {
       kind: 'SubjectAccessReview',
@@ -97,16 +97,16 @@ export class WebhookAuthorizer implements Mode {
     const body = stringifyJson({ ...review, status: { allowed: false } });
     const signals = waiter === undefined ? [signal] : [signal, waiter.signal];
     return withAnySignal(signals, (combinedSignal) =>
-      callWithRetry(client, place, body, {
+      callWithRetry(client, endpoint, body, {
         clock,
         signal: combinedSignal,
         fairnessKey: clientKey,
         timeoutMs,
         onAttempt: (result, seconds) => {
-          metrics.called(name, result, seconds);
+          metrics.recordCall(name, result, seconds);
         },
         onGiveUp: (result) => {
-          if (!failsClosed && result !== 'canceled') metrics.failedOpen(name, result);
+          if (!failsClosed && result !== 'canceled') metrics.recordFailOpen(name, result);
         },
       }),
     );
@@ -123,10 +123,10 @@ export class WebhookAuthorizer implements Mode {
 }
 
 /** Adds the `timeout` query parameter to the webhook's URL. */
-function withTimeout({ place, timeoutMs }: WebhookSettings): WebhookEndpoint {
-  const url = new URL(place.url);
+function withTimeout({ endpoint, timeoutMs }: WebhookSettings): WebhookEndpoint {
+  const url = new URL(endpoint.url);
   url.searchParams.set('timeout', `${timeoutMs / 1000}s`);
-  return { ...place, url: url.href };
+  return { ...endpoint, url: url.href };
 }
 
 /** Converts the spec to the API version. In v1beta1, `groups` is called `group`. */
@@ -153,14 +153,12 @@ function parseDecision(body: Json, version: string): Decision {
   const kind = 'SubjectAccessReview';
   const response = checkResponseKind(body, { group: 'authorization.k8s.io', version, kind });
   checkTypes(response, responseShape);
-  const [allowed, denied] = ['allowed', 'denied'].map((field) =>
-    getBool(response, 'status', field),
-  );
+  const allowed = getBool(response, 'status', 'allowed');
+  const denied = getBool(response, 'status', 'denied');
   const reason = getString(response, 'status', 'reason');
-  if (denied !== true) return { allowed: allowed === true, reason };
-  const error =
-    allowed === true
-      ? 'webhook subject access review returned both allow and deny response'
-      : undefined;
+  if (!denied) return { allowed, reason };
+  const error = allowed
+    ? 'webhook subject access review returned both allow and deny response'
+    : undefined;
   return { allowed: false, reason, isFinal: true, error };
 }

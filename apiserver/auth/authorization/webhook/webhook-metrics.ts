@@ -46,18 +46,18 @@ export class WebhookMetrics {
     registers: [this.registry],
   });
 
-  called(name: string, result: CallResult, seconds: number): void {
+  recordCall(name: string, result: CallResult, seconds: number): void {
     this.#calls.inc({ name, result });
     this.#seconds.observe({ name, result }, seconds);
   }
 
   /** Counts a failed call after which the request passed to the next authorizer. */
-  failedOpen(name: string, result: CallResult): void {
+  recordFailOpen(name: string, result: CallResult): void {
     this.#failedOpen.inc({ name, result });
   }
 
   /** Records an evaluation of match conditions. A string `outcome` is an error message. */
-  matched(name: string, outcome: boolean | string, seconds: number): void {
+  recordMatch(name: string, outcome: boolean | string, seconds: number): void {
     const labels = { type: 'Webhook', name };
     this.#conditionSeconds.observe(labels, seconds);
     if (outcome === false) this.#exclusions.inc(labels);

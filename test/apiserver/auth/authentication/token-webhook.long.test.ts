@@ -257,7 +257,7 @@ it('rejects token reviews beyond the queue limit while the webhook hangs', async
   const { port } = silent.address() as AddressInfo;
   const end = new AbortController();
   const authenticator = new WebhookTokenAuthenticator({
-    place: {
+    endpoint: {
       url: `https://127.0.0.1:${port}`,
       address: { host: '127.0.0.1', port },
       names: ['127.0.0.1'],
@@ -276,7 +276,7 @@ it('rejects token reviews beyond the queue limit while the webhook hangs', async
     authenticator.authenticate(`${at}`, ['api']),
   );
   expect(await results.at(-1)).toMatchObject({
-    why: expect.stringContaining('too many token reviews'),
+    message: expect.stringContaining('too many token reviews'),
   });
   end.abort();
   await Promise.all(results);

@@ -61,7 +61,7 @@ describe('an issuer', () => {
     await until(() => errors.length > 0);
     expect(await issuers.authenticate(await issuer.token(), api)).toEqual({
       type: 'refused',
-      why: 'oidc: authenticator not initialized',
+      message: 'oidc: authenticator not initialized',
     });
     clock.advance(10_000);
     await until(() => issuer.requestedPaths.length === 2);

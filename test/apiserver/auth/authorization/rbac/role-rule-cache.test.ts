@@ -108,7 +108,7 @@ it('detects that a binding was revoked while a decision waited for its role', ()
   index.setBinding('team/b', binding('otto'));
   expect(isGranted()).toBe(false);
   const otto = { ...anna, name: 'otto' };
-  expect([anna, otto].map((user) => index.names(user))).toEqual([false, true]);
+  expect([anna, otto].map((user) => index.hasBindingFor(user))).toEqual([false, true]);
   index.setBinding('team/b', undefined);
-  expect(index.names(otto)).toBe(false);
+  expect(index.hasBindingFor(otto)).toBe(false);
 });
