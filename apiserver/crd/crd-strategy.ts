@@ -77,7 +77,7 @@ export const customResourceDefinition: Kind = {
     ...(getBool(old, 'spec', 'preserveUnknownFields') ? [] : preserveUnknownFieldsErrors(object)),
     ...caBundleErrors(object, old),
   ],
-  rules: validateCrdRules,
+  validateCel: validateCrdRules,
   validateStatusUpdate: statusErrors,
   warnings: schemaWarnings,
   allowUnconditionalUpdate: false,

@@ -14,7 +14,7 @@ export const customResourceStrategy = ({
   schema,
 }: Pick<CrdVersion, 'hasStatus' | 'scale' | 'schema'>): Strategy => ({
   ...(schema !== undefined && hasRules(schema)
-    ? { rules: (object, old, warn) => validateCelRules(object, { schema, old, warn }) }
+    ? { validateCel: (object, old, warn) => validateCelRules(object, { schema, old, warn }) }
     : {}),
   ...(hasStatus
     ? {

@@ -260,7 +260,7 @@ export interface Strategy {
    * and the compilation of CEL expressions. Runs after `validate`, and only if the object is
    * structurally valid. `old` is undefined on create.
    */
-  readonly rules?: (
+  readonly validateCel?: (
     object: KubeObject,
     old: KubeObject | undefined,
     warn: (text: string) => void,

@@ -70,13 +70,13 @@ export function ruleErrors(
   old: KubeObject | undefined,
   found: readonly FieldError[],
 ): MaybePromise<readonly FieldError[]> {
-  const { rules } = resource.strategy;
-  if (rules === undefined) return [];
+  const { validateCel } = resource.strategy;
+  if (validateCel === undefined) return [];
   const isCustom = resource.isCustom === true;
   if (found.some((error) => isBlocking(error, isCustom)))
     return isCustom ? [invalid('<nil>', null, notChecked)] : [];
   return runIncrementally(
-    rules(object, old, (text) => {
+    validateCel(object, old, (text) => {
       request.warn(text);
     }),
     request.signal,

@@ -6,7 +6,7 @@ import { isConstrainedImpersonation } from '../../auth/authorization/impersonati
 import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
 import {
-  formatMissingRoles as rolesNotFound,
+  formatMissingRoles,
   rbacGroup,
   type RbacAuthorizer,
 } from '../../auth/authorization/rbac/rbac-authorizer.js';
@@ -149,7 +149,7 @@ async function confirmUserHoldsRules(
   const errors =
     unresolvedRoles.length === 0
       ? ''
-      : `; resolution errors: [${rolesNotFound(unresolvedRoles, () => request.resource.plural)}]`;
+      : `; resolution errors: [${formatMissingRoles(unresolvedRoles, () => request.resource.plural)}]`;
   const truncationNote = hasMore ? '; the user holds more rules than are compared' : '';
   throw admissionForbidden(
     request,

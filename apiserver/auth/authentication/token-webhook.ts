@@ -7,12 +7,7 @@ import {
   getString,
   getStrings,
 } from '../../kinds/validation/field-accessors.js';
-import {
-  checkTypes,
-  struct,
-  stringFields as fieldsOfText,
-  type Shape,
-} from '../../apimachinery/config-file.js';
+import { checkTypes, struct, stringFields, type Shape } from '../../apimachinery/config-file.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { ConcurrencyLimiter } from '../../../runtime/concurrency-limiter.js';
@@ -47,7 +42,7 @@ const responseShape = struct('TokenReview', {
     error: 'string',
     audiences: stringList,
     user: struct('UserInfo', {
-      ...fieldsOfText('username', 'uid'),
+      ...stringFields('username', 'uid'),
       groups: stringList,
       extra: { map: stringList },
     }),

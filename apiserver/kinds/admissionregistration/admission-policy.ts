@@ -177,7 +177,7 @@ const commonDefaults = { failurePolicy: 'Fail', matchConstraints: matchDefaults 
 
 export const mutatingAdmissionPolicy: Kind = {
   ...policyKindBase('Mutations'),
-  rules: mutatingPolicyErrors,
+  validateCel: mutatingPolicyErrors,
 
   applyDefaults: defaults({
     spec: defaultObject({ ...commonDefaults, reinvocationPolicy: 'Never' }),
@@ -216,7 +216,7 @@ export const mutatingAdmissionPolicyBinding: Kind = {
 
 export const validatingAdmissionPolicy: Kind = {
   ...policyKindBase('Validations'),
-  rules: validatingPolicyErrors,
+  validateCel: validatingPolicyErrors,
 
   applyDefaults: defaults({
     spec: defaultObject(commonDefaults),

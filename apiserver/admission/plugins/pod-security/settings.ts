@@ -1,11 +1,7 @@
 // Parses the cluster-wide PodSecurityConfiguration: default standards for unlabeled namespaces, and
 // exemptions.
 import { getObject, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
-import {
-  checkFields,
-  struct,
-  stringFields as fieldsOfText,
-} from '../../../apimachinery/config-file.js';
+import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
 import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionRequest } from '../../chain.js';
 import { labelErrors, podSecurityLabelPrefix } from './labels.js';
@@ -33,7 +29,7 @@ const names = { list: 'string' } as const;
 
 /** Unknown fields are rejected, because a misspelled mode would silently enforce nothing. */
 const schema = struct('PodSecurityConfiguration', {
-  defaults: struct('PodSecurityDefaults', fieldsOfText(...standards)),
+  defaults: struct('PodSecurityDefaults', stringFields(...standards)),
   exemptions: struct('PodSecurityExemptions', {
     usernames: names,
     namespaces: names,

@@ -2,11 +2,7 @@
 // if a quota covers them. By default, a resource that no quota names is unlimited.
 import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
 import { qualifiedName } from '../../../apimachinery/api-error.js';
-import {
-  checkFields,
-  struct,
-  stringFields as fieldsOfText,
-} from '../../../apimachinery/config-file.js';
+import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { getObjects, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
 import type { Resource } from '../../../kinds/resource.js';
@@ -27,11 +23,11 @@ const version = 'apiserver.config.k8s.io/v1';
 const schema = struct('ResourceQuotaConfiguration', {
   limitedResources: {
     list: struct('LimitedResource', {
-      ...fieldsOfText('apiGroup', 'resource'),
+      ...stringFields('apiGroup', 'resource'),
       matchContains: { list: 'string' },
       matchScopes: {
         list: struct('ScopedResourceSelectorRequirement', {
-          ...fieldsOfText('scopeName', 'operator'),
+          ...stringFields('scopeName', 'operator'),
           values: { list: 'string' },
         }),
       },

@@ -92,7 +92,7 @@ const webhookKind = (isMutating: boolean): Kind => ({
     ),
   }),
   validate: createValidator({ webhooks: eachItem(webhook) }),
-  rules: webhookExpressionErrors,
+  validateCel: webhookExpressionErrors,
   allowUnconditionalUpdate: false,
 });
 
