@@ -57,10 +57,8 @@ export const mainRules: UpdateRules = {
   isolate: () => undefined,
   prepare: ({ resource, context }, next, old) =>
     resource.strategy.prepareForUpdate?.(next, old, context),
-  validate: ({ resource: { strategy } }, next, old) => [
-    ...(strategy.validate?.(next) ?? []),
-    ...(strategy.validateUpdate?.(next, old) ?? []),
-  ],
+  validate: ({ resource: { strategy } }, next, old) =>
+    (strategy.validate?.(next) ?? []).concat(strategy.validateUpdate?.(next, old) ?? []),
   isMain: true,
   ownership: 'record',
 };
@@ -159,9 +157,10 @@ function removeVersionAfter(
   metadata: ObjectMeta,
   admitted: MaybePromise<void>,
 ): MaybePromise<void> {
-  return andThen(admitted, () => {
-    delete metadata.resourceVersion;
-  });
+  if (admitted instanceof Promise)
+    return admitted.then(() => removeVersionAfter(metadata, undefined));
+  delete metadata.resourceVersion;
+  return undefined;
 }
 
 function emitWarningsIfMain(attempt: UpdateAttempt): void {
@@ -334,15 +333,23 @@ function updateGeneration(
   isMain: boolean,
 ): void {
   if (!resource.hasGeneration || resource.strategy.hasFixedGeneration === true) return;
-  const fields = new Set([...Object.keys(next), ...Object.keys(old)]);
-  fields.delete('metadata');
-  if (resource.isCustom !== true || resource.subresources['status'] !== undefined)
-    fields.delete('status');
+  const countsStatus = resource.isCustom === true && resource.subresources['status'] === undefined;
   const included = isMain ? resource.strategy.generationIncludes : undefined;
   const isChanged =
-    [...fields].some((field) => !equalJson(next[field], old[field])) ||
+    hasNewContent(next, old, countsStatus) ||
     (included !== undefined &&
       !equalJson(next.metadata[included] ?? {}, old.metadata[included] ?? {}));
   const generation = old.metadata.generation ?? 0;
   if (isChanged || generation > 0) next.metadata.generation = generation + (isChanged ? 1 : 0);
+}
+
+/** Compares the top-level fields other than metadata. */
+function hasNewContent(next: KubeObject, old: KubeObject, countsStatus: boolean): boolean {
+  const isCounted = (field: string): boolean =>
+    field !== 'metadata' && (countsStatus || field !== 'status');
+  for (const field in next)
+    if (isCounted(field) && !equalJson(next[field], old[field])) return true;
+  for (const field in old)
+    if (isCounted(field) && !Object.hasOwn(next, field) && old[field] !== undefined) return true;
+  return false;
 }

@@ -17,7 +17,7 @@ export interface WriteContext {
   readonly manager: string;
   /** The time for the object's timestamps, in RFC 3339 format. */
   readonly now: string;
-  /** What the hooks of the kind's strategy receive. */
+  /** The context that is passed to the hooks of the kind's strategy. */
   readonly context: StrategyContext;
   readonly yielder: WriteYielder;
 }

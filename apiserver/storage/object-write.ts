@@ -41,7 +41,7 @@ import type { StorageVersion } from './storage-version.js';
 import { mapStoreErrors, toWriteError } from './store-errors.js';
 import { CommittedResult, dryRunResult, unchangedResult } from './write-result.js';
 
-/** What all writes of one resource share. */
+/** The dependencies that all writes of one resource share. */
 export interface WriteDeps {
   readonly resource: StoredResource;
   readonly rules: WriteRules;
@@ -112,7 +112,10 @@ export class ObjectWrite {
           continue;
         }
         const result = await this.#commit(attempt);
-        if (result.succeeded) return await this.#finish(attempt, result.revision);
+        if (result.succeeded) {
+          const finished = this.#finish(attempt, result.revision);
+          return finished instanceof Promise ? await finished : finished;
+        }
         reusable = await this.#resolveConflict(attempt, result, first !== undefined);
       }
     } finally {

@@ -104,7 +104,7 @@ export class ResourceStorage {
   }
 
   /**
-   * Stores a new object. `prepareAgain` must build it anew, and is called only if one of its
+   * Stores a new object. `prepareAgain` must build it again, and is called only if one of its
    * preconditions fails.
    * @throws ApiError 409 if the object exists.
    */

@@ -111,7 +111,7 @@ export type PreconditionHook = (
   change: PendingChange,
 ) => MaybePromise<WritePrecondition | undefined>;
 
-/** What applies to every write of one resource. */
+/** The rules that apply to every write of one resource. */
 export interface WriteRules {
   readonly hooks: readonly PreconditionHook[];
   /** If true, all objects of a namespace share one lock, whose key is the namespace's prefix. */

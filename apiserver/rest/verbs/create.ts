@@ -13,7 +13,7 @@ import { requireAuthorized } from '../../auth/authorization/impersonation.js';
 import type { Mutation, WriteResult } from '../../storage/index.js';
 import { NameGenerator, prepareCreate, type CreateOwnership } from '../create-pipeline.js';
 import { writeParameters } from '../query-options.js';
-import { ensureNamespaceMatches, ownKind, readBody } from '../read-body.js';
+import { ownKind, readBody } from '../read-body.js';
 import type { RestDeps } from '../rest-deps.js';
 import type { RestReply, RestRequest } from '../rest-request.js';
 import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
@@ -81,18 +81,8 @@ async function createObject(
 export const isAlreadyExists = (error: unknown): boolean =>
   error instanceof ApiError && error.reason === 'AlreadyExists';
 
-async function readFromBody(write: WriteContext): Promise<KubeObject> {
-  const { deps, request, resource, parameters, yielder } = write;
-  const object = await readBody(
-    deps,
-    request,
-    ownKind(resource),
-    parameters.fieldValidation,
-    yielder,
-  );
-  ensureNamespaceMatches(request, object);
-  return object;
-}
+const readFromBody: ReadObject = ({ deps, request, resource, parameters, yielder }) =>
+  readBody(deps, request, ownKind(resource), parameters.fieldValidation, yielder);
 
 function authorizeCreate({ deps, request, resource }: WriteContext): Promise<void> {
   const { group, version, plural } = resource;

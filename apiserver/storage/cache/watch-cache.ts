@@ -191,6 +191,7 @@ export class WatchCache {
         true,
       );
       const { codec } = this.kind;
+      // ObjectWrite has registered the object if this server is writing it.
       const written = codec.committing.get(kv.value);
       after.decoded = written && codec.toServedObject(written, kv.modRevision);
       this.#entries.set(path, after);

@@ -99,6 +99,8 @@ function buildUsageUpdates(
   { entries, unchanged: condition }: ListerSnapshot,
   write: CountedWrite,
 ): WritePrecondition {
+  if (entries.length === 0)
+    return { conditions: [condition], extraOps: [], onFailure: retry, keepsObject: true };
   const updates = entries
     // A quota may count quotas, and a transaction cannot write the same key twice.
     .filter((entry) => entry.key !== write.key)
