@@ -208,7 +208,7 @@ describe('a viewer with limited permissions', () => {
   };
 
   it('sees no keys, changes or requests of other resources', async () => {
-    const { recorded, link } = server.server;
+    const { recorderSource, link } = server.server;
     const store = await connectEtcd({ endpoints: [etcdUrl] });
     const resourceOf = createKeyToResource(
       new ResourceRegistry(builtInResources(kinds)),
@@ -244,7 +244,7 @@ describe('a viewer with limited permissions', () => {
       new Set(['configmaps']),
     );
     expect(await theirs.get(at('secrets/default/hid'))).toMatchObject({ code: 404 });
-    expect(await theirs.sendCommand({ type: 'heal', member: recorded.name })).toMatchObject({
+    expect(await theirs.sendCommand({ type: 'heal', member: recorderSource.name })).toMatchObject({
       code: 403,
     });
     theirs.disconnect();
