@@ -82,21 +82,11 @@ function currentCaption(app: AppState): SelectionCaption {
 }
 
 export function CaptionArea({ app }: { readonly app: AppState }) {
-  const {
-    pad,
-    markerYs,
-    nowX,
-    headlineSize,
-    descriptionSize,
-    isNarrow,
-    width,
-    barY,
-    rulerY,
-    watcherYs,
-  } = app.layout.value;
+  const layout = app.layout.value;
+  const { pad, nowX, headlineSize, descriptionSize, isNarrow, width } = layout;
   useKeyDetails(app);
   const caption = currentCaption(app);
-  const top = isNarrow ? 18 : markerYs.client - 18;
+  const top = isNarrow ? 18 : layout.markerYs.client - 18;
   const isTimeline = app.view.value === 'timeline' || app.isFlowView.value;
   if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
   // Only the timeline has room for a selection above it.
@@ -108,7 +98,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   // marker.
   const captionWidth =
     isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : nowX - pad - 90;
-  const end = hasSheet ? barY : (watcherYs[0] ?? rulerY);
+  const end = hasSheet ? layout.barY : (layout.watcherYs[0] ?? layout.rulerY);
   const style = {
     left: `${pad}px`,
     top: `${top}px`,

@@ -71,6 +71,30 @@ const stagePositions = (
   'before:disk': disk,
 });
 
+function fontSizes(
+  isProjector: boolean,
+  isCompact: boolean,
+  byHeight: (from: number, to: number) => number,
+): Pick<Layout, keyof Layout & `${string}Size`> {
+  if (isProjector)
+    return {
+      fontSize: 21,
+      smallFontSize: 19,
+      headlineSize: isCompact ? 38 : byHeight(40, 50),
+      descriptionSize: 23,
+      codeSize: 18,
+      terminalSize: 23,
+    };
+  return {
+    fontSize: byHeight(15, 16),
+    smallFontSize: 15,
+    headlineSize: isCompact ? 32 : byHeight(34, 42),
+    descriptionSize: isCompact ? 17 : byHeight(17, 19),
+    codeSize: 15,
+    terminalSize: isCompact ? 17 : byHeight(18, 21),
+  };
+}
+
 function wideLayout({
   width: outer,
   height: outerHeight,
@@ -109,23 +133,7 @@ function wideLayout({
     nowX,
     right: nowX + 32,
     columnWidth: (nowX - left) / 9.4,
-    ...(isProjector
-      ? {
-          fontSize: 21,
-          smallFontSize: 19,
-          headlineSize: isCompact ? 38 : byHeight(40, 50),
-          descriptionSize: 23,
-          codeSize: 18,
-          terminalSize: 23,
-        }
-      : {
-          fontSize: byHeight(15, 16),
-          smallFontSize: 15,
-          headlineSize: isCompact ? 32 : byHeight(34, 42),
-          descriptionSize: isCompact ? 17 : byHeight(17, 19),
-          codeSize: 15,
-          terminalSize: isCompact ? 17 : byHeight(18, 21),
-        }),
+    ...fontSizes(isProjector, isCompact, byHeight),
     dotRadius: byHeight(8, 9),
     markerYs: stagePositions(client, auth, stageHeight, breakpointY),
     watcherYs: isKeyBrowserOpen
