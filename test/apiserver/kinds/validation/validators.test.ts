@@ -64,7 +64,7 @@ describe('field validators', () => {
     ]);
   });
 
-  it('report all errors of a list, but only one with firstError', () => {
+  it('report all errors of a list, but only one with stopAtFirstError', () => {
     const [low, lower] = [atLeast(5, 'low'), atLeast(3, 'lower')];
     expect(validate(objectValidator({ a: [low, lower] }), { a: 1 })).toHaveLength(2);
     expect(validate(objectValidator({ a: stopAtFirstError(low, lower) }), { a: 1 })).toEqual([
