@@ -12,8 +12,8 @@ const { program } =
 process.exitCode = await program(argv);
 
 async function loadFromBundle() {
-  const { loadBundle: compiledProgram } = await import('./process/load-bundle.js');
-  return compiledProgram(splitCommand(argv)[0]);
+  const { loadBundle: loadCommonJsBundle } = await import('./process/load-bundle.js');
+  return loadCommonJsBundle(splitCommand(argv)[0]);
 }
 
 async function loadFromModules() {

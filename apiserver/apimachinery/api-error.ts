@@ -123,11 +123,11 @@ export function alreadyExists(resource: QualifiedResource, name: string): ApiErr
   );
 }
 
-export function conflict(resource: QualifiedResource, name: string, why: string): ApiError {
+export function conflict(resource: QualifiedResource, name: string, explanation: string): ApiError {
   return new ApiError(
     409,
     'Conflict',
-    `Operation cannot be fulfilled on ${qualifiedName(resource)} ${quote(name)}: ${why}`,
+    `Operation cannot be fulfilled on ${qualifiedName(resource)} ${quote(name)}: ${explanation}`,
     { details: named(resource, name) },
   );
 }
@@ -143,16 +143,16 @@ export function unauthorized(): ApiError {
   return new ApiError(401, 'Unauthorized', 'Unauthorized');
 }
 
-/** `why` follows the resource's name, as "is being terminated" or `User "x" cannot ...`. */
+/** `explanation` follows the resource's name, as "is being terminated" or `User "x" cannot ...`. */
 export function forbidden(
   resource: QualifiedResource,
   name: string,
-  why: string,
+  explanation: string,
   causes?: readonly StatusCause[],
 ): ApiError {
   const subject =
     name === '' ? qualifiedName(resource) : `${qualifiedName(resource)} ${quote(name)}`;
-  return new ApiError(403, 'Forbidden', `${subject} is forbidden: ${why}`, {
+  return new ApiError(403, 'Forbidden', `${subject} is forbidden: ${explanation}`, {
     details: { ...named(resource, name), ...(causes === undefined ? {} : { causes }) },
   });
 }

@@ -50,8 +50,10 @@ function splitUrl(text: string, isRequest: boolean): UrlParts | ErrorMessage {
 }
 
 const escapeError = (text: string): ErrorMessage | undefined => {
-  const wrong = /%(?![0-9a-f]{2}).{0,2}/i.exec(text)?.[0];
-  return wrong === undefined ? undefined : `invalid URL escape ${JSON.stringify(wrong)}`;
+  const invalidEscape = /%(?![0-9a-f]{2}).{0,2}/i.exec(text)?.[0];
+  return invalidEscape === undefined
+    ? undefined
+    : `invalid URL escape ${JSON.stringify(invalidEscape)}`;
 };
 
 const userinfoError = (user: string): ErrorMessage | undefined =>

@@ -79,7 +79,7 @@ export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
 );
 
 /** Replaces flag names in a message with option names, and calls `onOption` for each one. */
-export const inWordsOfOptions = (
+export const replaceFlagsWithOptions = (
   text: string,
   onOption: (option: string) => void = () => undefined,
 ): string =>

@@ -18,7 +18,7 @@ export interface TlsFiles {
   /** Whether to generate a certificate if none is provided. */
   readonly auto: boolean;
   /** A separate client certificate for outgoing peer connections. */
-  readonly dialing?: { readonly certificate: string; readonly key: string };
+  readonly clientKeyPair?: { readonly certificate: string; readonly key: string };
   /** Requirements in addition to a valid certificate. */
   readonly limits?: TlsLimits;
 }

@@ -32,9 +32,9 @@ export function* applyStrategicMergePatch(
   patch: JsonObject,
   type: Type,
 ): Incremental<JsonObject> {
-  const progress = { members: 0, repeated: 0 };
+  const progress = { processedFields: 0, repeatedFields: 0 };
   const patched = yield* mergeMap(target, patch, type, progress);
-  if (progress.members > entriesPerStep) yield;
+  if (progress.processedFields > entriesPerStep) yield;
   yield* assertPatchedType(patched, target, type, patch);
   return patched;
 }
@@ -43,8 +43,8 @@ export function* applyStrategicMergePatch(
  * Counts the fields that a patch has processed, and those in list items that it patched repeatedly.
  */
 interface PatchProgress {
-  members: number;
-  repeated: number;
+  processedFields: number;
+  repeatedFields: number;
 }
 
 type PatchedField = Pick<Field, 'type' | 'patchStrategy' | 'patchMergeKey'>;
@@ -63,7 +63,7 @@ function* mergeMap(
   for (const [name, change] of changes)
     if (change.order !== undefined) checkOrder(type, name, change, getOwnProperty(result, name));
   for (const [name, change] of changes) {
-    if (++progress.members % entriesPerStep === 0) yield;
+    if (++progress.processedFields % entriesPerStep === 0) yield;
     const value = yield* mergeField(
       getOwnProperty(result, name),
       change,
@@ -126,13 +126,13 @@ const maxRepeatedFields = 50_000;
 
 const createItemMerger = (type: Type, progress: PatchProgress): MergeItem =>
   function* (before, change, isRepeated) {
-    if (++progress.members % entriesPerStep === 0) yield;
+    if (++progress.processedFields % entriesPerStep === 0) yield;
     // A new item is added as is. Its directives are unknown fields, which the decoder drops and
     // reports.
     if (!isJsonObject(change) || !isJsonObject(before)) return change;
     if (isRepeated) {
-      progress.repeated += sizeOf(before, maxRepeatedFields - progress.repeated);
-      if (progress.repeated > maxRepeatedFields)
+      progress.repeatedFields += sizeOf(before, maxRepeatedFields - progress.repeatedFields);
+      if (progress.repeatedFields > maxRepeatedFields)
         throw entityTooLarge(
           `Request entity too large: the patch changes the same items of a list too often: more than ${maxRepeatedFields} fields`,
         );
@@ -160,7 +160,7 @@ function* stripDeletions(value: Json, progress: PatchProgress): Incremental<Json
   if (!Array.isArray(value)) return value;
   const list: Json[] = [];
   for (const item of value) {
-    if (++progress.members % entriesPerStep === 0) yield;
+    if (++progress.processedFields % entriesPerStep === 0) yield;
     const remaining = yield* stripDeletions(item, progress);
     if (remaining !== undefined) list.push(remaining);
   }
@@ -170,7 +170,7 @@ function* stripDeletions(value: Json, progress: PatchProgress): Incremental<Json
 function* stripMapDeletions(map: JsonObject, progress: PatchProgress): Incremental<JsonObject> {
   const result: JsonObject = {};
   for (const name of Object.keys(map)) {
-    if (++progress.members % entriesPerStep === 0) yield;
+    if (++progress.processedFields % entriesPerStep === 0) yield;
     const value = yield* stripDeletions(map[name] ?? null, progress);
     if (value !== undefined && value !== null) setOwnProperty(result, name, value);
   }

@@ -7,7 +7,7 @@ import {
 } from '../../runtime/net/listen-error.js';
 import { DataDirError, EtcdUnreachableError } from '../../store/index.js';
 import { UsageError } from '../flags/parser/parse.js';
-import { inWordsOfOptions } from '../flags/library-options.js';
+import { replaceFlagsWithOptions } from '../flags/library-options.js';
 
 /**
  * Thrown when a cluster cannot be started or is used incorrectly.
@@ -57,7 +57,8 @@ function fromListenError(error: ListenError): Error {
   if (failure === undefined) return error;
   const [field, description] = failure;
   const flag = error[field];
-  const option = flag === undefined ? undefined : inWordsOfOptions(`--${flag}`, () => undefined);
+  const option =
+    flag === undefined ? undefined : replaceFlagsWithOptions(`--${flag}`, () => undefined);
   const prefix = option === undefined ? '' : `${option}: `;
   return new ClusterError(`${prefix}${listenAddressOf(error)} ${description}`, {
     option,
@@ -67,6 +68,6 @@ function fromListenError(error: ListenError): Error {
 
 function fromUsageError({ message, unknown }: UsageError): ClusterError {
   const options: string[] = [];
-  const text = inWordsOfOptions(message, (option) => options.push(option));
+  const text = replaceFlagsWithOptions(message, (option) => options.push(option));
   return new ClusterError(text, { option: unknown ?? options[0] });
 }

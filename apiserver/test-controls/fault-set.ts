@@ -73,7 +73,7 @@ export class FaultSet {
   };
 
   #find(record: RequestRecord, isCandidate: (fault: Fault) => boolean): Fault | undefined {
-    return this.#faults.find((fault) => isCandidate(fault) && fault.takes(record));
+    return this.#faults.find((fault) => isCandidate(fault) && fault.shouldAffect(record));
   }
 
   /** Returns undefined if no rule applies, or if its revision has been compacted. */
@@ -129,7 +129,7 @@ export class FaultSet {
   }
 
   #offer(fault: Fault, watch: FaultyWatch): void {
-    if (!fault.takes(watch.record)) return;
+    if (!fault.shouldAffect(watch.record)) return;
     fault.countRequest(watch.record);
     this.#ended.get(fault)?.set(clientOf(watch.record), { hasListed: false });
     watch.affect(fault);

@@ -37,7 +37,7 @@ export class Fault {
   }
 
   /** Returns whether the rule is to affect the request. A match that is skipped is counted. */
-  takes(record: RequestRecord): boolean {
+  shouldAffect(record: RequestRecord): boolean {
     const { match = {}, skip = 0 } = this.rule;
     const isMatch =
       this.isActive &&

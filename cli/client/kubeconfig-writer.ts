@@ -1,3 +1,4 @@
+// Serializes a client configuration as a kubeconfig.
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientConfig } from './kubeconfig-loader.js';

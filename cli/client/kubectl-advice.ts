@@ -9,10 +9,10 @@ import { printable } from '../output/sanitize.js';
  * ~/.kube/config.
  */
 export function useKubectlError(problem: string, argv: readonly string[]): UsageError {
-  const words = argv.flatMap((word) => word.split(/(?<=^--kubeconfig)=/));
-  const named = words.find((_word, index) => words[index - 1] === '--kubeconfig');
+  const args = argv.flatMap((word) => word.split(/(?<=^--kubeconfig)=/));
+  const flagValue = args.find((_word, index) => args[index - 1] === '--kubeconfig');
   const kubeconfig =
-    [named && resolve(named), process.env['KUBECONFIG']].find(Boolean) ??
+    [flagValue && resolve(flagValue), process.env['KUBECONFIG']].find(Boolean) ??
     resolve('frontdesk-data', 'kubeconfig');
   return new UsageError(
     `${problem}; use kubectl for this, after you run:\n` +

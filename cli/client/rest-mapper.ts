@@ -62,7 +62,7 @@ export class RestMapper {
   }
 
   /** Like `resolveName`, but also expands a category such as `all`. */
-  async ofWordOrCategory(word: string): Promise<readonly ServedResource[]> {
+  async resolveNameOrCategory(word: string): Promise<readonly ServedResource[]> {
     try {
       return [await this.resolveName(word)];
     } catch (error) {

@@ -199,7 +199,7 @@ async function planSelection(
   const query = selectorQuery(flags).toString();
   const targets: Target[] = [];
   for (const word of words) {
-    for (const resource of await resources.ofWordOrCategory(word)) {
+    for (const resource of await resources.resolveNameOrCategory(word)) {
       const list = await client.json({ path: `${resourcePath(resource, namespace)}?${query}` });
       // Safe because the server responds with a list.
       for (const { metadata } of (list as { items: { metadata: { name: string } }[] }).items) {

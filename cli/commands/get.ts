@@ -64,7 +64,7 @@ export async function get(argv: readonly string[]): Promise<number> {
       flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
     const targets: ResourceArgs[] = [];
     for (const [word, name] of requested) {
-      for (const resource of await resources.ofWordOrCategory(word))
+      for (const resource of await resources.resolveNameOrCategory(word))
         targets.push({ client, resource, name, namespace, flags });
     }
     return await printCurrent(targets, output, flags);
@@ -168,10 +168,10 @@ async function printCurrent(
 
 function reportEmpty(targets: readonly ResourceArgs[], flags: Flags): void {
   const { namespace = 'default' } = targets.find(({ resource }) => resource.namespaced) ?? {};
-  const place = namespace === 'default' ? '' : ` in ${namespace} namespace.`;
+  const namespaceSuffix = namespace === 'default' ? '' : ` in ${namespace} namespace.`;
   // Scripts count the lines of a table that has no header.
   const stream = flags['no-headers'] === true ? process.stderr : process.stdout;
-  stream.write(`No resources found${place}\n`);
+  stream.write(`No resources found${namespaceSuffix}\n`);
 }
 
 /** @param only The result, if the command has a single target. */
@@ -253,7 +253,7 @@ const tablePrinter = (
     labels: flags['show-labels'] === true,
     heading: flags['no-headers'] === true ? 'none' : 'upper-case',
     events: growth?.events === true,
-    grows: growth !== undefined,
+    expectsMoreRows: growth !== undefined,
   });
 
 const customColumnsPrinter = (flags: Flags, growth?: Growth): TablePrinter =>
@@ -262,7 +262,7 @@ const customColumnsPrinter = (flags: Flags, growth?: Growth): TablePrinter =>
     namespaces: false,
     heading: flags['no-headers'] === true ? 'none' : 'verbatim',
     events: growth?.events === true,
-    grows: growth !== undefined,
+    expectsMoreRows: growth !== undefined,
   });
 
 /** Prints the existing objects, then each change. `events` adds the type of each event. */

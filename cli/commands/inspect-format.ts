@@ -52,17 +52,17 @@ export function describeKey(entry: InspectedKey): string {
   return `${printable(key + revisions + formats.join(''))}\n${text === undefined ? '' : `  ${fitToLine(text, 2)}\n`}`;
 }
 
-/** Returns the terminal columns left after `used`, or Infinity if stdout is not a terminal. */
-export function remainingColumns(used: number): number {
+/** Returns the terminal columns left after `usedColumns`, or Infinity if stdout is not a terminal. */
+export function remainingColumns(usedColumns: number): number {
   const { isTTY, columns } = process.stdout;
-  return isTTY ? Math.max(columns - used, 0) : Infinity;
+  return isTTY ? Math.max(columns - usedColumns, 0) : Infinity;
 }
 
 /** Escapes control characters and truncates the text to the rest of the terminal line. */
-export function fitToLine(raw: string, used: number): string {
+export function fitToLine(raw: string, usedColumns: number): string {
   const text = printable(raw);
-  const left = remainingColumns(used);
-  return text.length <= left ? text : `${text.slice(0, Math.max(left - 1, 0))}…`;
+  const available = remainingColumns(usedColumns);
+  return text.length <= available ? text : `${text.slice(0, Math.max(available - 1, 0))}…`;
 }
 
 /** Formats a value for `-o json` or `-o yaml`. `sortKeys` orders YAML keys as kubectl does. */

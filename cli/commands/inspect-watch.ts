@@ -92,10 +92,10 @@ export function describeFields(
   const listed = ordered.slice(0, maxFields);
   const text = `${listed.map(describeField).join(', ')}${rest}`;
   if (text.length <= maxWidth) return text;
-  const brief = listed.map((field) =>
+  const summaries = listed.map((field) =>
     describeField({ ...field, path: abbreviatePath(field.path) }),
   );
-  return `${brief.join(', ')}${rest}`;
+  return `${summaries.join(', ')}${rest}`;
 }
 
 /** Shortens `spec.containers[main].image` to `….image`. */

@@ -39,21 +39,21 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   const { tracingConfigFile, crds, objects } = config;
   const tracing =
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
-  const stopping = new AbortController();
+  const shutdown = new AbortController();
   const shutdownRequested = waitForShutdownSignal(config.exitWith).then(() => {
-    stopping.abort();
+    shutdown.abort();
   });
   // Fault injection is available to a parent with an IPC channel and to a console with control.
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
-  const starting = startServer(config, stopping.signal, {
+  const starting = startServer(config, shutdown.signal, {
     log: logLine,
     onClusterEvent: logClusterEvent,
     faultInjector,
     initialObjects: crds.length + objects.length > 0 ? { crds, objects } : undefined,
   });
   const server = await keepProcessAlive(starting).catch((error: unknown) => {
-    if (stopping.signal.aborted) return undefined;
+    if (shutdown.signal.aborted) return undefined;
     // The message starts with the option, `crds` or `objects`.
     if (error instanceof ClusterError) throw new UsageError(`--${error.message}`);
     if (!(error instanceof MemberRemovedError)) throw error;
@@ -69,7 +69,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   });
   // A running server would keep the process alive after the error is printed.
   const stopAndRethrow = async (error: unknown): Promise<never> => {
-    stopping.abort();
+    shutdown.abort();
     await stopWithTimeout(() => server.stop());
     throw error;
   };

@@ -25,7 +25,10 @@ export function describeBackup(status: BackupStatus, format: StatusFormat): stri
     case 'simple':
       return cellsOf(status).join(', ');
     case 'table':
-      return table(['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE', 'VERSION'], cellsOf(status));
+      return formatTable(
+        ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE', 'VERSION'],
+        cellsOf(status),
+      );
   }
 }
 
@@ -37,19 +40,19 @@ const cellsOf = (status: BackupStatus): readonly string[] => [
   status.version,
 ];
 
-function table(headings: readonly string[], cells: readonly string[]): string {
+function formatTable(headings: readonly string[], cells: readonly string[]): string {
   const widths = headings.map((heading, index) =>
     Math.max(heading.length, (cells[index] ?? '').length),
   );
-  const line = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
+  const border = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
   const centered = headings.map((text, index) => {
     const padding = (widths[index] ?? 0) - text.length;
     const left = Math.floor(padding / 2);
     return `${' '.repeat(left)}${text}${' '.repeat(padding - left)}`;
   });
-  const right = cells.map((text, index) => text.padStart(widths[index] ?? 0));
+  const rightAligned = cells.map((text, index) => text.padStart(widths[index] ?? 0));
   const row = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
-  return [line, row(centered), line, row(right), line].join('\n');
+  return [border, row(centered), border, row(rightAligned), border].join('\n');
 }
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;

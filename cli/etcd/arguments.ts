@@ -49,7 +49,7 @@ export function unknownVariables(env: Environment, flags: readonly string[]): st
 }
 
 /** Maps the keys of the config file's nested sections to flag names. */
-const sections: Readonly<Record<string, (key: string) => string>> = {
+const sectionFlagNames: Readonly<Record<string, (key: string) => string>> = {
   'client-transport-security': (key) =>
     ({ 'allowed-hostname': 'client-cert-allowed-hostname' })[key] ?? key,
   'peer-transport-security': (key) =>
@@ -69,24 +69,24 @@ export function readConfigFileArgs(
     readonly isKnown: (name: string) => boolean;
     readonly isDuration: (name: string) => boolean;
   },
-): { readonly words: readonly string[]; readonly unknown: readonly string[] } {
-  const words: string[] = [];
+): { readonly args: readonly string[]; readonly unknown: readonly string[] } {
+  const args: string[] = [];
   const unknown: string[] = [];
   const add = (key: string, value: Json | undefined): void => {
     const name = currentName(key);
     if (value === null || value === undefined) return;
     if (!flags.isKnown(name)) unknown.push(key);
-    else words.push(`--${name}=${formatFlagValue(name, value, flags.isDuration(name))}`);
+    else args.push(`--${name}=${formatFlagValue(name, value, flags.isDuration(name))}`);
   };
   for (const [key, value] of Object.entries(readYaml(path))) {
-    const nameOf = Object.hasOwn(sections, key) ? sections[key] : undefined;
+    const nameOf = Object.hasOwn(sectionFlagNames, key) ? sectionFlagNames[key] : undefined;
     if (nameOf === undefined) add(key, value);
     else if (isJsonObject(value)) {
-      for (const [inner, text] of Object.entries(value)) add(nameOf(inner), text);
+      for (const [sectionKey, text] of Object.entries(value)) add(nameOf(sectionKey), text);
     } else if (value !== null && value !== undefined)
       throw new UsageError(`${path}: ${key} must be a mapping`);
   }
-  return { words, unknown };
+  return { args, unknown };
 }
 
 function formatFlagValue(name: string, value: Json, isDuration: boolean): string {

@@ -62,19 +62,19 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   );
   for (const { message, fields } of settings.warnings) log.write('warn', caller, message, fields);
   logStart(settings, log);
-  const stopping = new AbortController();
+  const shutdown = new AbortController();
   const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false }).then(
     (signal) => {
       const name = signal === 'SIGINT' ? 'interrupt' : 'terminated';
       log.write('info', caller, 'received signal; shutting down', { signal: name });
-      stopping.abort();
+      shutdown.abort();
     },
   );
   let node: Member;
   try {
-    node = await openEtcdMember(settings, log, stopping.signal);
+    node = await openEtcdMember(settings, log, shutdown.signal);
   } catch (error) {
-    if (stopping.signal.aborted) return 0;
+    if (shutdown.signal.aborted) return 0;
     throw error;
   }
   let api: { close(): Promise<void> };

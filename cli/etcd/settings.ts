@@ -82,9 +82,9 @@ export function readSettings(argv: readonly string[], env: Environment): EtcdSet
   }
   const file = readConfigFileArgs(path, { isKnown, isDuration });
   const unknown = file.unknown.map((key) => warning('unrecognized key in the file', { key, path }));
-  return buildSettings(parse(file.words, {}), (name) => hasFlag(file.words, name), [
+  return buildSettings(parse(file.args, {}), (name) => hasFlag(file.args, name), [
     ...unknown,
-    ...ignoredFlagWarnings(file.words),
+    ...ignoredFlagWarnings(file.args),
   ]);
 }
 

@@ -97,13 +97,13 @@ export function withTlsLimits(member: MemberConfig, values: Values): MemberConfi
     throw new UsageError(
       '--peer-client-cert-file and --peer-client-key-file must both be present or both absent',
     );
-  const dialing = certificate !== undefined && key !== undefined && { certificate, key };
+  const clientKeyPair = certificate !== undefined && key !== undefined && { certificate, key };
   return {
     ...member,
     clients: { ...member.clients, tls: { ...member.clients.tls, limits: clients } },
     peers: {
       ...member.peers,
-      tls: { ...member.peers.tls, limits: peers, ...(dialing && { dialing }) },
+      tls: { ...member.peers.tls, limits: peers, ...(clientKeyPair && { clientKeyPair }) },
     },
   };
 }

@@ -14,7 +14,7 @@ import { parsePointInTime, type PointInTime } from './parse-time.js';
 
 /** The extension that `at` adds to the kubeconfig's cluster entry. */
 interface AtExtension {
-  /** The original $KUBECONFIG, or '' if it was unset. */
+  /** The $KUBECONFIG that `frontdesk at now` restores, or '' if it was unset. */
   readonly back: string;
 }
 
@@ -40,8 +40,8 @@ async function switchKubeconfig(argv: readonly string[]): Promise<number> {
   const target = parsePointInTime(when, new Date());
   const isNow = target.type === 'now';
   const config = await readClientConfig(flags.kubeconfig, flags);
-  const before = readAtExtension(config);
-  if (isNow && before === undefined) {
+  const activeExtension = readAtExtension(config);
+  if (isNow && activeExtension === undefined) {
     process.stderr.write('kubectl already shows the live cluster\n');
     return 0;
   }
@@ -51,10 +51,10 @@ async function switchKubeconfig(argv: readonly string[]): Promise<number> {
     process.stderr.write(`to switch this shell, run: eval "$(frontdesk at ${when})"\n`);
     return 0;
   }
-  const used = flags.kubeconfig ?? process.env['KUBECONFIG'] ?? '';
-  const back = before?.back ?? used;
-  const next = isNow ? back : await writeRevisionKubeconfig(config, revision, back);
-  process.stdout.write(`export KUBECONFIG=${shellQuote(next)}${cleanupCommand(used)}\n`);
+  const currentPath = flags.kubeconfig ?? process.env['KUBECONFIG'] ?? '';
+  const originalPath = activeExtension?.back ?? currentPath;
+  const next = isNow ? originalPath : await writeRevisionKubeconfig(config, revision, originalPath);
+  process.stdout.write(`export KUBECONFIG=${shellQuote(next)}${cleanupCommand(currentPath)}\n`);
   process.stderr.write(
     `kubectl shows ${isNow ? 'now' : `revision ${revision} (read-only); ${returnHint}`}\n`,
   );
@@ -77,9 +77,9 @@ function readAtExtension({ cluster: { extensions = [] } }: ClientConfig): AtExte
 async function writeRevisionKubeconfig(
   config: ClientConfig,
   revision: number,
-  back: string,
+  originalPath: string,
 ): Promise<string> {
-  const historical = atRevision(config, revision, { back });
+  const historical = atRevision(config, revision, { back: originalPath });
   await checkRevision(historical);
   const file = join(await mkdtemp(join(tmpdir(), tempDirPrefix)), 'kubeconfig');
   await writeFile(file, formatKubeconfig(historical, `revision-${revision}`), { mode: 0o600 });
@@ -90,8 +90,8 @@ async function writeRevisionKubeconfig(
  * Returns a shell command that removes the previous temporary kubeconfig. The shell does this,
  * because frontdesk cannot know whether its output is evaluated.
  */
-function cleanupCommand(used: string): string {
-  const dir = dirname(used);
+function cleanupCommand(currentPath: string): string {
+  const dir = dirname(currentPath);
   const isOurs = dirname(dir) === tmpdir() && basename(dir).startsWith(tempDirPrefix);
   return isOurs ? `; rm -rf ${shellQuote(dir)}` : '';
 }

@@ -19,12 +19,12 @@ export interface BlameEntry {
 }
 
 export interface BlameNode {
-  readonly mark: BlameEntry;
+  readonly lastChange: BlameEntry;
   /** The entries of the nested fields or list items, keyed as in the field diff. */
   readonly members: ReadonlyMap<string, BlameNode>;
 }
 
-const none: ReadonlyMap<string, BlameNode> = new Map();
+const noMembers: ReadonlyMap<string, BlameNode> = new Map();
 
 /**
  * Builds the tree for an object that predates the retained history. managedFields supply the
@@ -48,26 +48,30 @@ export function updateBlame(
   after: KubernetesObject,
   { revision, time, managers }: WriteInfo,
 ): BlameNode {
-  const make = (owners: readonly FieldOwner[]): BlameEntry => {
+  const createEntry = (owners: readonly FieldOwner[]): BlameEntry => {
     const manager = latestOwner(owners)?.manager ?? managers.join(',');
     return { revision, isUpperBound: false, time, manager };
   };
   const owners = fieldOwners(after);
-  if (node === undefined) return blameAll(after, owners, make);
-  return blameChanged(node, before, after, owners, make);
+  if (node === undefined) return blameAll(after, owners, createEntry);
+  return blameChanged(node, before, after, owners, createEntry);
 }
 
 type CreateEntry = (owners: readonly FieldOwner[]) => BlameEntry;
 
-function blameAll(value: unknown, owners: readonly FieldOwner[], make: CreateEntry): BlameNode {
-  const found = membersOf(value);
-  if (found === undefined) return { mark: make(owners), members: none };
+function blameAll(
+  value: unknown,
+  owners: readonly FieldOwner[],
+  createEntry: CreateEntry,
+): BlameNode {
+  const current = membersOf(value);
+  if (current === undefined) return { lastChange: createEntry(owners), members: noMembers };
   const members = new Map<string, BlameNode>();
-  for (const [name, member] of found.values) {
-    const own = childOwners(owners, name, member, found.isList);
-    members.set(name, blameAll(member, own, make));
+  for (const [name, member] of current.values) {
+    const memberOwners = childOwners(owners, name, member, current.isList);
+    members.set(name, blameAll(member, memberOwners, createEntry));
   }
-  return { mark: make(members.size > 0 ? earliestOwner(owners) : owners), members };
+  return { lastChange: createEntry(members.size > 0 ? earliestOwner(owners) : owners), members };
 }
 
 function blameChanged(
@@ -75,23 +79,23 @@ function blameChanged(
   before: unknown,
   after: unknown,
   owners: readonly FieldOwner[],
-  make: CreateEntry,
+  createEntry: CreateEntry,
 ): BlameNode {
   const old = membersOf(before);
-  const found = membersOf(after);
-  if (old === undefined && found === undefined && before === after) return node;
-  if (old === undefined || found === undefined || old.isList !== found.isList)
-    return blameAll(after, owners, make);
+  const current = membersOf(after);
+  if (old === undefined && current === undefined && before === after) return node;
+  if (old === undefined || current === undefined || old.isList !== current.isList)
+    return blameAll(after, owners, createEntry);
   const members = new Map<string, BlameNode>();
-  for (const [name, member] of found.values) {
-    const own = childOwners(owners, name, member, found.isList);
-    const known = node.members.get(name);
+  for (const [name, member] of current.values) {
+    const memberOwners = childOwners(owners, name, member, current.isList);
+    const previous = node.members.get(name);
     members.set(
       name,
-      known === undefined
-        ? blameAll(member, own, make)
-        : blameChanged(known, old.values.get(name), member, own, make),
+      previous === undefined
+        ? blameAll(member, memberOwners, createEntry)
+        : blameChanged(previous, old.values.get(name), member, memberOwners, createEntry),
     );
   }
-  return { mark: node.mark, members };
+  return { lastChange: node.lastChange, members };
 }

@@ -29,8 +29,8 @@ export async function blame(argv: readonly string[]): Promise<number> {
   args.client.close();
   if (object === undefined || node === undefined) {
     const name = formatObjectName(args.resource, args.name);
-    const then = deletedAtRevision - 1;
-    const advice = `was deleted in revision ${deletedAtRevision}; eval "$(frontdesk at ${then})" shows the state before that`;
+    const lastRevision = deletedAtRevision - 1;
+    const advice = `was deleted in revision ${deletedAtRevision}; eval "$(frontdesk at ${lastRevision})" shows the state before that`;
     throw new Error(deletedAtRevision === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
   process.stdout.write(formatBlame(object, node));
@@ -41,7 +41,7 @@ const dateLength = '2026-12-23'.length;
 
 interface Line {
   readonly text: string;
-  readonly mark: BlameEntry;
+  readonly lastChange: BlameEntry;
 }
 
 /**
@@ -56,7 +56,7 @@ export function formatBlame(object: KubernetesObject, node: BlameNode): string {
   const printed = { ...object, metadata: Object.fromEntries(metadata) };
   const lines = [...yamlLines(printed, node, print)];
   const [header = '', ...prefixes] = formatPrefixes(
-    lines.map(({ mark }) => mark),
+    lines.map(({ lastChange }) => lastChange),
     new Date(),
   );
   const body = lines.map(({ text }, at) => {
@@ -109,7 +109,7 @@ function* yamlLines(value: unknown, { members }: BlameNode, print: Print): Gener
     const inner = membersOf(member);
     if (inner === undefined || inner.values.size === 0) {
       for (const text of print(found.isList ? [member] : { [name]: member }))
-        yield { text, mark: node.mark };
+        yield { text, lastChange: node.lastChange };
       continue;
     }
     if (!found.isList) {
@@ -117,13 +117,13 @@ function* yamlLines(value: unknown, { members }: BlameNode, print: Print): Gener
         text: print({ [name]: 0 })
           .join('')
           .slice(0, -2),
-        mark: node.mark,
+        lastChange: node.lastChange,
       };
     }
     const isDeeper = !found.isList && !inner.isList;
     let prefix = found.isList ? '- ' : isDeeper ? '  ' : '';
-    for (const { text, mark } of yamlLines(member, node, print)) {
-      yield { text: prefix + text, mark };
+    for (const { text, lastChange } of yamlLines(member, node, print)) {
+      yield { text: prefix + text, lastChange };
       if (found.isList) prefix = '  ';
     }
   }

@@ -1,13 +1,17 @@
+// Formats the timestamps that the history commands print.
+
 const padTwoDigits = (number: number): string => String(number).padStart(2, '0');
 
 /**
  * Formats a time as `2026-12-23 14:05:59` in the local time zone, or as spaces if it is unknown.
  */
 export function localTime(time: string | undefined): string {
-  const at = new Date(time ?? '');
-  if (Number.isNaN(at.getTime())) return ' '.repeat(19);
-  const date = [at.getFullYear(), padTwoDigits(at.getMonth() + 1), padTwoDigits(at.getDate())].join(
-    '-',
-  );
-  return `${date} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(padTwoDigits).join(':')}`;
+  const parsed = new Date(time ?? '');
+  if (Number.isNaN(parsed.getTime())) return ' '.repeat('2026-12-23 14:05:59'.length);
+  const date = [
+    parsed.getFullYear(),
+    padTwoDigits(parsed.getMonth() + 1),
+    padTwoDigits(parsed.getDate()),
+  ].join('-');
+  return `${date} ${[parsed.getHours(), parsed.getMinutes(), parsed.getSeconds()].map(padTwoDigits).join(':')}`;
 }

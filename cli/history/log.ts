@@ -46,8 +46,8 @@ const colors = {
 
 export function formatLogEntry(change: Change): string {
   const { revision, verb, time, user, managers, before, after } = change;
-  const by = user === undefined ? '' : ` by ${printable(user)}`;
-  const heading = `revision ${revision}  ${localTime(time)}  ${colorize(colors[verb], verb)}${by}${formatManagers(managers)}\n`;
+  const userSuffix = user === undefined ? '' : ` by ${printable(user)}`;
+  const heading = `revision ${revision}  ${localTime(time)}  ${colorize(colors[verb], verb)}${userSuffix}${formatManagers(managers)}\n`;
   if (before === undefined || after === undefined) return heading;
   const fields = withoutBookkeeping(
     changedFields(withoutWriteMetadata(before), withoutWriteMetadata(after), maxFields),
@@ -76,11 +76,11 @@ function withoutWriteMetadata(object: KubernetesObject): object {
 }
 
 /** Fields that change as a side effect. They are shown only if nothing else changed. */
-const bookkeeping =
+const serverManagedPath =
   /^metadata\.generation$|^metadata\.annotations(?:\["kubectl\.kubernetes\.io\/last-applied-configuration"\])?$/;
 
 function withoutBookkeeping(fields: readonly ChangedField[]): readonly ChangedField[] {
-  const rest = fields.filter(({ path }) => !bookkeeping.test(path));
+  const rest = fields.filter(({ path }) => !serverManagedPath.test(path));
   return rest.length > 0 ? rest : fields;
 }
 

@@ -30,30 +30,30 @@ function hold(word: string): ControlCommand {
 
 interface Subcommand {
   /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
-  readonly takes: 'members' | 'file' | 'breakpoint' | 'nothing';
+  readonly argumentType: 'members' | 'file' | 'breakpoint' | 'nothing';
   readonly command: (word: string) => ControlCommand;
 }
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
-  kill: { takes: 'members', command: fault('kill') },
-  pause: { takes: 'members', command: fault('pause') },
-  'cut-off': { takes: 'members', command: fault('cut off') },
-  'slow-disk': { takes: 'members', command: fault('slow disk') },
-  heal: { takes: 'members', command: (member) => ({ type: 'heal', member }) },
-  hold: { takes: 'breakpoint', command: hold },
-  release: { takes: 'nothing', command: () => ({ type: 'release', id: '' }) },
-  link: { takes: 'nothing', command: () => ({ type: 'link' }) },
-  compact: { takes: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
+  kill: { argumentType: 'members', command: fault('kill') },
+  pause: { argumentType: 'members', command: fault('pause') },
+  'cut-off': { argumentType: 'members', command: fault('cut off') },
+  'slow-disk': { argumentType: 'members', command: fault('slow disk') },
+  heal: { argumentType: 'members', command: (member) => ({ type: 'heal', member }) },
+  hold: { argumentType: 'breakpoint', command: hold },
+  release: { argumentType: 'nothing', command: () => ({ type: 'release', id: '' }) },
+  link: { argumentType: 'nothing', command: () => ({ type: 'link' }) },
+  compact: { argumentType: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
   'start-controllers': {
-    takes: 'nothing',
+    argumentType: 'nothing',
     command: () => ({ type: 'controllers', isRunning: true }),
   },
   'stop-controllers': {
-    takes: 'nothing',
+    argumentType: 'nothing',
     command: () => ({ type: 'controllers', isRunning: false }),
   },
-  'lag-watches': { takes: 'nothing', command: () => ({ type: 'lag' }) },
-  restore: { takes: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
+  'lag-watches': { argumentType: 'nothing', command: () => ({ type: 'lag' }) },
+  restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
 
 const usage = `expected one of ${Object.keys(subcommands).join(', ')}`;
@@ -72,11 +72,15 @@ export async function runControlCommand([
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
   if (subcommand === undefined) throw new UsageError(usage);
   const args = words.length === 0 && name === 'heal' ? ['all'] : words;
-  const { takes, command } = subcommand;
-  if (takes === 'nothing' && args.length > 0) throw new UsageError(`${name} takes no arguments`);
-  if (takes !== 'nothing' && (args.length === 0 || (takes !== 'members' && args.length > 1)))
-    throw new UsageError(argumentErrors[takes]);
-  const commands = (takes === 'nothing' ? [''] : args).map(command);
+  const { argumentType, command } = subcommand;
+  if (argumentType === 'nothing' && args.length > 0)
+    throw new UsageError(`${name} takes no arguments`);
+  if (
+    argumentType !== 'nothing' &&
+    (args.length === 0 || (argumentType !== 'members' && args.length > 1))
+  )
+    throw new UsageError(argumentErrors[argumentType]);
+  const commands = (argumentType === 'nothing' ? [''] : args).map(command);
   const address = await readConsoleAddress();
   for (const each of commands) process.stdout.write(`${await sendCommand(address, each)}\n`);
   if (name === 'heal' && args.includes('all')) await waitForLeader();

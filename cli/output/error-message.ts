@@ -12,11 +12,11 @@ export function describeFailure(error: unknown): Failure {
   if (error instanceof UsageError) return { line: error.message, code: 2 };
   if (error instanceof DataDirError) return { line: error.message, code: 1 };
   if (!(error instanceof Error)) return { line: oneLine(String(error)), code: 1 };
-  return { line: oneLine(systemFailure(error) ?? error.message), code: 1 };
+  return { line: oneLine(describeSystemError(error) ?? error.message), code: 1 };
 }
 
 /** Describes the most common system errors. */
-function systemFailure(error: Error): string | undefined {
+function describeSystemError(error: Error): string | undefined {
   // Safe because system errors have these fields and other errors leave them undefined.
   const { code, path, syscall, address, portFlag, addressFlag } = error as ListenError;
   const hostPort = listenAddressOf(error);

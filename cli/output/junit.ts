@@ -41,7 +41,8 @@ const attributes = (values: Record<string, string | number>): string =>
 const seconds = (ms = 0): string => (ms / 1000).toFixed(3);
 
 function totals(name: string, cases: readonly JUnitCase[]): string {
-  const count = (type: string): number => cases.filter((it) => it.outcome?.type === type).length;
+  const count = (type: string): number =>
+    cases.filter((testCase) => testCase.outcome?.type === type).length;
   return attributes({
     name,
     tests: cases.length,

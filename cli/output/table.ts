@@ -24,7 +24,7 @@ export interface TableOptions {
   /** Adds an EVENT column with the type of the watch event. */
   readonly events: boolean;
   /** More rows will follow, so the columns start with spare width. */
-  readonly grows: boolean;
+  readonly expectsMoreRows: boolean;
   /** Adds a LABELS column. */
   readonly labels?: boolean;
   /** The column names are in upper case by default. */
@@ -66,7 +66,7 @@ export class TablePrinter {
       ...visible.map(({ index }) => cellText(cells[index])),
       ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
-    if (isFirst && this.#options.grows) this.#widths.push(...heading.map(growingWidth));
+    if (isFirst && this.#options.expectsMoreRows) this.#widths.push(...heading.map(growingWidth));
     return this.#inColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
   }
 

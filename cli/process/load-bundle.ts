@@ -27,21 +27,22 @@ export function loadBundle(command: string): Program | undefined {
   const file = fileURLToPath(new URL('../commonjs/all.js', import.meta.url));
   // Without a bundle, the caller falls back to the individual modules.
   if (!existsSync(file)) return undefined;
-  const { NODE_COMPILE_CACHE: chosen = '', NODE_DISABLE_COMPILE_CACHE: isOff = '' } = process.env;
-  const cacheDir = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
+  const { NODE_COMPILE_CACHE: configuredDir = '', NODE_DISABLE_COMPILE_CACHE: disabled = '' } =
+    process.env;
+  const cacheDir = configuredDir === '' ? join(dirname(file), '..', 'compiled') : configuredDir;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
   const { exports, keep, extend } = runScript(
     file,
-    isOff === '' ? join(cacheDir, name) : undefined,
+    disabled === '' ? join(cacheDir, name) : undefined,
   );
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
   void program.startupComplete.then(() => {
     if (keep) scheduleSave(keep, saveDelayMs);
     if (!extend) return;
-    const atStart = process.cpuUsage();
+    const startupCpu = process.cpuUsage();
     scheduleSave(() => {
-      const { user, system } = process.cpuUsage(atStart);
+      const { user, system } = process.cpuUsage(startupCpu);
       extend((user + system) / 1000);
     }, extendDelayMs);
   });

@@ -22,10 +22,14 @@ const isLinux = existsSync('/proc/self/stat');
 /** Returns the PIDs to monitor, starting with the parent. */
 export function findAncestorPids(parent: number = process.ppid): number[] {
   const chain = [parent];
-  let at = parent;
-  while (at > 1 && chain.length < maxChainLength && wrapperPattern.test(readCommandLine(at))) {
-    at = readProcess(at)?.parent ?? 0;
-    if (at > 0) chain.push(at);
+  let ancestor = parent;
+  while (
+    ancestor > 1 &&
+    chain.length < maxChainLength &&
+    wrapperPattern.test(readCommandLine(ancestor))
+  ) {
+    ancestor = readProcess(ancestor)?.parent ?? 0;
+    if (ancestor > 0) chain.push(ancestor);
   }
   return chain;
 }

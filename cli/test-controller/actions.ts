@@ -94,21 +94,21 @@ export async function unmetConditions(
       return isDeleted && live.code === 404 ? [] : [`${subject}: ${live.message}`];
     if (isDeleted) return [`${subject}: still exists`];
     return Object.entries(object)
-      .filter(([name, expected]) => !includes(live[name], expected))
+      .filter(([name, expected]) => !matchesSubset(live[name], expected))
       .map(([name]) => `${subject}: ${name} is ${stringifyJson(live[name] ?? null).slice(0, 300)}`);
   };
   return (await Promise.all(conditions.map(describe))).flat();
 }
 
 /** Each item of an expected list must match some item. An expected null matches an unset field. */
-function includes(actual: Json | undefined, expected: Json | undefined): boolean {
+function matchesSubset(actual: Json | undefined, expected: Json | undefined): boolean {
   if (Array.isArray(expected))
     return expected.every(
-      (wanted) => Array.isArray(actual) && actual.some((item) => includes(item, wanted)),
+      (wanted) => Array.isArray(actual) && actual.some((item) => matchesSubset(item, wanted)),
     );
   if (!isJsonObject(expected)) return (actual ?? null) === expected;
   return (
     isJsonObject(actual) &&
-    Object.entries(expected).every(([name, wanted]) => includes(actual[name], wanted))
+    Object.entries(expected).every(([name, wanted]) => matchesSubset(actual[name], wanted))
   );
 }

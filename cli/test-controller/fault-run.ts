@@ -82,8 +82,8 @@ export class FaultRun {
           : await run.perform(step).then(() => ({ hasFired: () => true, quietMs: minQuietMs }));
       const deviation = await this.#wait(index, step, fault);
       if (deviation !== undefined) {
-        const place = index === planned.index ? '' : `, at the end of ${describeStep(step)}`;
-        return { ...deviation, summary: deviation.summary + place };
+        const stepSuffix = index === planned.index ? '' : `, at the end of ${describeStep(step)}`;
+        return { ...deviation, summary: deviation.summary + stepSuffix };
       }
       for (const handle of controls.faults()) handle.remove();
     }

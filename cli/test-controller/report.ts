@@ -42,40 +42,40 @@ export interface Report {
 const maxDifferences = 10;
 const maxFindingLogLines = 5;
 
-const count = (number: number, noun: string): string =>
+const pluralize = (number: number, noun: string): string =>
   `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 /** Puts the label before the first line, and aligns the others with it. */
-const labelled = (label: string, lines: readonly string[]): string[] =>
+const withLabel = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => `  ${(index === 0 ? `${label}:` : '').padEnd(12)}${line}`);
 
-const limited = (lines: readonly string[]): readonly string[] =>
+const truncateLines = (lines: readonly string[]): readonly string[] =>
   lines.length <= maxDifferences
     ? lines
     : [...lines.slice(0, maxDifferences), `(${lines.length - maxDifferences} more)`];
 
 const findingLines = (finding: Finding, otherRuns: readonly string[] = []): string[] => [
   `FINDING: ${finding.summary}`,
-  ...labelled('Fault', [finding.fault]),
-  ...labelled('Difference', limited(finding.differences)),
-  ...labelled('Requests', finding.requests),
-  ...labelled('Log', excerptLog(finding.log, maxFindingLogLines)),
-  ...labelled('Replay', [finding.replay]),
-  ...labelled('Also in', otherRuns),
+  ...withLabel('Fault', [finding.fault]),
+  ...withLabel('Difference', truncateLines(finding.differences)),
+  ...withLabel('Requests', finding.requests),
+  ...withLabel('Log', excerptLog(finding.log, maxFindingLogLines)),
+  ...withLabel('Replay', [finding.replay]),
+  ...withLabel('Also in', otherRuns),
 ];
 
 const diagnosisLines = ({ message, details, requests, log }: Diagnosis): string[] => [
   `INCONCLUSIVE: ${message}`,
-  ...limited(details).map((line) => `  ${line}`),
-  ...labelled('Requests', requests),
-  ...labelled('Log', log),
+  ...truncateLines(details).map((line) => `  ${line}`),
+  ...withLabel('Requests', requests),
+  ...withLabel('Log', log),
 ];
 
 const inconclusiveLines = ({ reason = '', fault, details = [], replay }: RunResult): string[] => [
   `INCONCLUSIVE: ${reason}`,
-  ...labelled('Fault', [fault]),
-  ...labelled('Details', limited(details)),
-  ...labelled('Replay', [replay]),
+  ...withLabel('Fault', [fault]),
+  ...withLabel('Details', truncateLines(details)),
+  ...withLabel('Replay', [replay]),
 ];
 
 const noteLines = ({ warnings, unusedPermissions = [] }: Report): string[][] => [
@@ -102,11 +102,11 @@ function summaryLine({ result, findings, runs, durationMs }: Report): string {
     .map(({ type, number }) => `${number} ${type.replace('-', ' ')}`);
   const heading = {
     passed: 'Passed: no findings',
-    failed: `Failed: ${count(groupFindings(findings).length, 'finding')}`,
+    failed: `Failed: ${pluralize(groupFindings(findings).length, 'finding')}`,
     inconclusive: 'Inconclusive',
   }[result];
-  const tally = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
-  return `${heading}.${tally} Time: ${seconds(durationMs)}.`;
+  const runCounts = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
+  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.`;
 }
 
 const toText = (lines: readonly string[]): string =>
@@ -137,10 +137,10 @@ function formatText(report: Report): string {
 function formatAsJUnit(report: Report): string {
   const { findings, runs, diagnosis } = report;
   const failureOf = (id: string): JUnitCase['outcome'] => {
-    const own = findings.filter(({ run }) => run === id);
-    const message = own.map(({ summary }) => summary).join('; ');
-    const details = toText(own.flatMap((finding) => findingLines(finding)));
-    return own.length === 0 ? undefined : { type: 'failure', message, details };
+    const runFindings = findings.filter(({ run }) => run === id);
+    const message = runFindings.map(({ summary }) => summary).join('; ');
+    const details = toText(runFindings.flatMap((finding) => findingLines(finding)));
+    return runFindings.length === 0 ? undefined : { type: 'failure', message, details };
   };
   const outcomeOf = (run: RunResult): JUnitCase['outcome'] => {
     const { result, reason: message = 'the sweep ended before this run' } = run;

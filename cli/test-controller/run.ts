@@ -13,6 +13,8 @@ import type { Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 
 const tickMs = 25;
+/** After this many ticks without work, a late tick is trusted to have been idle for longer. */
+const ticksUntilSteady = 8;
 /** A simulated timer that is due within this time counts as work in progress. */
 const timerHorizonMs = 1000;
 
@@ -37,6 +39,7 @@ export class Run {
   #rejectionCount = 0;
   /** The distinct requests of the current process. The first of each counts as activity. */
   readonly #seen = new Set<string>();
+  /** The activity counters at the last tick, joined into one string for comparison. */
   #lastActivity = '';
   /** Whether a request has finished since the last tick. */
   #hasRequested = false;
@@ -128,7 +131,7 @@ export class Run {
     // While this process is blocked or descheduled, the controller gets no responses or events.
     // A late tick therefore counts for more only after several ticks without any work.
     this.#idleTicks = isBusy ? 0 : this.#idleTicks + 1;
-    const maxMs = (this.#idleTicks > 8 ? 8 : 1.2) * tickMs;
+    const maxMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxMs);
     this.#hasRequested = false;
     const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#seen.size}`;
@@ -152,30 +155,30 @@ export class Run {
       isBlocked = true;
       return delay(100, undefined, { signal });
     };
-    const acting = performAction(action, {
+    const pendingAction = performAction(action, {
       environment,
       namespace: settings.namespace,
       pause,
       signal,
     });
-    const ended = acting.then(
+    const hasSettled = pendingAction.then(
       () => true,
       () => true,
     );
     const startMs = performance.now();
-    let unblock = onBlocked;
-    while (!(await Promise.race([ended, delay(tickMs, false)]))) {
+    let notifyBlocked = onBlocked;
+    while (!(await Promise.race([hasSettled, delay(tickMs, false)]))) {
       await this.tick();
       const elapsedMs = performance.now() - startMs;
       if (elapsedMs > maxWallMs(settings.timeoutMs))
         throw new InconclusiveError(`the step did not end within ${seconds(elapsedMs)}`);
       isBlocked ||= action.type === 'run' && elapsedMs >= settings.quietMs;
       if (!isBlocked) continue;
-      await unblock?.();
-      unblock = undefined;
+      await notifyBlocked?.();
+      notifyBlocked = undefined;
     }
     this.resetQuiet();
-    return acting;
+    return pendingAction;
   }
 
   /** Gives the controller time to react to something that the journal does not record. */
@@ -207,6 +210,7 @@ export class Run {
   }
 }
 
+/** The limit in real time, for a controller that is never idle. */
 const maxWallMs = (timeoutMs: number): number => 2 * timeoutMs + 120_000;
 
 export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;

@@ -212,7 +212,7 @@ const readWebhooks = (value: unknown): Scenario['webhooks'] =>
     ? { port: fieldsOf(value, 'webhook server', ['port'], 'webhooks.')('port', integer(1, 65535)) }
     : undefined;
 
-/** Without a `path`, it tells whether the whole object is ignored. */
+/** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */
 export const isIgnored = (
   rules: readonly IgnoreRule[],
   object: { readonly kind: string; readonly name: string },

@@ -127,19 +127,19 @@ export class Sweep {
   ): Promise<Checkpoint[]> {
     return this.#withRun(undefined, async (run) => {
       const checkpoints: Checkpoint[] = [];
-      let place = '';
+      let stepSuffix = '';
       try {
         for (const step of this.#settings.scenario.steps.slice(0, stepCount)) {
-          place = `, in ${describeStep(step)}`;
+          stepSuffix = `, in ${describeStep(step)}`;
           checkpoints.push(await performCleanStep(run, step));
         }
-        place = '';
+        stepSuffix = '';
         await atEnd(run, checkpoints);
         return checkpoints;
       } catch (error) {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
         this.#keep(run, undefined);
-        const message = `without any fault${place}: ${error.message}`;
+        const message = `without any fault${stepSuffix}: ${error.message}`;
         throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });
       }
     });

@@ -60,16 +60,16 @@ async function run(argv: readonly string[]): Promise<number> {
     keepsFailedRun: keepMs > 0,
     onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
   };
-  const stopping = new AbortController();
+  const shutdown = new AbortController();
   const interrupted = new AbortController();
   let interruption: NodeJS.Signals | undefined;
   const onSignal = (signal: NodeJS.Signals): void => {
     if (interruption !== undefined) process.exit(exitCodeFor(signal));
     interruption = signal;
     interrupted.abort();
-    stopping.abort(new InconclusiveError(`the sweep was interrupted by ${signal}`));
+    shutdown.abort(new InconclusiveError(`the sweep was interrupted by ${signal}`));
   };
-  const budget = startTimeBudget(flags['time-budget'], stopping);
+  const budget = startTimeBudget(flags['time-budget'], shutdown);
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
   const cleanUp = (): void => {
     killAllProcessGroups();
@@ -77,7 +77,7 @@ async function run(argv: readonly string[]): Promise<number> {
   };
   process.on('exit', cleanUp);
   for (const signal of signals) process.on(signal, onSignal);
-  const sweep = new Sweep({ ...inputs, directory, signal: stopping.signal }, options);
+  const sweep = new Sweep({ ...inputs, directory, signal: shutdown.signal }, options);
   try {
     const report = await sweep.perform();
     process.stdout.write(formatters[requireFlag(flags, 'output')](report));
@@ -103,10 +103,10 @@ async function keepFailedRun({ kept }: Sweep, keepMs: number, signal: AbortSigna
   );
 }
 
-function startTimeBudget(ms: number | undefined, stopping: AbortController) {
+function startTimeBudget(ms: number | undefined, shutdown: AbortController) {
   if (ms === undefined) return undefined;
   return setTimeout(() => {
-    stopping.abort(new InconclusiveError(`the time budget of ${seconds(ms)} was spent`));
+    shutdown.abort(new InconclusiveError(`the time budget of ${seconds(ms)} was spent`));
   }, ms);
 }
 

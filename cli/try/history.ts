@@ -30,7 +30,7 @@ export interface Entry {
   /** Undefined for an object that the cluster started with. */
   readonly resource?: Resource;
   /** Whether the manifests or the command created the object, as opposed to a controller. */
-  readonly isOwn: boolean;
+  readonly isUserCreated: boolean;
   /** Whether Helm created it as a hook. */
   readonly isHook: boolean;
   readonly createdAtMs: number;
@@ -66,7 +66,8 @@ const baseKinds = {
 };
 
 /** A client that reads one of these resources can learn whether a Pod is ready. */
-const showsReadiness = /^(pods|deployments|(replica|stateful|daemon)sets|jobs|endpoint(slice)?s)$/;
+const readinessResources =
+  /^(pods|deployments|(replica|stateful|daemon)sets|jobs|endpoint(slice)?s)$/;
 
 const typeOf = ({ kind, group, isCustom }: Resource): string =>
   isCustom === true ? `${kind}.${group}` : kind;
@@ -109,7 +110,7 @@ export class History {
       pending.then(this.#recordWrite.bind(this, request, isUser), () => undefined);
     });
     server.observeReads((request, pending) => {
-      if (!this.#countIfUser(request) || !showsReadiness.test(request.resource.plural)) return;
+      if (!this.#countIfUser(request) || !readinessResources.test(request.resource.plural)) return;
       pending.then(
         () => this.waitTimesMs.push(performance.now()),
         () => undefined,
@@ -128,8 +129,8 @@ export class History {
    */
   get installed(): Entry[] {
     return this.entries.filter((entry) => {
-      const { type, object, isOwn, isGone, deletedAtMs } = entry;
-      if (!isOwn || !isGone) return isOwn;
+      const { type, object, isUserCreated, isGone, deletedAtMs } = entry;
+      if (!isUserCreated || !isGone) return isUserCreated;
       const { namespace, name } = object.metadata;
       const hasTtl = type === 'Job' && isSet(object, 'spec', 'ttlSecondsAfterFinished');
       const isFinished = getObjects(object, 'status', 'conditions').length > 0;
@@ -164,7 +165,7 @@ export class History {
   rootOf(entry: Entry | undefined): Entry | undefined {
     // The limit ends a cycle of owner references.
     for (let depth = 0; entry !== undefined && depth < 8; depth++) {
-      if (entry.isOwn) return entry;
+      if (entry.isUserCreated) return entry;
       entry = this.get(controllerOf(entry.object)?.uid);
     }
     return undefined;
@@ -187,7 +188,7 @@ export class History {
         const object = { ...item, ...kind };
         const entry =
           this.get(object.metadata.uid) ??
-          this.#add({ type, object, isOwn: false, isHook: false, createdAtMs: 0 });
+          this.#add({ type, object, isUserCreated: false, isHook: false, createdAtMs: 0 });
         Object.assign(entry, { object, isGone: false });
       }
     }
@@ -212,7 +213,14 @@ export class History {
       if (reply.code !== 201) return;
       // The annotation has no effect when another tool applies the output of `helm template`.
       const isHook = /^helm/i.test(userAgent) && 'helm.sh/hook' in (metadata.annotations ?? {});
-      entry = this.#add({ type, object, resource, isOwn: isUser, isHook, createdAtMs: atMs });
+      entry = this.#add({
+        type,
+        object,
+        resource,
+        isUserCreated: isUser,
+        isHook,
+        createdAtMs: atMs,
+      });
       if (!Object.hasOwn(baseKinds, type)) this.#kinds.set(type, { apiVersion, kind });
       this.onCreate?.(entry);
     }

@@ -78,12 +78,12 @@ export const parseIgnorePatterns = (list: string): IgnorePattern[] =>
     const matches: IgnorePattern['matches'] = (problem, aliasesOf) =>
       problem.rule === rule &&
       [problem.object, problem.target].some(
-        (it) =>
-          it !== undefined &&
-          [it.kind, ...aliasesOf(it.kind)].some(
+        (candidate) =>
+          candidate !== undefined &&
+          [candidate.kind, ...aliasesOf(candidate.kind)].some(
             (kind) =>
-              pattern.test(`${kind}/${it.name}`) ||
-              pattern.test(`${kind}/${it.namespace ?? ''}/${it.name}`),
+              pattern.test(`${kind}/${candidate.name}`) ||
+              pattern.test(`${kind}/${candidate.namespace ?? ''}/${candidate.name}`),
           ),
       );
     return { text, matches };

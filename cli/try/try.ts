@@ -208,7 +208,9 @@ async function execute(context: TryContext, problems: Problem[]): Promise<Comman
     await history.refresh(server.client(inspector));
     return { args, exitCode, waitingFor: findAwaited(history) };
   }
-  const hasCreated = history.entries.some((entry) => entry.isOwn && entry.createdAtMs > startMs);
+  const hasCreated = history.entries.some(
+    (entry) => entry.isUserCreated && entry.createdAtMs > startMs,
+  );
   if (flags.filename === undefined && !hasCreated)
     problems.push(nothingCreated(args, history.requestCount > requestCount));
   return { args, exitCode };

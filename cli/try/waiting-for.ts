@@ -53,7 +53,7 @@ function explain(entry: Entry, workloads: Workloads): string | undefined {
 
 export function findAwaited(history: History): Awaited[] {
   const workloads = new Workloads(history);
-  const own = history.entries.filter(({ isOwn }) => isOwn);
+  const own = history.entries.filter(({ isUserCreated }) => isUserCreated);
   const awaited = own.flatMap((entry) => {
     const reason = explain(entry, workloads);
     return reason === undefined ? [] : [{ ...nameOf(entry), reason }];

@@ -1,8 +1,6 @@
 // Low-level JSON helpers for object keys, syntax errors, integers and string escapes.
 import type { Json, JsonObject } from '../kube-object.js';
 
-// Helpers for setting JSON object keys safely and for formatting field paths.
-
 /** Writes an own property whatever its name: plain assignment of `__proto__` would change the prototype. */
 export function setKey(target: JsonObject, key: string, value: Json): void {
   if (key === '__proto__') {

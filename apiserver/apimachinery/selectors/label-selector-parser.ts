@@ -107,16 +107,16 @@ export function parseRequirements(text: string): LabelRequirement[] {
   for (const found of [...(text.match(tokens) ?? []), '']) {
     const state: State = states[at];
     const tokenType = classifyToken(found, at === 'key');
-    const then = state.next[tokenType];
-    if (then === undefined) throw badRequest(state.expected.replace('$', () => found));
+    const nextState = state.next[tokenType];
+    if (nextState === undefined) throw badRequest(state.expected.replace('$', () => found));
     if (state.isValue) draft?.values.add(tokenType === 'word' ? found : '');
     else if (tokenType === 'word') draft = newDraft(found, at === 'absentKey' ? '!' : 'exists');
     else if (draft !== undefined && isOperator(tokenType)) draft.operator = operators[tokenType];
-    if (draft !== undefined && (then === 'read' || then === 'another')) {
+    if (draft !== undefined && (nextState === 'read' || nextState === 'another')) {
       requirements.push(toRequirement(draft));
       draft = undefined;
     }
-    at = then;
+    at = nextState;
   }
   return requirements;
 }
@@ -156,8 +156,8 @@ function toRequirement({ key, operator, values }: Draft): LabelRequirement {
   return { key, operator, values: sorted };
 }
 
-const formatInvalidValue = (where: string, value: string, why: readonly string[]): string =>
-  `${where}: Invalid value: ${quote(value)}: ${why.join('; ')}`;
+const formatInvalidValue = (where: string, value: string, details: readonly string[]): string =>
+  `${where}: Invalid value: ${quote(value)}: ${details.join('; ')}`;
 
 const requirementError = (problems: readonly string[]): Error =>
   badRequest(

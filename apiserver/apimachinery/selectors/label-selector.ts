@@ -24,7 +24,7 @@ export interface LabelSelector {
 }
 
 const everything: LabelSelector = { matches: () => true, empty: true, text: '' };
-const nothing: LabelSelector = { matches: () => false, empty: false, text: '' };
+const matchNothing: LabelSelector = { matches: () => false, empty: false, text: '' };
 
 export function parseLabelSelector(text: string): LabelSelector {
   if (text.trim() === '') return everything;
@@ -43,7 +43,7 @@ const jsonOperators: Readonly<Record<string, LabelOperator>> = {
  * as `{matchLabels}`). Absent selects nothing, `{}` everything. Assumes validateLabelSelector was passed.
  */
 export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
-  if (!isJsonObject(selector)) return nothing;
+  if (!isJsonObject(selector)) return matchNothing;
   const requirements: LabelRequirement[] = [];
   const { matchLabels, matchExpressions } = selector;
   if (isJsonObject(matchLabels)) {
@@ -52,10 +52,10 @@ export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
   }
   if (Array.isArray(matchExpressions)) {
     for (const expression of matchExpressions) {
-      if (!isJsonObject(expression)) return nothing;
+      if (!isJsonObject(expression)) return matchNothing;
       const { key, operator, values } = expression;
       const known = typeof operator === 'string' ? ownValue(jsonOperators, operator) : undefined;
-      if (typeof key !== 'string' || known === undefined) return nothing;
+      if (typeof key !== 'string' || known === undefined) return matchNothing;
       requirements.push({ key, operator: known, values: toStrings(values) });
     }
   }
@@ -71,12 +71,14 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
   const errors: FieldError[] = [];
   const { matchLabels, matchExpressions } = selector;
   if (isJsonObject(matchLabels)) {
-    const at = `${field}.matchLabels`;
+    const fieldPath = `${field}.matchLabels`;
     for (const [key, value] of Object.entries(matchLabels)) {
       if (errors.length >= maxFieldErrors) break;
-      errors.push(...validateQualifiedName(key).map((why) => invalid(at, key, why)));
+      errors.push(...validateQualifiedName(key).map((detail) => invalid(fieldPath, key, detail)));
       if (typeof value === 'string')
-        errors.push(...validateLabelValue(value).map((why) => invalid(at, value, why)));
+        errors.push(
+          ...validateLabelValue(value).map((detail) => invalid(fieldPath, value, detail)),
+        );
     }
   }
   if (Array.isArray(matchExpressions)) {
@@ -112,12 +114,12 @@ export function validateRequirement(expression: Json, field: string): FieldError
   }
   const keyText = stringOrEmpty(key);
   errors.push(
-    ...validateQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)),
+    ...validateQualifiedName(keyText).map((detail) => invalid(`${field}.key`, keyText, detail)),
   );
   for (const [index, value] of strings.entries()) {
     if (errors.length >= maxFieldErrors) break;
-    for (const why of validateLabelValue(value))
-      errors.push(invalid(`${field}.values[${index}]`, value, why));
+    for (const detail of validateLabelValue(value))
+      errors.push(invalid(`${field}.values[${index}]`, value, detail));
   }
   return errors;
 }

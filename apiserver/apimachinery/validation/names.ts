@@ -16,21 +16,21 @@ function patternMessage(message: string, pattern: string, ...examples: string[])
     : `${message} (e.g. ${quoted}regex used for validation is '${pattern}')`;
 }
 
-interface Shape {
+interface NameFormat {
   readonly expression: RegExp;
   readonly message: string;
 }
 
-function shape(message: string, pattern: string, ...examples: string[]): Shape {
+function nameFormat(message: string, pattern: string, ...examples: string[]): NameFormat {
   return {
     expression: new RegExp(`^(?:${pattern})$`),
     message: patternMessage(message, pattern, ...examples),
   };
 }
 
-function checkShape(
+function checkFormat(
   value: string,
-  { expression, message }: Shape,
+  { expression, message }: NameFormat,
   max = Infinity,
   unit: Unit = 'characters',
 ): string[] {
@@ -42,30 +42,30 @@ function checkShape(
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 const subdomain = `${label}(\\.${label})*`;
-const labelShape = shape(
+const labelShape = nameFormat(
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
   label,
   'my-name',
   '123-abc',
 );
-const subdomainShape = shape(
+const subdomainShape = nameFormat(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
   subdomain,
   'example.com',
 );
 const underscoreLabel = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
-const underscoreSubdomainShape = shape(
+const underscoreSubdomainShape = nameFormat(
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
   `${underscoreLabel}(\\.${underscoreLabel})*`,
   'example.com',
 );
-const label1035Shape = shape(
+const label1035Shape = nameFormat(
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
   '[a-z]([-a-z0-9]*[a-z0-9])?',
   'my-name',
   'abc-123',
 );
-const conditionReasonShape = shape(
+const conditionReasonShape = nameFormat(
   "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'",
   '[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?',
   'my_name',
@@ -74,34 +74,37 @@ const conditionReasonShape = shape(
   'ReasonA,ReasonB',
   'ReasonA:ReasonB',
 );
-const wildcardShape = shape(
+const wildcardShape = nameFormat(
   "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
   `\\*\\.${subdomain}`,
   '*.example.com',
 );
 
 /** Gives a specific message for a value that is a valid subdomain but not a valid label. */
-const dottedShape: Shape = { expression: labelShape.expression, message: 'must not contain dots' };
+const dottedShape: NameFormat = {
+  expression: labelShape.expression,
+  message: 'must not contain dots',
+};
 export const validateDns1123Label: NameCheck = (value) =>
-  checkShape(
+  checkFormat(
     value,
     value.includes('.') && subdomainShape.expression.test(value) ? dottedShape : labelShape,
     63,
   );
 export const validateDns1123Subdomain: NameCheck = (value) =>
-  checkShape(value, subdomainShape, 253);
+  checkFormat(value, subdomainShape, 253);
 /** For DNS search paths and the like, where `_` is tolerated. */
 export const validateDns1123SubdomainWithUnderscore: NameCheck = (value) =>
-  checkShape(value, underscoreSubdomainShape, 253);
-export const validateDns1035Label: NameCheck = (value) => checkShape(value, label1035Shape, 63);
+  checkFormat(value, underscoreSubdomainShape, 253);
+export const validateDns1035Label: NameCheck = (value) => checkFormat(value, label1035Shape, 63);
 /** Validates the reason of a metav1.Condition. */
 export const validateConditionReason: NameCheck = (value) =>
-  checkShape(value, conditionReasonShape);
+  checkFormat(value, conditionReasonShape);
 export const validateWildcardDns1123Subdomain: NameCheck = (value) =>
-  checkShape(value, wildcardShape, 253);
+  checkFormat(value, wildcardShape, 253);
 
 const qualifiedPart = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]';
-const qualifiedShape = shape(
+const qualifiedShape = nameFormat(
   "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   qualifiedPart,
   'MyName',
@@ -123,7 +126,7 @@ export function validateQualifiedName(value: string): string[] {
   if (prefix === '') errors.push(`prefix part ${empty}`);
   else if (prefix !== undefined)
     errors.push(
-      ...checkShape(prefix, subdomainShape, 253, 'bytes').map(
+      ...checkFormat(prefix, subdomainShape, 253, 'bytes').map(
         (message) => `prefix part ${message}`,
       ),
     );
@@ -141,7 +144,7 @@ function isValidQualifiedName(value: string): boolean {
   return slash < 0 || (slash <= 253 && subdomainShape.expression.test(value.slice(0, slash)));
 }
 
-const labelValueShape = shape(
+const labelValueShape = nameFormat(
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   `(${qualifiedPart})?`,
   'MyValue',
@@ -149,7 +152,7 @@ const labelValueShape = shape(
   '12345',
 );
 export const validateLabelValue: NameCheck = (value) =>
-  checkShape(value, labelValueShape, 63, 'bytes');
+  checkFormat(value, labelValueShape, 63, 'bytes');
 
 /** A name that is one segment of a URL path. */
 export function validatePathSegment(value: string): readonly string[] {
@@ -172,7 +175,7 @@ export function validatePortName(value: string): string[] {
   return errors;
 }
 
-const configKeyShape = shape(
+const configKeyShape = nameFormat(
   "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
   '[-._a-zA-Z0-9]+',
   'key.name',
@@ -180,7 +183,7 @@ const configKeyShape = shape(
   'key-name',
 );
 export const validateConfigMapKey: NameCheck = (value) => [
-  ...checkShape(value, configKeyShape, 253),
+  ...checkFormat(value, configKeyShape, 253),
   ...dotSegmentErrors(value),
 ];
 
@@ -202,29 +205,29 @@ function dotSegmentErrors(value: string): string[] {
   return value.startsWith('..') ? [`must not start with '..'`] : [];
 }
 
-const cIdentifierShape = shape(
+const cIdentifierShape = nameFormat(
   "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'",
   '[A-Za-z_][A-Za-z0-9_]*',
   'my_name',
   'MY_NAME',
   'MyName',
 );
-export const validateCIdentifier: NameCheck = (value) => checkShape(value, cIdentifierShape);
+export const validateCIdentifier: NameCheck = (value) => checkFormat(value, cIdentifierShape);
 
-const headerShape = shape(
+const headerShape = nameFormat(
   "a valid HTTP header must consist of alphanumeric characters or '-'",
   '[-A-Za-z0-9]+',
   'X-Header-Name',
 );
-export const validateHttpHeaderName: NameCheck = (value) => checkShape(value, headerShape);
+export const validateHttpHeaderName: NameCheck = (value) => checkFormat(value, headerShape);
 
-const percentShape = shape(
+const percentShape = nameFormat(
   "a valid percent string must be a numeric string followed by an ending '%'",
   '[0-9]+%',
   '1%',
   '93%',
 );
-export const validatePercent: NameCheck = (value) => checkShape(value, percentShape);
+export const validatePercent: NameCheck = (value) => checkFormat(value, percentShape);
 
 /** `example.com/path`: a DNS subdomain, a slash, a URL path. */
 export function validateDomainPrefixedPath(value: string): readonly string[] {

@@ -53,20 +53,21 @@ function validateNames(meta: ObjectMeta, { field, nameKind, namespaced }: MetaRu
   const errors: FieldError[] = [];
   const { name = '', generateName = '', namespace = '' } = meta;
   if (generateName !== '') {
-    for (const why of checkName(generateName, nameKind, true))
-      errors.push(invalid(`${field}.generateName`, generateName, why));
+    for (const detail of checkName(generateName, nameKind, true))
+      errors.push(invalid(`${field}.generateName`, generateName, detail));
   }
   if (name === '') errors.push(required(`${field}.name`, 'name or generateName is required'));
   else
-    for (const why of checkName(name, nameKind)) errors.push(invalid(`${field}.name`, name, why));
+    for (const detail of checkName(name, nameKind))
+      errors.push(invalid(`${field}.name`, name, detail));
   if (!namespaced) {
     if (namespace !== '')
       errors.push(forbiddenField(`${field}.namespace`, 'not allowed on this type'));
   } else if (namespace === '') {
     errors.push(required(`${field}.namespace`));
   } else {
-    for (const why of validateDns1123Label(namespace))
-      errors.push(invalid(`${field}.namespace`, namespace, why));
+    for (const detail of validateDns1123Label(namespace))
+      errors.push(invalid(`${field}.namespace`, namespace, detail));
   }
   return errors;
 }
@@ -79,8 +80,8 @@ export function validateLabels(
   for (const key of Object.keys(labels ?? {})) {
     if (errors.length >= maxFieldErrors) break;
     const value = labels?.[key] ?? '';
-    for (const why of validateQualifiedName(key)) errors.push(invalid(field, key, why));
-    for (const why of validateLabelValue(value)) errors.push(invalid(field, value, why));
+    for (const detail of validateQualifiedName(key)) errors.push(invalid(field, key, detail));
+    for (const detail of validateLabelValue(value)) errors.push(invalid(field, value, detail));
   }
   return errors;
 }
@@ -104,8 +105,8 @@ export function validateAnnotationNames(
   const errors: FieldError[] = [];
   for (const key of Object.keys(annotations ?? {})) {
     if (errors.length >= maxFieldErrors) break;
-    for (const why of validateQualifiedName(key.toLowerCase()))
-      errors.push(invalid(field, key, why));
+    for (const detail of validateQualifiedName(key.toLowerCase()))
+      errors.push(invalid(field, key, detail));
   }
   return errors;
 }
@@ -151,7 +152,8 @@ function validateFinalizers(
   const errors: FieldError[] = [];
   for (const finalizer of finalizers) {
     if (errors.length >= maxFieldErrors) return errors;
-    for (const why of validateQualifiedName(finalizer)) errors.push(invalid(field, finalizer, why));
+    for (const detail of validateQualifiedName(finalizer))
+      errors.push(invalid(field, finalizer, detail));
   }
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
     errors.push(

@@ -139,10 +139,10 @@ class DialectRewriter {
     if (endsKey && this.#at - this.#keyStart > maxImplicitKeyLength)
       throw this.#error(this.#at, `a key is longer than ${maxImplicitKeyLength} characters`);
     if (!endsKey && !this.#canStartKey) {
-      const what = character === ':' ? 'mapping values' : 'block collection entries';
+      const construct = character === ':' ? 'mapping values' : 'block collection entries';
       throw this.#error(
         this.#at,
-        `${what} are not allowed in this context${this.#nonBreakingSpaceHint()}`,
+        `${construct} are not allowed in this context${this.#nonBreakingSpaceHint()}`,
       );
     }
     const column = (endsKey ? this.#keyStart : this.#at) - this.#lineStart;

@@ -1,3 +1,5 @@
+// The error for invalid YAML, and the line numbers in its message.
+
 /** A YAML document cannot be read. The message starts with `line N: `. */
 export class YamlSyntaxError extends Error {
   override readonly name = 'YamlSyntaxError';

@@ -21,18 +21,18 @@ export function describeFlags(table: FlagTable, width: number): string {
 /** Formats each group under its heading. Ignored and unsupported flags are listed by name only. */
 export function describeGroups(table: FlagTable, width: number): string {
   if (Object.keys(table).length <= maxUngroupedFlags) return describeFlags(table, width);
-  const titled = groupsOf(table).map(
+  const sections = groupsOf(table).map(
     ({ title, rows }) => `${title}:\n${describeFlags(rows, width)}`,
   );
-  const named = (title: string, predicate: (flag: Flag<unknown>) => boolean): string[] => {
+  const listNames = (title: string, predicate: (flag: Flag<unknown>) => boolean): string[] => {
     const rows = Object.entries(table).filter(([, flag]) => predicate(flag));
     const names = rows.map(([name]) => `--${name}`).join(', ');
     return rows.length === 0 ? [] : [`${title}:\n  ${wrap(names, width - 2).join('\n  ')}`];
   };
   return [
-    ...titled,
-    ...named('Accepted for compatibility and ignored', isIgnored),
-    ...named('Not implemented (rejected if set)', isUnsupported),
+    ...sections,
+    ...listNames('Accepted for compatibility and ignored', isIgnored),
+    ...listNames('Not implemented (rejected if set)', isUnsupported),
   ].join('\n\n');
 }
 
@@ -44,19 +44,23 @@ interface HelpSection {
 /** Groups the flags, leaving out those that are ignored or unsupported. */
 export function groupsOf(table: FlagTable): readonly HelpSection[] {
   const left = new Map(Object.entries(table).filter(([, flag]) => !hasNoEffect(flag)));
-  const take = (title: string, predicate: (name: string) => boolean): HelpSection => {
+  const takeSection = (title: string, predicate: (name: string) => boolean): HelpSection => {
     const rows = [...left].filter(([name]) => predicate(name));
     for (const [name] of rows) left.delete(name);
     return { title, rows: Object.fromEntries(rows) };
   };
   const groups = flagGroups.map(({ title, names }) => {
-    const group = take(title, (name) => names.some((pattern) => matchesPattern(name, pattern)));
+    const group = takeSection(title, (name) =>
+      names.some((pattern) => matchesPattern(name, pattern)),
+    );
     const rank = (name: string): number =>
       names.findIndex((pattern) => matchesPattern(name, pattern));
     const rows = Object.entries(group.rows).sort(([a], [b]) => rank(a) - rank(b));
     return { title, rows: Object.fromEntries(rows) };
   });
-  return [...groups, take('Other', () => true)].filter(({ rows }) => Object.keys(rows).length > 0);
+  return [...groups, takeSection('Other', () => true)].filter(
+    ({ rows }) => Object.keys(rows).length > 0,
+  );
 }
 
 /** A trailing `*`, as in `peer-*`, matches any suffix. */

@@ -43,8 +43,8 @@ export const list = (value: string): readonly string[] =>
 /** As in kube-apiserver, each URL must have a scheme. */
 export function etcdServers(value: string): readonly string[] {
   const urls = list(value);
-  const wrong = urls.find((url) => !/^(https?|unixs?):\/\/./.test(url) || !URL.canParse(url));
-  if (urls.length === 0 || wrong !== undefined) {
+  const invalid = urls.find((url) => !/^(https?|unixs?):\/\/./.test(url) || !URL.canParse(url));
+  if (urls.length === 0 || invalid !== undefined) {
     throw new Error('expected URLs such as http://127.0.0.1:2379');
   }
   return urls;
@@ -143,8 +143,8 @@ export const headers = (value: string): readonly string[] =>
 /** As in kube-apiserver, an issuer is a URL or a name without a colon. */
 export function issuers(value: string): readonly string[] {
   const names = list(value);
-  const wrong = names.find((name) => name.includes(':') && !URL.canParse(name));
-  if (wrong !== undefined || names.length === 0) throw new Error('expected a URL');
+  const invalid = names.find((name) => name.includes(':') && !URL.canParse(name));
+  if (invalid !== undefined || names.length === 0) throw new Error('expected a URL');
   return names;
 }
 
@@ -165,8 +165,8 @@ export function claimValues(value: string): readonly string[] {
 /** Accepts the asymmetric algorithms of RFC 7518. */
 export function signingAlgorithms(value: string): readonly string[] {
   const names = list(value);
-  const wrong = names.find((name) => !/^[REP]S(?:256|384|512)$/.test(name));
-  if (wrong !== undefined) throw new Error(`unsupported signing alg: ${JSON.stringify(wrong)}`);
+  const invalid = names.find((name) => !/^[REP]S(?:256|384|512)$/.test(name));
+  if (invalid !== undefined) throw new Error(`unsupported signing alg: ${JSON.stringify(invalid)}`);
   if (names.length === 0) throw new Error('expected some of RS256, ES256, PS256, …');
   return names;
 }

@@ -16,25 +16,13 @@ const ranges: readonly (readonly [below: number, unit: Unit, minorUnit?: Unit])[
   [8 * unitSeconds.y, 'y', 'd'],
   [Infinity, 'y'],
 ];
-const shortRanges: typeof ranges = [
-  [unitSeconds.m, 's'],
-  [unitSeconds.h, 'm'],
-  [unitSeconds.d, 'h'],
-  [unitSeconds.y, 'd'],
-  [Infinity, 'y'],
-];
 
-export const humanDuration = (ms: number): string => formatDuration(ms, ranges);
-
-/** Formats a duration in a single unit. */
-export const shortHumanDuration = (ms: number): string => formatDuration(ms, shortRanges);
-
-function formatDuration(ms: number, table: typeof ranges): string {
+export function humanDuration(ms: number): string {
   const seconds = Math.trunc(ms / 1_000);
   // Tolerates one second of clock skew between machines.
   if (seconds < -1) return '<invalid>';
   if (seconds <= 0) return '0s';
-  const [, unit, minorUnit] = table.find(([below]) => seconds < below) ?? [0, 'y'];
+  const [, unit, minorUnit] = ranges.find(([below]) => seconds < below) ?? [0, 'y'];
   const remainder =
     minorUnit === undefined
       ? 0

@@ -7,7 +7,7 @@
 // Invariants: every node leads to a path in the set, and path elements are canonical. Operations
 // never mutate their arguments and share unchanged nodes, because every write compares its fields
 // with those of every manager.
-import { displayPath, fieldElement, sortElements } from './path-element.js';
+import { fieldElement, sortElements } from './path-element.js';
 
 export interface FieldSet {
   readonly [element: string]: FieldSet;
@@ -220,9 +220,6 @@ export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
     if (!isEmpty(node)) yield* pathsOf(node, [...prefix, element]);
   }
 }
-
-/** Formats the set with one path per line, for tests and logs. */
-export const describeSet = (set: FieldSet): string => [...pathsOf(set)].map(displayPath).join('\n');
 
 /** Builds a set from dotted field paths such as `spec.replicas`. */
 export function fieldSetFromPaths(dottedPaths: readonly string[]): FieldSet {

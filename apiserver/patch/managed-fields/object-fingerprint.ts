@@ -141,9 +141,9 @@ export function matchesFingerprint(value: Json | undefined, fingerprint: Fingerp
 function matchesMap(value: JsonObject, { names, members: children }: MapFingerprint): boolean {
   const present = Object.keys(value);
   if (present.length !== names.length) return false;
-  for (let at = 0; at < names.length; at++) {
-    const name = names[at] ?? '';
-    if (present[at] !== name || !matchesFingerprint(value[name], children[at] ?? 'absent'))
+  for (let index = 0; index < names.length; index++) {
+    const name = names[index] ?? '';
+    if (present[index] !== name || !matchesFingerprint(value[name], children[index] ?? 'absent'))
       return false;
   }
   return true;
@@ -152,8 +152,8 @@ function matchesMap(value: JsonObject, { names, members: children }: MapFingerpr
 function matchesList(value: readonly Json[], { keys, items }: ListFingerprint): boolean {
   return (
     value.length === items.length &&
-    items.every(({ identity, fingerprint }, at) => {
-      const item = value[at];
+    items.every(({ identity, fingerprint }, index) => {
+      const item = value[index];
       if (!matchesFingerprint(item, fingerprint)) return false;
       if (keys === undefined) return item === identity[0];
       return !isJsonObject(item) || keys.every((name, key) => item[name] === identity[key]);

@@ -79,9 +79,9 @@ export const fieldPathElement = (field: Field | undefined, name: string): string
 const maxInsertionSortSize = 24;
 
 function insertionSort(names: string[]): string[] {
-  for (let at = 1; at < names.length; at++) {
-    const name = names[at] ?? '';
-    let to = at;
+  for (let index = 1; index < names.length; index++) {
+    const name = names[index] ?? '';
+    let to = index;
     for (; to > 0; to--) {
       const before = names[to - 1] ?? '';
       if (compareUtf8(before, name) <= 0) break;

@@ -120,9 +120,9 @@ function compareSortable(a: SortableElement, b: SortableElement): number {
 }
 
 function compareKeys(left: Keys, right: Keys): number {
-  for (let at = 0; at < Math.min(left.length, right.length); at++) {
-    const [leftName, leftValue] = left[at] ?? ['', null];
-    const [rightName, rightValue] = right[at] ?? ['', null];
+  for (let index = 0; index < Math.min(left.length, right.length); index++) {
+    const [leftName, leftValue] = left[index] ?? ['', null];
+    const [rightName, rightValue] = right[index] ?? ['', null];
     const order = compareUtf8(leftName, rightName) || compareScalars(leftValue, rightValue);
     if (order !== 0) return order;
   }

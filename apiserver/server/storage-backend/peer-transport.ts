@@ -32,9 +32,8 @@ export async function openTransport(
   });
   if (material === undefined) return openPeers({ listenUrls, advertiseUrls, clock, electionMs });
   const { trusted, rules } = material;
-  const { dialing } = files;
-  const clientKeyPair = dialing
-    ? await readKeyPair('peer-client-', dialing.certificate, dialing.key)
+  const clientKeyPair = files.clientKeyPair
+    ? await readKeyPair('peer-client-', files.clientKeyPair.certificate, files.clientKeyPair.key)
     : material;
   return openPeers({
     listenUrls,

@@ -42,7 +42,7 @@ const checks: readonly Check[] = [
 
 export async function checkObjects(history: History, client: LocalClient): Promise<Problem[]> {
   const problems: Problem[] = [];
-  for (const entry of history.entries.filter(({ isOwn }) => isOwn)) {
+  for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
     const subject = new Subject(history, entry);
     const found = [
       ...checks.flatMap((check) => [...check(subject)]),

@@ -28,10 +28,10 @@ export function* checkExits(
       // A long run, such as that of `sleep 3600`, is restarted without back-off.
       if (!isKilled && exitCode === 0 && !(restarts && exitAfterMs < stableRunMs)) continue;
       const cause = events.findLast(({ type }) => type === 'Warning')?.message.split(':')[0];
-      const what = isKilled
+      const outcome = isKilled
         ? `is always killed (${cause ?? ''})`
         : `always exits with code ${exitCode} after ${exitAfterMs / 1000} s`;
-      const message = `container ${container.name} ${what}${restarts ? ', so it keeps restarting' : ''}`;
+      const message = `container ${container.name} ${outcome}${restarts ? ', so it keeps restarting' : ''}`;
       yield { rule: 'container-always-fails', object: nameOf(entry), message };
     }
   }

@@ -69,7 +69,9 @@ export async function checkSubdirectories(filename: string, history: History): P
     hasWorkloads ||= manifests.some(({ object }) => workloadKind.test(object.kind));
   }
   if (directories.size === 0) return [];
-  const isEmpty = !history.entries.some(({ isOwn, type }) => isOwn && workloadKind.test(type));
+  const isEmpty = !history.entries.some(
+    ({ isUserCreated, type }) => isUserCreated && workloadKind.test(type),
+  );
   const message = `the manifests in ${[...directories].join(', ')} were not read; add -R to include subdirectories`;
   return [
     { rule: 'skipped-directory', severity: isEmpty && hasWorkloads ? 'error' : 'warning', message },
@@ -85,12 +87,12 @@ export function nothingCreated(args: readonly string[], hasSentRequests: boolean
     !hasSentRequests && /\b(template|kustomize)\b/.test(args.join(' '))
       ? '; if it prints manifests, pipe them to `frontdesk try -f -`'
       : '';
-  const what = hasSentRequests ? 'created no objects' : 'did not use the cluster';
+  const outcome = hasSentRequests ? 'created no objects' : 'did not use the cluster';
   const severity = hasSentRequests ? 'warning' : 'error';
   return {
     rule: 'nothing-created',
     severity,
-    message: `the command ${what}, so no workload was checked${advice}`,
+    message: `the command ${outcome}, so no workload was checked${advice}`,
   };
 }
 

@@ -163,11 +163,11 @@ function* checkRequests(subject: Subject, pod: Pod): Iterable<Problem> {
   // Safe because the list holds Nodes.
   const nodes = subject.list('Node') as Node[];
   for (const [name, amount] of desiredRequestsOf(pod)) {
-    const most = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(name) ?? 0));
-    if (most === 0 || amount <= most) continue;
+    const maxAllocatable = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(name) ?? 0));
+    if (maxAllocatable === 0 || amount <= maxAllocatable) continue;
     const format = (value: number): string =>
       name === 'cpu' ? `${value / 1000}` : `${Number((value / 2 ** 30).toFixed(2))}Gi`;
-    const message = `its Pods request ${name} ${format(amount)}, but no Node has more than ${format(most)}`;
+    const message = `its Pods request ${name} ${format(amount)}, but no Node has more than ${format(maxAllocatable)}`;
     yield { rule: 'no-matching-node', message };
   }
 }

@@ -225,7 +225,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
     const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
     const target = { kind, namespace, name };
     const found = subject.find(kind, namespace, name);
-    const place =
+    const namespaceSuffix =
       namespace === undefined || namespace === subject.namespace
         ? ''
         : ` in namespace ${namespace}`;
@@ -233,7 +233,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
     const issued = kind === 'Secret' ? certificateKeys(subject, namespace, name) : [];
     if (found === undefined && issued.length === 0) {
       if (isProvidedElsewhere(subject, target)) continue;
-      const message = `${label} not found${place} (${from})${explainAbsence(subject, target)}`;
+      const message = `${label} not found${namespaceSuffix} (${from})${explainAbsence(subject, target)}`;
       yield { rule, target, message };
       continue;
     }
@@ -262,7 +262,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
       typeof port === 'string'
         ? suggest(port, ports.map(String), 'it has') || '; its ports have no names'
         : `; it has ${ports.join(', ') || 'none'}`;
-    const message = `${label}${place} has no port ${JSON.stringify(port)} (${from})${advice}`;
+    const message = `${label}${namespaceSuffix} has no port ${JSON.stringify(port)} (${from})${advice}`;
     yield { rule: 'missing-port', target, message };
   }
 }
@@ -307,7 +307,9 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
         return true;
       return history
         .list('ClusterRoleBinding')
-        .flatMap(({ isOwn, object }) => (isOwn ? [] : getObjects(object, 'subjects')))
+        .flatMap(({ isUserCreated, object }) =>
+          isUserCreated ? [] : getObjects(object, 'subjects'),
+        )
         .some((each) => each['name'] === name && each['namespace'] === namespace);
     case 'Secret':
     case 'ConfigMap':
@@ -336,22 +338,30 @@ function explainAbsence(subject: Subject, target: Target): string {
       ? '; it is created only after this hook, for which Helm waits'
       : `; it was created only after this ${entry.object.kind} was deleted`;
   }
-  const twin = {
+  const alternativeKind = {
     Role: 'ClusterRole',
     ClusterRole: 'Role',
     Secret: 'ConfigMap',
     ConfigMap: 'Secret',
   }[kind as string];
-  if (twin && subject.find(twin, twin === 'ClusterRole' ? undefined : subject.namespace, name))
-    return `; there is a ${twin} of that name`;
+  if (
+    alternativeKind &&
+    subject.find(
+      alternativeKind,
+      alternativeKind === 'ClusterRole' ? undefined : subject.namespace,
+      name,
+    )
+  )
+    return `; there is a ${alternativeKind} of that name`;
   const names = [...namesIn(subject, target), ...producedNames(subject, kind, namespace)];
   // A close name in the right namespace is a better hint than the same name in another one.
   const isTypo = closestName(name, names) !== undefined;
-  const elsewhere =
+  const inOtherNamespace =
     name === 'default' || isTypo
       ? undefined
       : (subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name));
-  if (elsewhere !== undefined) return `; it is in namespace ${elsewhere.metadata.namespace ?? ''}`;
+  if (inOtherNamespace !== undefined)
+    return `; it is in namespace ${inOtherNamespace.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
   if (targets[kind].rule === 'missing-class') {
@@ -361,11 +371,11 @@ function explainAbsence(subject: Subject, target: Target): string {
   const advice = suggest(name, names);
   if (advice !== '' || (kind !== 'Secret' && kind !== 'ConfigMap')) return advice;
   const creators = findCreators(subject, target);
-  const meant = closestTo(
+  const intended = closestTo(
     name,
     creators.flatMap(({ words }) => words),
   );
-  if (meant !== undefined) return `; did you mean "${meant}"?`;
+  if (intended !== undefined) return `; did you mean "${intended}"?`;
   const [creator] = creators;
   return creator ? `; ${creator.label} may create it at run time` : '';
 }
@@ -407,10 +417,12 @@ export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
     return;
   }
   const names = subject.list(type, namespace).map(({ metadata }) => metadata.name);
-  const twin = Object.keys(scalableKinds).find((other) => subject.find(other, namespace, name));
+  const alternativeKind = Object.keys(scalableKinds).find((other) =>
+    subject.find(other, namespace, name),
+  );
   let advice = suggest(name, names);
-  if (twin !== undefined)
-    advice = `; did you mean kind ${twin} with apiVersion ${scalableKinds[twin] ? 'apps/v1' : 'v1'}?`;
+  if (alternativeKind !== undefined)
+    advice = `; did you mean kind ${alternativeKind} with apiVersion ${scalableKinds[alternativeKind] ? 'apps/v1' : 'v1'}?`;
   else if (kind === 'DaemonSet') advice = '; a DaemonSet cannot be scaled';
   const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
   const message = `no scalable ${label} (scaleTargetRef)${advice}`;

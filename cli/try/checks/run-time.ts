@@ -71,7 +71,8 @@ export function findCreators(subject: Subject, target: Target): Creator[] {
       const pod = podOf(entry);
       // A post-install hook can create what the release's workloads wait for, but not the reverse.
       const isEligible =
-        entry.isOwn && (!subject.entry.isHook || entry.createdAtMs <= subject.entry.createdAtMs);
+        entry.isUserCreated &&
+        (!subject.entry.isHook || entry.createdAtMs <= subject.entry.createdAtMs);
       if (pod === undefined || !isEligible || !mayDo(subject, pod, request)) return [];
       const containers = containersStartingWithout(pod, target);
       const words = containers

@@ -104,11 +104,13 @@ function explainNoMatch(
   const { namespace = '', history } = subject;
   const wanted = getStringMap(selector, 'matchLabels');
   // If several workloads are equally close, prefer the one that has the subject's name.
-  const namesakes = pods.filter(({ metadata }) => metadata.name === subject.object.metadata.name);
-  const closest = closestByLabels(wanted, [...namesakes, ...pods]);
-  const miss = closest !== undefined && closest.distance > 0 ? closest : undefined;
-  const owner = miss && history.rootOf(history.get(miss.object.metadata.uid))?.object;
-  const hint = owner && `; ${owner.kind} ${owner.metadata.name} has ${describeMiss(miss)}`;
+  const sameNamedPods = pods.filter(
+    ({ metadata }) => metadata.name === subject.object.metadata.name,
+  );
+  const closest = closestByLabels(wanted, [...sameNamedPods, ...pods]);
+  const nearMiss = closest !== undefined && closest.distance > 0 ? closest : undefined;
+  const owner = nearMiss && history.rootOf(history.get(nearMiss.object.metadata.uid))?.object;
+  const hint = owner && `; ${owner.kind} ${owner.metadata.name} has ${describeMiss(nearMiss)}`;
   // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
   const isForOperator = Object.entries(wanted).some(
     ([key, name]) =>
@@ -117,7 +119,8 @@ function explainNoMatch(
   );
   // The Pods of the control plane and of cluster DNS are not simulated, and have these labels.
   const isForSystem = namespace === 'kube-system' && ('k8s-app' in wanted || 'component' in wanted);
-  if (isForSystem || ((mayBeExternal || isForOperator) && miss?.isTypo !== true)) return undefined;
+  if (isForSystem || ((mayBeExternal || isForOperator) && nearMiss?.isTypo !== true))
+    return undefined;
   const getsLabelsLater = pods.some((pod) => {
     const { actual, absent } = compareLabels(wanted, pod.metadata.labels);
     if (Object.keys(actual).length > 0 || absent.length === 0) return false;
@@ -128,11 +131,13 @@ function explainNoMatch(
     const verbs = absent.length < Object.keys(wanted).length ? ['patch', 'update'] : ['create'];
     return verbs.some((verb) => mayDo(subject, pod, { verb, resource: 'pods', namespace }));
   });
-  if (getsLabelsLater && miss?.isTypo !== true) return undefined;
+  if (getsLabelsLater && nearMiss?.isTypo !== true) return undefined;
   const matcher = labelSelectorFrom(selector);
-  const outside = subject.pods(undefined).find(({ metadata }) => matcher.matches(metadata.labels));
-  return outside && miss?.isTypo !== true
-    ? `; it matches Pods in namespace ${outside.metadata.namespace ?? ''}`
+  const podInOtherNamespace = subject
+    .pods(undefined)
+    .find(({ metadata }) => matcher.matches(metadata.labels));
+  return podInOtherNamespace && nearMiss?.isTypo !== true
+    ? `; it matches Pods in namespace ${podInOtherNamespace.metadata.namespace ?? ''}`
     : (hint ?? '');
 }
 
@@ -187,15 +192,15 @@ export function* checkNodeSelector(subject: Subject): Iterable<Problem> {
       metadata: { ...node.metadata, labels: { ...node.metadata.labels, ...platform } },
     });
   if (nodes.some((node) => [{}, ...otherPlatforms].some((each) => matches(node, each)))) return;
-  const miss = closestByLabels(spec.nodeSelector ?? {}, nodes);
+  const nearMiss = closestByLabels(spec.nodeSelector ?? {}, nodes);
   const keys = (
     spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
       ?.nodeSelectorTerms ?? []
   ).map(({ matchExpressions }) => labelSelectorFrom({ matchExpressions }).text);
   const message =
-    miss === undefined || miss.distance === 0
+    nearMiss === undefined || nearMiss.distance === 0
       ? `the required node affinity ${keys.join(' or ')} matches no Node`
       : `nodeSelector ${formatLabels(spec.nodeSelector ?? {})} matches no Node; ` +
-        `${miss.object.metadata.name} has ${describeMiss(miss)}`;
+        `${nearMiss.object.metadata.name} has ${describeMiss(nearMiss)}`;
   yield { rule: 'no-matching-node', message };
 }

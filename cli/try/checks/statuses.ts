@@ -14,7 +14,7 @@ export function* checkWorkloads(
   results: ReadonlyMap<Entry, Readiness>,
 ): Iterable<Problem> {
   const workloads = new Workloads(history);
-  for (const entry of history.entries.filter(({ isOwn }) => isOwn)) {
+  for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
     const readiness = results.get(entry) ?? workloads.readinessOf(entry.object.metadata.uid);
     if (readiness === undefined || readiness.ready) continue;
     const object = nameOf(entry);

@@ -111,7 +111,7 @@ export class Subject {
   pods(namespace: string | undefined): Pod[] {
     const builtIn = [...Object.keys(templatePaths), 'Pod']
       .flatMap((type) => this.history.list(type, namespace))
-      .filter((entry) => entry.isOwn || entry.type === 'Pod')
+      .filter((entry) => entry.isUserCreated || entry.type === 'Pod')
       // A NetworkPolicy, for example, may be meant for a hook that has already finished.
       .filter((entry) => this.sees(entry) || entry.isHook || entry.type === 'Job');
     const custom = this.customResources(namespace)

@@ -18,7 +18,7 @@ const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z]+|\d/
  * Returns the name that `value` misspells. Each word must be close, because a name with another word
  * or number, such as `team-b` beside `team-a`, is probably that of another object.
  */
-export function correctSpelling(value: string, names: readonly string[]): string | undefined {
+export function findIntendedSpelling(value: string, names: readonly string[]): string | undefined {
   if (names.includes(value)) return undefined;
   const words = wordsOf(value);
   const isClose = (others: string[]): boolean =>
@@ -31,7 +31,7 @@ export function correctSpelling(value: string, names: readonly string[]): string
   );
 }
 
-/** Returns a message suffix with the closest name. With `intro`, the fallback lists the names. */
+/** Returns a message suffix with the closest name. If none is close, it lists them after `intro`. */
 export function suggest(name: string, names: readonly string[], intro?: string): string {
   const unique = [...new Set(names)];
   // A name with the same start is a weaker sign, so it counts only if there is just one.
@@ -57,6 +57,7 @@ export interface NearMiss {
   readonly absent: readonly string[];
   /** Whether each difference looks like a typing mistake. */
   readonly isTypo: boolean;
+  /** The sum over the wanted labels: 1 for a typo, 2 for another difference, and 3 if absent. */
   readonly distance: number;
 }
 
@@ -70,6 +71,7 @@ export function compareLabels(wanted: Labels, labels: Labels = {}): NearMiss {
     if (ownValue(labels, key) === value) continue;
     const sameValued = otherKeys.filter((other) => labels[other] === value);
     const closeKey = Object.hasOwn(labels, key) ? key : closestTo(key, sameValued);
+    // Many unrelated labels have the value `true`, so it does not identify a counterpart.
     const found = closeKey ?? (value === 'true' ? undefined : sameValued[0]);
     if (found === undefined) absent.push(key);
     else actual[found] = labels[found] ?? '';

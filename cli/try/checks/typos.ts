@@ -1,5 +1,5 @@
-// Finds wrong values for things that the target cluster may provide. Such a value is reported only if
-// it is close to one that exists.
+// Finds misspelled topology keys, Namespace labels, subdomains and data sources. The target cluster
+// may provide these, so an unknown value is reported only if it is close to one that exists.
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   getObject,
@@ -13,7 +13,7 @@ import type { Problem } from '../rules.js';
 import { namesIn } from './references.js';
 import { affinityTermsOf, peersOf } from './selectors.js';
 import type { Subject } from './subject.js';
-import { correctSpelling, suggest } from './suggest.js';
+import { findIntendedSpelling, suggest } from './suggest.js';
 
 const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
   objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
@@ -26,11 +26,11 @@ export function* checkTopologyKeys(subject: Subject): Iterable<Problem> {
   for (const { topologyKey: key } of terms) {
     if (keys.includes(key)) continue;
     // The two prefixes are easily confused, as in `kubernetes.io/zone`.
-    const meant =
-      correctSpelling(key, keys) ??
+    const intended =
+      findIntendedSpelling(key, keys) ??
       keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
-    if (meant === undefined) continue;
-    const message = `no Node has the label "${key}" (topologyKey); did you mean "${meant}"?`;
+    if (intended === undefined) continue;
+    const message = `no Node has the label "${key}" (topologyKey); did you mean "${intended}"?`;
     yield { rule: 'no-matching-node', message };
   }
 }
@@ -46,9 +46,10 @@ export function* checkNamespaceSelectors(subject: Subject): Iterable<Problem> {
   ]);
   for (const [key, value] of wanted) {
     const values = namespaces.map((each) => getString(each, 'metadata', 'labels', key));
-    const meant = correctSpelling(key, labelKeysOf(namespaces)) ?? correctSpelling(value, values);
-    if (meant === undefined) continue;
-    const message = `no Namespace has the label ${key}=${value} (namespaceSelector); did you mean "${meant}"?`;
+    const intended =
+      findIntendedSpelling(key, labelKeysOf(namespaces)) ?? findIntendedSpelling(value, values);
+    if (intended === undefined) continue;
+    const message = `no Namespace has the label ${key}=${value} (namespaceSelector); did you mean "${intended}"?`;
     yield { rule: 'selector-matches-nothing', message };
   }
 }
@@ -81,9 +82,9 @@ export function* checkDataSources(subject: Subject): Iterable<Problem> {
       .list(group === '' ? kind : `${kind}.${group}`, namespace)
       .filter(({ metadata }) => metadata.uid !== subject.object.metadata.uid)
       .map(({ metadata }) => metadata.name);
-    const meant = correctSpelling(name, names);
-    if (meant === undefined) continue;
-    const message = `${kind.toLowerCase()} "${name}" not found (dataSource); did you mean "${meant}"?`;
+    const intended = findIntendedSpelling(name, names);
+    if (intended === undefined) continue;
+    const message = `${kind.toLowerCase()} "${name}" not found (dataSource); did you mean "${intended}"?`;
     yield { rule: 'missing-volume', target: { kind, namespace, name }, message };
   }
 }

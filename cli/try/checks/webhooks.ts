@@ -67,9 +67,9 @@ export function* checkWebhooks(subject: Subject): Iterable<Problem> {
     const waitMs = history.waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity;
     const readyMs = Math.min(waitMs, startMs + minPauseMs);
     for (const other of history.entries) {
-      const { isOwn, createdAtMs } = other;
+      const { isUserCreated, createdAtMs } = other;
       const isEarly = createdAtMs > entry.createdAtMs && createdAtMs < readyMs;
-      if (!isOwn || !isEarly || !intercepts(subject, webhook, other)) continue;
+      if (!isUserCreated || !isEarly || !intercepts(subject, webhook, other)) continue;
       const message =
         `it was created before webhook ${name} had a ready Pod, so a real cluster rejects it; ` +
         'wait for the webhook first, or create it in a later step';

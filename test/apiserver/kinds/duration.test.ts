@@ -1,9 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import {
-  humanDuration,
-  shortHumanDuration,
-  formatAge,
-} from '../../../apiserver/kinds/columns/duration.js';
+import { humanDuration, formatAge } from '../../../apiserver/kinds/columns/duration.js';
 
 const second = 1000;
 const minute = 60 * second;
@@ -34,15 +30,6 @@ describe('durations', () => {
     [8 * year + 40 * day, '8y'],
   ])('prints %i ms as kubectl does: %s', (ms, text) => {
     expect(humanDuration(ms)).toBe(text);
-  });
-
-  it('prints one unit in the short form', () => {
-    expect([59 * second, 90 * second, 25 * hour, 2 * year].map(shortHumanDuration)).toEqual([
-      '59s',
-      '1m',
-      '1d',
-      '2y',
-    ]);
   });
 
   it('prints <unknown> for an empty timestamp', () => {

@@ -1,11 +1,12 @@
 // Runs a sequence of writes against one object and reports field ownership, in the style of the
 // structured-merge-diff tests.
+import { displayPath } from '../../../apiserver/patch/managed-fields/path-element.js';
+import { pathsOf } from '../../../apiserver/patch/managed-fields/field-set.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/managed-fields/apply.js';
-import { describeSet } from '../../../apiserver/patch/managed-fields/field-set.js';
 import { parseFieldsV1 } from '../../../apiserver/patch/managed-fields/fields-v1.js';
 import {
   configMapType,
@@ -142,3 +143,6 @@ export function catchApiError(run: () => unknown): ApiError {
   }
   throw new Error('nothing was thrown');
 }
+
+/** Formats a field set with one path per line. */
+export const describeSet = (set): string => [...pathsOf(set)].map(displayPath).join('\n');

@@ -14,7 +14,12 @@ it('prints control characters in caret notation', () => {
 });
 
 it('escapes control characters in table cells', () => {
-  const printer = new TablePrinter({ wide: false, namespaces: false, events: false, grows: false });
+  const printer = new TablePrinter({
+    wide: false,
+    namespaces: false,
+    events: false,
+    expectsMoreRows: false,
+  });
   const columnDefinitions = [{ name: 'Type', priority: 0 }];
   const text = printer.print({ columnDefinitions, rows: [{ cells: [`x${clearing}`] }] });
   expect(text).toBe('TYPE\nx^[[2J\n');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { describeSet } from '../script.js';
 import {
-  describeSet,
   difference,
   equalSets,
   hasPath,

@@ -45,7 +45,7 @@ it('a member with a server-only certificate dials peers with a separate client c
     clientCertAuth: true,
     auto: false,
   };
-  const dialing = await filesOf('client', client);
+  const clientKeyPair = await filesOf('client', client);
   const ports = await freePorts(3);
   const urls = ports.map((port) => `https://127.0.0.1:${port}`);
   const open = async (at: number, tls: TlsFiles): Promise<Transport> => {
@@ -55,7 +55,11 @@ it('a member with a server-only certificate dials peers with a separate client c
     await transport!.start({ clusterId: 1n, memberId: BigInt(at + 1) }, handlers);
     return transport!;
   };
-  const opened = [await open(0, files), await open(1, { ...files, dialing }), await open(2, files)];
+  const opened = [
+    await open(0, files),
+    await open(1, { ...files, clientKeyPair }),
+    await open(2, files),
+  ];
   const [, second, third] = opened;
   const requestLeaseIds = (from: Transport): Promise<unknown> => {
     from.setPeers([{ id: 1n, urls: [urls[0]!] }], []);
