@@ -2,6 +2,7 @@
 // maps, named after etcd's buckets, that change only through atomic commits. When commit()
 // resolves, all of its writes are on disk. After a crash, either all or none of them are.
 import assert from 'node:assert/strict';
+import { errorMessage } from '../../runtime/error-message.js';
 import { stringToKey, keyToString, sortedMap, type SortedMap } from './sorted-map.js';
 import { AddressSpaceError } from './address-space.js';
 
@@ -143,8 +144,9 @@ function* iterateEntries(
 /** Explains a failed commit. LMDB reports a partial write to a full disk as an I/O error. */
 export function commitFailure(cause: unknown): Error {
   if (cause instanceof AddressSpaceError) return cause;
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  return new Error(`a commit failed: ${reason}. Is the disk full, or broken?`, { cause });
+  return new Error(`a commit failed: ${errorMessage(cause)}. Is the disk full, or broken?`, {
+    cause,
+  });
 }
 
 // Encodes counters in the backend as 8 big-endian bytes. A counter is always a safe integer.

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
+import { errorMessage } from '../../runtime/error-message.js';
 import { WireReader } from '../../runtime/protobuf/wire-reader.js';
 import { crc32c } from '../backend/crc32c.js';
 import type { Membership } from '../consensus/raft/message.js';
@@ -34,7 +35,7 @@ export function readNewestSnapshotMetadata(
       if (snapshots.some(({ index, term }) => index === metadata.index && term === metadata.term))
         return metadata;
     } catch (error) {
-      throw new BackupDamagedError(path, error instanceof Error ? error.message : String(error));
+      throw new BackupDamagedError(path, errorMessage(error));
     }
   }
   return undefined;

@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
+import { errorMessage } from '../../runtime/error-message.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { crc32c } from '../backend/crc32c.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
@@ -74,7 +75,7 @@ function readFile(source: ByteSource, reader: WalReader, isLast: boolean): void 
     } catch (error) {
       // A torn write leaves zeroed sectors.
       if (isLast && hasZeroSector(bytes, offset + 8)) return;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       throw new BackupDamagedError(source.path, reason, offset);
     }
     offset = end;

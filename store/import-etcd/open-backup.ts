@@ -2,6 +2,7 @@
 // read. Values stay in the file, so memory use depends on the number of keys and not on their size.
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.js';
 import { DatabaseFiles } from '../backend/database-files.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
@@ -175,7 +176,7 @@ function readRequestsToReplay(
       warn(`the last ${skipped} requests in etcd's WAL are not replayed, because ${reason}`);
     return isSimple ? committed : [];
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     warn(`the WAL cannot be read, so the newest writes may be missing: ${reason}`);
     return [];
   }

@@ -1,5 +1,6 @@
 // Encodes watch events as JSON, one `{"type":...,"object":...}` frame per line. A frame is cached on
 // its event, so that all watchers share it. The protobuf frames are in protobuf-response.ts.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 
 /**
@@ -12,8 +13,7 @@ export interface WatchEncoder {
   readonly prepare?: (event: WatchFrameEvent) => Promise<unknown> | undefined;
 }
 
-const encoder = new TextEncoder();
-const buildPrefix = (type: string): Uint8Array => encoder.encode(`{"type":"${type}","object":`);
+const buildPrefix = (type: string): Uint8Array => encodeUtf8(`{"type":"${type}","object":`);
 const prefixes: Readonly<Record<WatchFrameEvent['type'], Uint8Array>> = {
   ADDED: buildPrefix('ADDED'),
   MODIFIED: buildPrefix('MODIFIED'),
@@ -21,7 +21,7 @@ const prefixes: Readonly<Record<WatchFrameEvent['type'], Uint8Array>> = {
   BOOKMARK: buildPrefix('BOOKMARK'),
   ERROR: buildPrefix('ERROR'),
 };
-const suffix = encoder.encode('}\n');
+const suffix = encodeUtf8('}\n');
 
 /** Wraps a serialized object as `{"type":"ADDED","object":...}` followed by a newline. */
 export function jsonWatchFrame(type: WatchFrameEvent['type'], object: Uint8Array): Uint8Array {

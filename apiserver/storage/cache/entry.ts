@@ -1,5 +1,6 @@
 // One object in the watch cache. Its served bytes, labels and selectable fields are computed
 // lazily. The served bytes then replace the stored bytes.
+import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import {
@@ -133,8 +134,7 @@ export class StoredEntry implements CacheEntry {
   /** Returns a fresh copy, which the caller may mutate. */
   parse(): KubeObject {
     // Safe because the served bytes are a serialized object.
-    if (this.#value === undefined)
-      return parseTrustedJson(decoder.decode(this.bytes)) as KubeObject;
+    if (this.#value === undefined) return parseTrustedJson(decodeUtf8(this.bytes)) as KubeObject;
     try {
       return this.#reader.codec.decode(this.#value, this.revision);
     } catch (error) {
@@ -170,7 +170,6 @@ export class StoredEntry implements CacheEntry {
   }
 }
 
-const decoder = new TextDecoder();
 const openingBrace = 0x7b;
 
 export function namespaceOf(path: string): string {
