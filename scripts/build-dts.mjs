@@ -150,7 +150,7 @@ function formatOptions(ts, checker, file, options) {
     );
     const flag = options.optionRows.get(property.name);
     assert(flag, `the option ${property.name} has no flag`);
-    const help = options.inWordsOfOptions(flag.help).replace(/\.?$/, '.');
+    const help = options.replaceFlagsWithOptions(flag.help).replace(/\.?$/, '.');
     const defaultValue = flag.default ? ` Default: ${flag.default}.` : '';
     const comment = `${help.charAt(0).toUpperCase()}${help.slice(1)}${defaultValue}`;
     return `    /** ${comment} */\n    readonly ${property.name}?: ${type};`;
