@@ -21,7 +21,7 @@ export function describeRequest(record: RequestRecord): string {
 }
 
 /** Returns a line for each distinct text, with its count, the most frequent first. */
-export function countedLines(
+export function summarizeByCount(
   records: readonly RequestRecord[],
   textOf: (record: RequestRecord) => string,
   detailOf: (last: RequestRecord) => string = () => '',
@@ -41,7 +41,7 @@ const isLookup = ({ code, verb, kind, resource }: RequestRecord): boolean =>
   code === 404 && verb === 'get' && (kind !== '' || resource === '');
 
 export const describeRejections = (records: readonly RequestRecord[]): string[] =>
-  countedLines(
+  summarizeByCount(
     records.filter((record) => isRejected(record) && !isLookup(record)),
     (record) => `${describeRequest(record)}: ${record.code ?? ''}`,
     ({ fault, message = '' }) => (fault ? ` (injected by rule ${fault.id})` : ` ${message}`),

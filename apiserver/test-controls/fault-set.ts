@@ -7,7 +7,7 @@ import { readBoolean } from '../rest/query-options.js';
 import { decodeRequest } from '../rest/read-body.js';
 import { withRequestChanges, type RestReply, type RestRequest } from '../rest/rest-request.js';
 import { patchType, readPatch } from '../rest/verbs/patch-body.js';
-import { Fault, type Release } from './fault.js';
+import { Fault, type ReleaseMode } from './fault.js';
 import { FaultyWatch } from './faulty-watch.js';
 import { isAfterCommit } from './parse.js';
 import { isDryRun, isStored, recordBody, type LoggedRequest } from './request-log.js';
@@ -178,9 +178,9 @@ async function readBodyEarly({ request, record }: LoggedRequest): Promise<void> 
 }
 
 /** Waits for a release, the end of a delay, the request's deadline or a disconnect. */
-function hold(fault: Fault, { context: { signal } }: LoggedRequest): Promise<Release> {
+function hold(fault: Fault, { context: { signal } }: LoggedRequest): Promise<ReleaseMode> {
   return new Promise((resolve) => {
-    const end = (release: Release): void => {
+    const end = (release: ReleaseMode): void => {
       endHold();
       cancelTimer?.();
       resolve(release);

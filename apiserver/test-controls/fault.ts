@@ -7,7 +7,7 @@ import type { MutableRecord } from './request-log.js';
 import type { FaultAction, FaultRule, RequestRecord } from './types.js';
 
 /** With `abandon`, a write that has not been committed must fail instead of continuing. */
-export type Release = 'continue' | 'abandon';
+export type ReleaseMode = 'continue' | 'abandon';
 
 export class Fault {
   readonly id: number;
@@ -18,7 +18,7 @@ export class Fault {
   count = 0;
   isRemoved = false;
   #skipped = 0;
-  readonly #holders = new Set<(release: Release) => void>();
+  readonly #holders = new Set<(release: ReleaseMode) => void>();
   readonly #waiters = new Set<() => void>();
 
   constructor(id: number, rule: FaultRule, revision: number) {
@@ -58,18 +58,18 @@ export class Fault {
   }
 
   /** Calls `holder` at the next release, unless the returned function is called first. */
-  onRelease(holder: (release: Release) => void): () => void {
+  onRelease(holder: (release: ReleaseMode) => void): () => void {
     this.#holders.add(holder);
     return () => this.#holders.delete(holder);
   }
 
-  release(release: Release = 'continue'): void {
+  release(release: ReleaseMode = 'continue'): void {
     const holders = [...this.#holders];
     this.#holders.clear();
     for (const holder of holders) holder(release);
   }
 
-  remove(release?: Release): void {
+  remove(release?: ReleaseMode): void {
     this.isRemoved = true;
     this.release(release);
     for (const check of this.#waiters) check();

@@ -15,7 +15,7 @@ import type { PodBehavior, PodFailure } from '../simulated-nodes/behaviors/types
 import type { Controls } from '../simulated-nodes/controls.js';
 import type { Simulation } from '../simulated-nodes/simulation.js';
 import {
-  countedLines,
+  summarizeByCount,
   describeRejections,
   describeRequest,
   describeUnreadyPods,
@@ -182,7 +182,7 @@ export class TestControls {
       [
         `${progress} within ${timeoutMs / 1000} s: ${JSON.stringify(fault.rule)}`,
         seen.length === 0 ? 'no client has sent a request over HTTPS' : 'recent requests:',
-        ...countedLines(seen, describeRequest),
+        ...summarizeByCount(seen, describeRequest),
       ].join('\n  '),
     );
   }
@@ -198,7 +198,7 @@ export class TestControls {
     const unmatched = [...this.unmatchedRules(), ...unmatchedOf([...this.#initialFaults.values()])];
     return [
       ...describeRejections(this.#recentRequests()),
-      ...countedLines(
+      ...summarizeByCount(
         this.#deps.requestLog
           .find()
           .filter(({ open, fault }) => open && this.#isHolding(fault?.id)),

@@ -54,7 +54,7 @@ export async function get(argv: readonly string[]): Promise<number> {
     args.client.close();
     return 0;
   }
-  const requested = parseResourceArguments(positionals);
+  const requested = parseTargets(positionals);
   if (selectorQuery(flags).size > 0 && requested.some(([, name]) => name !== undefined))
     throw new UsageError('specify either resource names or a selector, not both');
   const client = await ApiClient.open(flags.kubeconfig, flags);
@@ -74,7 +74,7 @@ export async function get(argv: readonly string[]): Promise<number> {
 }
 
 /** Parses `RESOURCE[,RESOURCE...] [NAME...]` or `RESOURCE/NAME...`. */
-function parseResourceArguments(words: readonly string[]): [resource: string, name?: string][] {
+function parseTargets(words: readonly string[]): [resource: string, name?: string][] {
   const [first = '', ...names] = words;
   if (first === '') throw new UsageError('specify the resource to get: RESOURCE [NAME]');
   if (first.includes('/')) return words.map(splitResourceAndName);
@@ -174,11 +174,11 @@ function reportEmpty(targets: readonly ResourceArgs[], flags: Flags): void {
   stream.write(`No resources found${namespaceSuffix}\n`);
 }
 
-/** @param only The result, if the command has a single target. */
+/** @param singleResult The result, if the command has a single target. */
 function formatObjects(
   results: readonly Result[],
   output: Output,
-  only: Result | undefined,
+  singleResult: Result | undefined,
   flags: Flags,
 ): string {
   const { format, template, columns } = output;
@@ -193,7 +193,7 @@ function formatObjects(
   const objects = entries.map(({ object }) => toJson(object));
   if (columns !== undefined) return customColumnsPrinter(flags).print(columns(objects));
   const list = { apiVersion: 'v1', kind: 'List' };
-  const isOneObject = only?.target.name !== undefined;
+  const isOneObject = singleResult?.target.name !== undefined;
   if (template !== undefined)
     return template(
       (isOneObject ? objects[0] : undefined) ?? {
@@ -203,7 +203,11 @@ function formatObjects(
       },
     );
   const items = objects.map((object) => objectToPrint(object, flags));
-  return formatValue(isOneObject ? items[0] : { ...(only?.response ?? list), items }, format, true);
+  return formatValue(
+    isOneObject ? items[0] : { ...(singleResult?.response ?? list), items },
+    format,
+    true,
+  );
 }
 
 // Safe because the server responds with objects.
@@ -239,30 +243,30 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
 }
 
 /** The settings of a watch. `events` adds the type of each event. */
-interface Growth {
+interface WatchPrintOptions {
   readonly events: boolean;
 }
 
 const tablePrinter = (
   { resource, namespace, flags }: ResourceArgs,
-  growth?: Growth,
+  watchOptions?: WatchPrintOptions,
 ): TablePrinter =>
   new TablePrinter({
     wide: flags.output === 'wide',
     namespaces: resource.namespaced && namespace === undefined,
     labels: flags['show-labels'] === true,
     heading: flags['no-headers'] === true ? 'none' : 'upper-case',
-    events: growth?.events === true,
-    expectsMoreRows: growth !== undefined,
+    events: watchOptions?.events === true,
+    expectsMoreRows: watchOptions !== undefined,
   });
 
-const customColumnsPrinter = (flags: Flags, growth?: Growth): TablePrinter =>
+const customColumnsPrinter = (flags: Flags, watchOptions?: WatchPrintOptions): TablePrinter =>
   new TablePrinter({
     wide: false,
     namespaces: false,
     heading: flags['no-headers'] === true ? 'none' : 'verbatim',
-    events: growth?.events === true,
-    expectsMoreRows: growth !== undefined,
+    events: watchOptions?.events === true,
+    expectsMoreRows: watchOptions !== undefined,
   });
 
 /** Prints the existing objects, then each change. `events` adds the type of each event. */

@@ -10,7 +10,7 @@ import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../commands/version.js';
-import { ownCommand } from '../process/own-command.js';
+import { frontdeskCommand } from '../process/own-command.js';
 import { userCacheDir } from '../process/user-cache-dir.js';
 import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
@@ -30,7 +30,7 @@ export async function envtestAssets(
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
   // On Windows, envtest looks for .exe files.
   if (process.platform === 'win32') throw new Error('envtest cannot start scripts on Windows');
-  const [, ...script] = ownCommand();
+  const [, ...script] = frontdeskCommand();
   const dir = resolve(
     dirArgument ?? join(userCacheDir(), 'frontdesk', 'envtest', installationName()),
   );
@@ -57,7 +57,7 @@ export async function envtestAssets(
  * scripts.
  */
 function installationName(): string {
-  const digest = createHash('sha256').update(ownCommand().join(' ')).digest('hex');
+  const digest = createHash('sha256').update(frontdeskCommand().join(' ')).digest('hex');
   return `${packageVersion()}-${digest.slice(0, 8)}`;
 }
 

@@ -72,7 +72,7 @@ const defineFlags = (
   Object.fromEntries(Object.entries(names).map(([name, value]) => [name, define(value, name)]));
 
 /** Flags that have the prefix `experimental-` in etcd 3.5. */
-const renamed = [
+const formerlyExperimental = [
   'corrupt-check-time',
   'compact-hash-check-time',
   'compaction-batch-limit',
@@ -95,7 +95,7 @@ const renamed = [
 ];
 
 /** etcd 3.5 flags that are feature gates in 3.6. */
-const becameGates = {
+const flagsReplacedByGates = {
   'experimental-initial-corrupt-check': '',
   'experimental-compact-hash-check-enabled': '',
   'experimental-enable-lease-checkpoint': '',
@@ -109,15 +109,15 @@ const experimentalPrefix = 'experimental-';
 /** Maps a 3.5 name such as experimental-max-learners to its 3.6 name. Other names are unchanged. */
 export function currentName(name: string): string {
   const bare = name.startsWith(experimentalPrefix) ? name.slice(experimentalPrefix.length) : '';
-  return renamed.includes(bare) ? bare : name;
+  return formerlyExperimental.includes(bare) ? bare : name;
 }
 
 export const unsupportedFlags: FlagTable = {
-  ...defineFlags({ ...ignoredFlags, ...becameGates }, (value, name) =>
+  ...defineFlags({ ...ignoredFlags, ...flagsReplacedByGates }, (value, name) =>
     ignoredFlag(value, ignoredFlagHelp[name]),
   ),
   ...defineFlags(rejectedFlags, (value) => rejectedFlag(value)),
 };
 
 export const isIgnoredFlag = (name: string): boolean =>
-  Object.hasOwn(ignoredFlags, name) || Object.hasOwn(becameGates, name);
+  Object.hasOwn(ignoredFlags, name) || Object.hasOwn(flagsReplacedByGates, name);

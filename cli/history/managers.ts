@@ -40,7 +40,7 @@ const latestTime = (entries: readonly ManagedEntry[]): string | undefined =>
     .sort()
     .at(-1);
 
-export interface Writers {
+export interface WriteAuthors {
   readonly managers: readonly string[];
   /** The RFC 3339 time from managedFields, or undefined if none is recorded. */
   readonly time: string | undefined;
@@ -54,7 +54,7 @@ export function writersOf(
   before: KubernetesObject | undefined,
   after: KubernetesObject,
   at: string | undefined,
-): Writers {
+): WriteAuthors {
   const known = new Set(entriesOf(before).map(idOf));
   const written = entriesOf(after).filter((entry) => !known.has(idOf(entry)));
   const second = at?.slice(0, secondLength);
@@ -67,7 +67,7 @@ export function writersOf(
 }
 
 /** Returns the managers with the most recent managedFields entry. */
-export function lastWriterOf(object: KubernetesObject): Writers {
+export function lastWriterOf(object: KubernetesObject): WriteAuthors {
   const time = latestTime(entriesOf(object));
   return time === undefined ? { managers: [], time } : writersOf(object, object, time);
 }

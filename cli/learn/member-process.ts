@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type { MemberLink, MemberControlCommand } from '../../console/member-link.js';
 import type { ConsoleEvent } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
-import { ownCommand } from '../process/own-command.js';
+import { frontdeskCommand } from '../process/own-command.js';
 
 export type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
@@ -70,7 +70,7 @@ export class MemberProcess implements MemberLink {
       return;
     }
     if (this.#child !== undefined) return;
-    const [program, ...argv] = [...ownCommand(), ...this.#argv];
+    const [program, ...argv] = [...frontdeskCommand(), ...this.#argv];
     const child = spawn(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
     this.#log = '';

@@ -7,9 +7,9 @@ export class TcpProxy {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  private constructor(choose: () => number | undefined) {
+  private constructor(choosePort: () => number | undefined) {
     this.#server = createServer((client) => {
-      const port = choose();
+      const port = choosePort();
       if (port === undefined) {
         client.destroy();
         return;
@@ -19,10 +19,10 @@ export class TcpProxy {
   }
 
   /**
-   * @param choose Returns the backend port for a new connection, or undefined if no member runs.
+   * @param choosePort Returns the backend port for a new connection, or undefined if no member runs.
    */
-  static async listen(choose: () => number | undefined): Promise<TcpProxy> {
-    const proxy = new TcpProxy(choose);
+  static async listen(choosePort: () => number | undefined): Promise<TcpProxy> {
+    const proxy = new TcpProxy(choosePort);
     proxy.#server.listen(0, '127.0.0.1');
     await once(proxy.#server, 'listening');
     return proxy;

@@ -31,19 +31,19 @@ export function loadBundle(command: string): Program | undefined {
     process.env;
   const cacheDir = configuredDir === '' ? join(dirname(file), '..', 'compiled') : configuredDir;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
-  const { exports, keep, extend } = runScript(
+  const { exports, saveCache, extendCache } = runScript(
     file,
     disabled === '' ? join(cacheDir, name) : undefined,
   );
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
   void program.startupComplete.then(() => {
-    if (keep) scheduleSave(keep, saveDelayMs);
-    if (!extend) return;
+    if (saveCache) scheduleSave(saveCache, saveDelayMs);
+    if (!extendCache) return;
     const startupCpu = process.cpuUsage();
     scheduleSave(() => {
       const { user, system } = process.cpuUsage(startupCpu);
-      extend((user + system) / 1000);
+      extendCache((user + system) / 1000);
     }, extendDelayMs);
   });
   return program;

@@ -5,7 +5,7 @@ import { realpathSync } from 'node:fs';
 export const isStandalone = (): boolean => process.argv[1] === process.execPath;
 
 /** Returns the command that precedes frontdesk's own arguments. */
-export function ownCommand(): readonly [program: string, ...args: string[]] {
+export function frontdeskCommand(): readonly [program: string, ...args: string[]] {
   if (isStandalone()) return [process.execPath];
   return [process.execPath, realpathSync(process.argv[1] ?? '')];
 }

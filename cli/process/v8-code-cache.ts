@@ -27,13 +27,13 @@ export interface ScriptRun {
    * Saves the code of the functions called so far. It is synchronous, so it can run on exit.
    * Undefined if caching is disabled or the cache was valid.
    */
-  readonly keep?: () => void;
+  readonly saveCache?: () => void;
   /**
    * Adds the functions that this run has called since it started, which took `workMs` of CPU time.
    * Saving takes tens of milliseconds, so a run is ignored unless it did twice the work of any
    * earlier one. Undefined if caching is disabled.
    */
-  readonly extend?: (workMs: number) => void;
+  readonly extendCache?: (workMs: number) => void;
 }
 
 /**
@@ -76,11 +76,11 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
     savedBytes = data.length;
     writeCache(cachePath, checksum, { data, workMs });
   };
-  const extend = (workMs: number): void => {
+  const extendCache = (workMs: number): void => {
     if (workMs >= Math.max(minWorkMs, 2 * savedWorkMs)) save(workMs);
   };
-  if (isValid) return { exports: module.exports, extend };
-  return { exports: module.exports, extend, keep: save.bind(undefined, 0) };
+  if (isValid) return { exports: module.exports, extendCache };
+  return { exports: module.exports, extendCache, saveCache: save.bind(undefined, 0) };
 }
 
 /** Reads the script into its CommonJS wrapper. Concatenating strings would copy megabytes again. */

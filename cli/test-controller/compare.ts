@@ -1,7 +1,7 @@
 // Compares the state of a run with the states of the clean runs after the same step. Whatever
 // differs among the clean runs is masked.
 import { isStatusPath, valueAt, type Fields } from './flatten.js';
-import { isGeneratedKey, learnRandomSuffixes, type Group, type State } from './normalize.js';
+import { isGeneratedKey, learnRandomSuffixes, type ObjectGroup, type State } from './normalize.js';
 
 export interface Difference {
   /**
@@ -18,7 +18,7 @@ export interface Difference {
 }
 
 const noFields: Fields = new Map();
-const absent: Group = {
+const emptyGroup: ObjectGroup = {
   uids: [],
   total: 0,
   isTouched: false,
@@ -31,8 +31,8 @@ export function compare(cleanStates: readonly State[], state: State): Difference
     [...each].filter(([, { isTouched }]) => isTouched).map(([key]) => key),
   );
   const differences = [...new Set(touched)].sort().flatMap((key) => {
-    const clean = cleanStates.map((each) => each.get(key) ?? absent);
-    const actual = state.get(key) ?? absent;
+    const clean = cleanStates.map((each) => each.get(key) ?? emptyGroup);
+    const actual = state.get(key) ?? emptyGroup;
     const counts = clean.map(({ uids }) => uids.length);
     const isComparable = counts.every((count) => count === actual.uids.length);
     return [
@@ -59,18 +59,26 @@ function compareCounts(object: string, clean: readonly number[], count: number):
   return [{ type: 'count', object, message: `${object}: ${text}` }];
 }
 
-function compareTotals(object: string, clean: readonly Group[], actual: Group): Difference[] {
+function compareTotals(
+  object: string,
+  clean: readonly ObjectGroup[],
+  actual: ObjectGroup,
+): Difference[] {
   const totals = clean.map(({ total }) => total);
   const excess = actual.total - Math.max(...totals);
   if (excess <= 0) return [];
-  const deletionsOf = ({ total, uids }: Group): number => total - uids.length;
+  const deletionsOf = ({ total, uids }: ObjectGroup): number => total - uids.length;
   const message =
     `${object}: ${actual.total} created and ${deletionsOf(actual)} deleted, ` +
     `expected ${formatRange(totals)} and ${formatRange(clean.map(deletionsOf))}`;
   return [{ type: 'surplus', object, message, excess }];
 }
 
-function compareFields(object: string, clean: readonly Group[], actual: Group): Difference[] {
+function compareFields(
+  object: string,
+  clean: readonly ObjectGroup[],
+  actual: ObjectGroup,
+): Difference[] {
   const cleanPaths = clean.map((group) => [...group.fields().keys()]);
   const reducePath = learnRandomSuffixes(cleanPaths);
   const paths = new Set([...cleanPaths.flat(), ...actual.fields().keys()]);
@@ -83,8 +91,8 @@ function compareFields(object: string, clean: readonly Group[], actual: Group): 
     if (isMasked && !isMissing) return compareChanges(object, field, clean, actual);
     if (value === expected) return [];
     const isSecret = object.startsWith('Secret ') && /^data\b/.test(field);
-    const [found, wanted] = describeValues(value, expected, isSecret || isMasked);
-    const message = `${object}: ${field} is ${found}, expected ${wanted}`;
+    const [actualText, expectedText] = describeValues(value, expected, isSecret || isMasked);
+    const message = `${object}: ${field} is ${actualText}, expected ${expectedText}`;
     return [{ type: 'field', object, field, message }];
   });
 }
@@ -93,27 +101,29 @@ function compareFields(object: string, clean: readonly Group[], actual: Group): 
 function compareChanges(
   object: string,
   field: string,
-  clean: readonly Group[],
-  actual: Group,
+  clean: readonly ObjectGroup[],
+  actual: ObjectGroup,
 ): Difference[] {
   const [count = 0, expected = 0, ...others] = [actual, ...clean].map(
     (group) => group.changes().get(field) ?? 0,
   );
   const isRepeatable = others.every((other) => other === expected) && !isStatusPath(field);
   if (!isRepeatable || count <= expected || actual.total !== clean[0]?.total) return [];
-  const message = `${object}: ${field} was changed ${times(count)}, expected ${times(expected)}`;
+  const message = `${object}: ${field} was changed ${formatTimes(count)}, expected ${formatTimes(expected)}`;
   return [{ type: 'changes', object, field, message }];
 }
 
-const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
+const formatTimes = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 const maxValueLength = 80;
+/** The number of equal characters that are shown before a difference. */
+const contextLength = 20;
 
 /** Shortens long values to the part where they start to differ. */
 function describeValues(a: string | undefined, b: string | undefined, isHidden: boolean): string[] {
   let start = 0;
   while (a !== undefined && start < a.length && a[start] === b?.[start]) start++;
-  start = start < maxValueLength - 20 ? 0 : start - 20;
+  start = start < maxValueLength - contextLength ? 0 : start - contextLength;
   return [a, b].map((text, index) => {
     if (text === undefined) return 'unset';
     if (isHidden) return index === 0 && b !== undefined ? 'different' : 'a value (not shown)';
@@ -125,7 +135,7 @@ function describeValues(a: string | undefined, b: string | undefined, isHidden: 
 /** Lists what the controller has created, deleted or changed between two states of one run. */
 export function writesBetween(before: State, after: State): Difference[] {
   return [...after].flatMap(([object, group]): Difference[] => {
-    const earlier = before.get(object) ?? absent;
+    const earlier = before.get(object) ?? emptyGroup;
     if (!group.isTouched) return [];
     if (group.total > earlier.total)
       return [{ type: 'surplus', object, message: `${object}: was created` }];

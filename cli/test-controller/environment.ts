@@ -134,8 +134,8 @@ async function installSetup(
   { setup, namespace, serviceAccount }: Settings,
   objects: readonly KubeObject[],
 ): Promise<void> {
-  const first = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
-  const all = [...objects.map((object) => inNamespace(object, namespace)), first];
+  const defaultNamespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
+  const all = [...objects.map((object) => inNamespace(object, namespace)), defaultNamespace];
   const isDefined = objects.some(
     ({ kind, metadata }) => kind === 'Namespace' && metadata.name === namespace,
   );
@@ -175,18 +175,20 @@ async function saveKubeconfig(path: string, text: string, { namespace }: Setting
  * their CA bundles, without which the server accepts any certificate from a mapped Service.
  */
 function redirectWebhooks(objects: readonly KubeObject[]): string[] {
-  const at = (value: Json | undefined, ...path: string[]): Json | undefined =>
+  const fieldAt = (value: Json | undefined, ...path: string[]): Json | undefined =>
     path.reduce((parent, name) => (isJsonObject(parent) ? parent[name] : undefined), value);
   const configs = objects
-    .flatMap((object) => object['webhooks'] ?? at(object, 'spec', 'conversion', 'webhook') ?? [])
-    .map((webhook) => at(webhook, 'clientConfig'))
-    .filter((config): config is JsonObject => isJsonObject(at(config, 'service')));
+    .flatMap(
+      (object) => object['webhooks'] ?? fieldAt(object, 'spec', 'conversion', 'webhook') ?? [],
+    )
+    .map((webhook) => fieldAt(webhook, 'clientConfig'))
+    .filter((config): config is JsonObject => isJsonObject(fieldAt(config, 'service')));
   if (configs.length === 0)
     throw new UsageError('webhooks: no manifest of -f has a webhook that refers to a Service');
   for (const config of configs) delete config['caBundle'];
   const names = configs.map((config) =>
     ['namespace', 'name']
-      .map((name) => at(config, 'service', name))
+      .map((name) => fieldAt(config, 'service', name))
       .filter(isString)
       .join('/'),
   );

@@ -1,5 +1,5 @@
 // Describes what a controller did, for findings and diagnoses.
-import { countedLines } from '../../apiserver/test-controls/diagnosis.js';
+import { summarizeByCount } from '../../apiserver/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../apiserver/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/test-controls/types.js';
 import { formatKey } from './normalize.js';
@@ -96,7 +96,7 @@ export const collectEvidence = (run: Run, afterId: number): Evidence => ({
 
 /** Returns lines such as `40 x update Website/status default/shop: 200`. */
 export const summarizeWrites = (run: Run, afterId: number): string[] =>
-  countedLines(
+  summarizeByCount(
     run.requests(afterId).filter((record) => isNotable(record) && record.changed !== false),
     (record) => {
       const name = record.generateName === undefined ? record.name : '';

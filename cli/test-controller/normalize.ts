@@ -6,7 +6,7 @@ import type { ObjectHistory, Snapshot } from './journal.js';
 import { isIgnored, type IgnoreRule } from './scenario.js';
 
 /** The objects that have the same kind and name, once generated names are reduced to a prefix. */
-export interface Group {
+export interface ObjectGroup {
   /** The UIDs of the objects that exist. */
   readonly uids: readonly string[];
   /** The number of objects that have existed so far. */
@@ -19,7 +19,7 @@ export interface Group {
 }
 
 /** The key is the kind and the name, as in `Pod default/web-*`. */
-export type State = ReadonlyMap<string, Group>;
+export type State = ReadonlyMap<string, ObjectGroup>;
 
 export const isGeneratedKey = (key: string): boolean => key.includes('*');
 
@@ -102,7 +102,7 @@ export function normalize(snapshot: Snapshot, { ignore, reduceKey }: NormalizeOp
     renamed.set(metadata.uid ?? '', `<uid of ${reduceKey(keyOf(object))}>`);
   }
   const rewrite = createRewriter(renamed);
-  const groups = [...members].map(([key, { objects, histories }]): [string, Group] => {
+  const groups = [...members].map(([key, { objects, histories }]): [string, ObjectGroup] => {
     const kind = key.slice(0, key.indexOf(' '));
     const name = (objects[0] ?? histories[0]?.latest)?.metadata.name ?? '';
     const isCompared = ([path]: readonly [string, unknown]): boolean =>

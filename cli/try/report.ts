@@ -7,7 +7,7 @@ import { printable } from '../output/sanitize.js';
 import { append } from './append.js';
 import type { Readiness } from './readiness.js';
 import type { ObjectName, Problem } from './rules.js';
-import type { Awaited } from './waiting-for.js';
+import type { AwaitedObject } from './waiting-for.js';
 
 export interface Finding extends Problem {
   readonly severity: 'warning' | 'error';
@@ -19,7 +19,7 @@ export interface CommandResult {
   readonly args: readonly string[];
   readonly exitCode: number;
   /** The objects that were not ready when the command failed. */
-  readonly waitingFor?: readonly Awaited[];
+  readonly waitingFor?: readonly AwaitedObject[];
 }
 
 export interface Workload extends ObjectName, Readiness {
@@ -45,7 +45,7 @@ export interface ReportOptions {
 export const causesFailure = ({ severity, ignored }: Finding, options: ReportOptions): boolean =>
   !ignored && (severity === 'error' || options.failsOnWarning);
 
-export const note = 'No container ran: the Pods were simulated.';
+export const simulationNote = 'No container ran: the Pods were simulated.';
 
 /** The names of one kind are cut off at this length, except for the first. */
 const maxNamesLength = 60;
@@ -55,7 +55,7 @@ const plural = (count: number, noun: string): string => `${count} ${noun}${count
 const pathOf = ({ namespace, name }: ObjectName): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
 
-export const labelOf = (object: ObjectName | undefined): string =>
+export const describeObject = (object: ObjectName | undefined): string =>
   object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
 
 const widthOf = (texts: readonly string[]): number =>
@@ -81,13 +81,13 @@ const isReadiness = ({ rule }: Finding): boolean => rule === 'workload-not-ready
 
 function formatWorkloads({ workloads, findings }: Report): string[] {
   if (workloads.length === 0) return [];
-  const width = widthOf(workloads.map(labelOf));
+  const width = widthOf(workloads.map(describeObject));
   const accepted = findings
     .filter((it) => isReadiness(it) && it.ignored)
-    .map((it) => labelOf(it.object));
+    .map((it) => describeObject(it.object));
   const lines = workloads.flatMap((workload) => {
     const { ready, status, reasons } = workload;
-    const label = labelOf(workload);
+    const label = describeObject(workload);
     const failed = accepted.includes(label)
       ? colorize('quiet', 'skip')
       : colorize('delete', 'FAIL');
@@ -104,7 +104,7 @@ function formatFindings(findings: readonly Finding[]): string[] {
   for (const { object, severity, rule, message, ignored } of findings) {
     if (ignored) continue;
     const mark = colorize(severity === 'error' ? 'delete' : 'update', severity);
-    append(byObject, labelOf(object), `    ${mark}: ${printable(message)} [${rule}]`);
+    append(byObject, describeObject(object), `    ${mark}: ${printable(message)} [${rule}]`);
   }
   const lines = [...byObject].flatMap(([label, details]) => [`  ${printable(label)}`, ...details]);
   return lines.length === 0 ? [] : ['Findings:', ...lines];
@@ -115,7 +115,7 @@ const describeExit = ({ args, exitCode }: CommandResult): string =>
 
 function formatAwaited(command: CommandResult | undefined): string[] {
   const lines = (command?.waitingFor ?? []).map((it) =>
-    printable(`  ${labelOf(it)}: ${it.reason}`),
+    printable(`  ${describeObject(it)}: ${it.reason}`),
   );
   return lines.length === 0 ? [] : ['The command may have been waiting for:', ...lines];
 }
@@ -165,7 +165,7 @@ function formatText(report: Report, options: ReportOptions): string {
 
 function toTestCase(finding: Finding, options: ReportOptions): JUnitCase {
   const { rule, object, message, ignored } = finding;
-  const name = isReadiness(finding) ? labelOf(object) : `${labelOf(object)}: ${rule}`;
+  const name = isReadiness(finding) ? describeObject(object) : `${describeObject(object)}: ${rule}`;
   if (ignored) return { name, outcome: { type: 'skipped', message } };
   if (causesFailure(finding, options)) return { name, outcome: { type: 'failure', message } };
   return { name, output: `warning: ${message}` };
@@ -185,7 +185,7 @@ function formatXml(
     steps.push(step('command', message, [message, ...formatAwaited(command)].join('\n')));
   }
   const casesOf = (list: Finding[]): JUnitCase[] => list.map((it) => toTestCase(it, options));
-  const ready = workloads.filter((it) => it.ready).map((it) => ({ name: labelOf(it) }));
+  const ready = workloads.filter((it) => it.ready).map((it) => ({ name: describeObject(it) }));
   return formatJUnit('frontdesk try', [
     { name: 'run', cases: steps },
     { name: 'workloads', cases: [...ready, ...casesOf(findings.filter(isReadiness))] },

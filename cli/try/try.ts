@@ -30,7 +30,7 @@ import {
   checkBehaviorRules,
   checkManifests,
   checkSubdirectories,
-  nothingCreated,
+  nothingCreatedProblem,
 } from './checks/inputs.js';
 import { checkWorkloads } from './checks/statuses.js';
 import { tryFlags } from './flags.js';
@@ -40,15 +40,15 @@ import { Workloads, readinessTypes, type Readiness } from './readiness.js';
 import {
   causesFailure,
   formatters,
-  labelOf,
-  note,
+  describeObject,
+  simulationNote,
   type CommandResult,
   type Finding,
   type Report,
 } from './report.js';
 import type { IgnorePattern, Problem } from './rules.js';
 import { exitCodeFor, runCommand } from './run-command.js';
-import { findAwaited } from './waiting-for.js';
+import { findAwaitedObjects } from './waiting-for.js';
 
 interface TryContext {
   readonly flags: FlagValues<typeof tryFlags>;
@@ -176,7 +176,10 @@ async function run(context: TryContext): Promise<Report> {
     const name = nameOf(entry);
     const warnings = findings
       .filter(
-        (it) => it.severity === 'warning' && !it.ignored && labelOf(it.object) === labelOf(name),
+        (it) =>
+          it.severity === 'warning' &&
+          !it.ignored &&
+          describeObject(it.object) === describeObject(name),
       )
       .map(({ message }) => message);
     return { ...name, ...readiness, warnings };
@@ -186,7 +189,7 @@ async function run(context: TryContext): Promise<Report> {
     (command?.exitCode ?? 0) === 0 &&
     !findings.some((finding) => causesFailure(finding, reportOptionsOf(flags)));
   const objects = history.installed.map(nameOf);
-  return { ok, note, command, errors, objects, workloads, findings };
+  return { ok, note: simulationNote, command, errors, objects, workloads, findings };
 }
 
 /** Runs the command, and adds to `problems` if it had no effect. */
@@ -206,13 +209,13 @@ async function execute(context: TryContext, problems: Problem[]): Promise<Comman
     // Work that the controllers finish at once cannot have kept the command waiting.
     await reportTimeout(server.idle(waitOptionsOf(context)));
     await history.refresh(server.client(inspector));
-    return { args, exitCode, waitingFor: findAwaited(history) };
+    return { args, exitCode, waitingFor: findAwaitedObjects(history) };
   }
   const hasCreated = history.entries.some(
     (entry) => entry.isUserCreated && entry.createdAtMs > startMs,
   );
   if (flags.filename === undefined && !hasCreated)
-    problems.push(nothingCreated(args, history.requestCount > requestCount));
+    problems.push(nothingCreatedProblem(args, history.requestCount > requestCount));
   return { args, exitCode };
 }
 

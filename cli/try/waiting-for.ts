@@ -11,18 +11,18 @@ import { nameOf, type Entry, type History } from './history.js';
 import { Workloads } from './readiness.js';
 import type { ObjectName } from './rules.js';
 
-export interface Awaited extends ObjectName {
+export interface AwaitedObject extends ObjectName {
   readonly reason: string;
 }
 
-const noOperator = 'and no operator runs here to write it';
+const noOperatorSuffix = 'and no operator runs here to write it';
 
 /** Follows kstatus, by which Helm 4 and Flux decide whether a custom resource is ready. */
 function explainCustomResource({ object }: Entry): string | undefined {
   const { generation } = object.metadata;
   const observed = getOptionalInt(object, 'status', 'observedGeneration') ?? generation;
   if (observed !== generation)
-    return `status.observedGeneration is ${observed ?? 0} instead of ${generation ?? 0}, ${noOperator}`;
+    return `status.observedGeneration is ${observed ?? 0} instead of ${generation ?? 0}, ${noOperatorSuffix}`;
   const condition = conditionsOf(object).find(({ type, status }) =>
     type === 'Ready'
       ? status !== 'True'
@@ -30,7 +30,7 @@ function explainCustomResource({ object }: Entry): string | undefined {
   );
   return (
     condition &&
-    `its status has ${getString(condition, 'type')}=${getString(condition, 'status')}, ${noOperator}`
+    `its status has ${getString(condition, 'type')}=${getString(condition, 'status')}, ${noOperatorSuffix}`
   );
 }
 
@@ -51,20 +51,20 @@ function explain(entry: Entry, workloads: Workloads): string | undefined {
   return undefined;
 }
 
-export function findAwaited(history: History): Awaited[] {
+export function findAwaitedObjects(history: History): AwaitedObject[] {
   const workloads = new Workloads(history);
-  const own = history.entries.filter(({ isUserCreated }) => isUserCreated);
-  const awaited = own.flatMap((entry) => {
+  const userEntries = history.entries.filter(({ isUserCreated }) => isUserCreated);
+  const awaited = userEntries.flatMap((entry) => {
     const reason = explain(entry, workloads);
     return reason === undefined ? [] : [{ ...nameOf(entry), reason }];
   });
   if (awaited.length > 0) return awaited;
   // `kubectl wait` can wait for any field, so an absent status is the remaining candidate.
-  return own
+  return userEntries
     .filter(
       ({ resource, isGone }) =>
         resource?.isCustom === true && !isGone && 'status' in resource.subresources,
     )
     .filter(({ object }) => getObject(object, 'status') === undefined)
-    .map((entry) => ({ ...nameOf(entry), reason: `it has no status, ${noOperator}` }));
+    .map((entry) => ({ ...nameOf(entry), reason: `it has no status, ${noOperatorSuffix}` }));
 }

@@ -115,7 +115,7 @@ export const internalFieldError = (field: string, detail: string): FieldError =>
 });
 
 /** An Invalid error that omits the value, for objects and lists. */
-export const invalidWhole = (field: string, detail: string): FieldError => ({
+export const invalidWithoutValue = (field: string, detail: string): FieldError => ({
   reason: 'FieldValueInvalid',
   field,
   message: withDetail('Invalid value', detail),
@@ -148,7 +148,7 @@ export const duplicate = (field: string, value: Json | undefined): FieldError =>
   message: `Duplicate value: ${formatBadValue(value)}`,
 });
 
-export const duplicateWhole = (field: string): FieldError => ({
+export const duplicateWithoutValue = (field: string): FieldError => ({
   reason: 'FieldValueDuplicate',
   field,
   message: 'Duplicate value',

@@ -9,10 +9,10 @@ import { costPerTimeSlice } from '../../cel/interpreter/frame.js';
 import { jsonToCel } from '../../cel/schema/json-to-cel.js';
 import {
   duplicate,
-  duplicateWhole,
+  duplicateWithoutValue,
   forbiddenField,
   invalid,
-  invalidWhole,
+  invalidWithoutValue,
   required,
   maxFieldErrors,
   type FieldError,
@@ -309,8 +309,10 @@ function buildFieldError(
     case 'FieldValueRequired':
       return required(field, detail);
     case 'FieldValueDuplicate':
-      return value === undefined ? duplicateWhole(field) : duplicate(field, value);
+      return value === undefined ? duplicateWithoutValue(field) : duplicate(field, value);
     default:
-      return value === undefined ? invalidWhole(field, detail) : invalid(field, value, detail);
+      return value === undefined
+        ? invalidWithoutValue(field, detail)
+        : invalid(field, value, detail);
   }
 }

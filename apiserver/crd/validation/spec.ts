@@ -4,7 +4,7 @@
 import {
   unsupported,
   invalid,
-  invalidWhole,
+  invalidWithoutValue,
   required,
   tooMany,
   type FieldError,
@@ -71,7 +71,7 @@ export function validateCrdSize(object: KubeObject, old: KubeObject | undefined)
   const versions = getObject(object, 'spec')?.['versions'];
   if (!hasMoreObjects(versions, maxJsonObjects)) return [];
   if (old !== undefined && equalJson(versions, getObject(old, 'spec')?.['versions'])) return [];
-  return [invalidWhole('spec.versions', `must have at most ${maxJsonObjects} JSON objects`)];
+  return [invalidWithoutValue('spec.versions', `must have at most ${maxJsonObjects} JSON objects`)];
 }
 
 /** Returns true if `value` contains more than `max` JSON objects. Stops counting at the limit. */

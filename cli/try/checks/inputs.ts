@@ -82,7 +82,7 @@ const workloadKind =
   /^(Pod|Deployment|(Replica|Stateful|Daemon)Set|(Cron)?Job|ReplicationController)$/;
 
 /** A command that only reads may be deliberate. One that sends no request has checked nothing. */
-export function nothingCreated(args: readonly string[], hasSentRequests: boolean): Problem {
+export function nothingCreatedProblem(args: readonly string[], hasSentRequests: boolean): Problem {
   const advice =
     !hasSentRequests && /\b(template|kustomize)\b/.test(args.join(' '))
       ? '; if it prints manifests, pipe them to `frontdesk try -f -`'

@@ -27,7 +27,7 @@ import {
 } from '../../../apiserver/simulated-nodes/behaviors/spec-rules.js';
 import { allocatableOf, desiredRequestsOf } from '../../../apiserver/simulated-nodes/resources.js';
 import type { Problem } from '../rules.js';
-import { keysOf } from './references.js';
+import { dataKeysOf } from './references.js';
 import { certificateKeys } from './run-time.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
@@ -103,7 +103,7 @@ function filesOf(subject: Subject, volume: Volume): string[] | undefined {
     const issued = source.secret ? certificateKeys(subject, subject.namespace, name) : [];
     if ((object === undefined && issued.length === 0) || getBool(from, 'optional'))
       return undefined;
-    files.push(...keysOf(object), ...issued);
+    files.push(...dataKeysOf(object), ...issued);
   }
   return files;
 }

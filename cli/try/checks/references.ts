@@ -18,7 +18,7 @@ import {
   certificateKeys,
   findCreators,
   isNamedAfterCustomResource,
-  producedNames,
+  namesCreatedByControllers,
 } from './run-time.js';
 import type { Subject } from './subject.js';
 import { closestName, suggest } from './suggest.js';
@@ -210,7 +210,7 @@ const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<
   ValidatingWebhookConfiguration: fromWebhooks,
 };
 
-export const keysOf = (object: AnyObject | undefined): string[] =>
+export const dataKeysOf = (object: AnyObject | undefined): string[] =>
   Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'binaryData') });
 
 export function* checkReferences(subject: Subject): Iterable<Problem> {
@@ -242,7 +242,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
       const message = `${label} has type ${getString(found, 'type')} (${from}), ${advice}`;
       yield { rule, target, message };
     }
-    const present = [...keysOf(found), ...issued];
+    const present = [...dataKeysOf(found), ...issued];
     for (const key of keys.filter((each) => !present.includes(each))) {
       const advice = suggest(key, present, 'it has');
       yield {
@@ -289,7 +289,7 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
   const { kind, namespace, name } = target;
   const { history } = subject;
   if (namespace === 'kube-system' && systemObjects.has(name)) return true;
-  if (producedNames(subject, kind, namespace).includes(name)) return true;
+  if (namesCreatedByControllers(subject, kind, namespace).includes(name)) return true;
   switch (kind) {
     case 'StorageClass':
       // Static volumes bind by the name of a class that need not exist.
@@ -353,7 +353,10 @@ function explainAbsence(subject: Subject, target: Target): string {
     )
   )
     return `; there is a ${alternativeKind} of that name`;
-  const names = [...namesIn(subject, target), ...producedNames(subject, kind, namespace)];
+  const names = [
+    ...namesIn(subject, target),
+    ...namesCreatedByControllers(subject, kind, namespace),
+  ];
   // A close name in the right namespace is a better hint than the same name in another one.
   const isTypo = closestName(name, names) !== undefined;
   const inOtherNamespace =

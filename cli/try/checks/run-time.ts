@@ -18,7 +18,7 @@ import { podOf, type Subject } from './subject.js';
 type Target = NonNullable<Problem['target']>;
 
 /** Whether a role that the user has bound allows the Pod's ServiceAccount a verb on core objects. */
-export function mayDo(
+export function isPodAuthorized(
   { history }: Subject,
   { metadata, spec }: Pod,
   request: { readonly verb: string; readonly resource: string; readonly namespace: string },
@@ -73,7 +73,7 @@ export function findCreators(subject: Subject, target: Target): Creator[] {
       const isEligible =
         entry.isUserCreated &&
         (!subject.entry.isHook || entry.createdAtMs <= subject.entry.createdAtMs);
-      if (pod === undefined || !isEligible || !mayDo(subject, pod, request)) return [];
+      if (pod === undefined || !isEligible || !isPodAuthorized(subject, pod, request)) return [];
       const containers = containersStartingWithout(pod, target);
       const words = containers
         .flatMap(({ command = [], args = [], env = [] }) => [
@@ -129,7 +129,11 @@ const producers: Readonly<Record<string, Record<string, (object: AnyObject) => s
 };
 
 /** Returns the names of the objects of a kind that well-known controllers would create. */
-export const producedNames = (subject: Subject, kind: string, namespace?: string): string[] =>
+export const namesCreatedByControllers = (
+  subject: Subject,
+  kind: string,
+  namespace?: string,
+): string[] =>
   Object.entries(producers[kind] ?? {}).flatMap(([type, namesOf]) =>
     subject
       .list(type)

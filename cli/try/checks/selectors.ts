@@ -12,7 +12,7 @@ import {
 } from '../../../apiserver/kinds/validation/field-accessors.js';
 import { containersOf } from '../../../apiserver/simulated-nodes/behaviors/plan.js';
 import type { Problem } from '../rules.js';
-import { isNamedAfterCustomResource, mayDo } from './run-time.js';
+import { isNamedAfterCustomResource, isPodAuthorized } from './run-time.js';
 import type { Subject } from './subject.js';
 import {
   closestByLabels,
@@ -25,7 +25,8 @@ import {
 
 interface PodSelector {
   readonly selector: JsonObject | undefined;
-  readonly from: string;
+  /** Names the selector in a message, such as `podSelector`. */
+  readonly fieldDescription: string;
   /** Whether the selector may be meant for Pods that something else installs. */
   readonly mayBeExternal?: boolean;
   /** The ports that the selected Pods must have, if they are named. */
@@ -49,33 +50,42 @@ function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Po
   if (type === 'Service' && getString(object, 'spec', 'type') !== 'ExternalName')
     yield {
       selector: selectorOf(object),
-      from: 'selector',
+      fieldDescription: 'selector',
       ports: getObjects(object, 'spec', 'ports'),
     };
-  if (type === 'PodDisruptionBudget') yield { selector: selectorOf(object), from: 'selector' };
+  if (type === 'PodDisruptionBudget')
+    yield { selector: selectorOf(object), fieldDescription: 'selector' };
   if (type === 'NetworkPolicy') {
     const ports = getObjects(object, 'spec', 'ingress').flatMap((rule) =>
       getObjects(rule, 'ports'),
     );
-    yield { selector: getObject(object, 'spec', 'podSelector'), from: 'podSelector', ports };
+    yield {
+      selector: getObject(object, 'spec', 'podSelector'),
+      fieldDescription: 'podSelector',
+      ports,
+    };
     for (const peer of peersOf(object))
       if (peer['namespaceSelector'] === undefined)
         yield {
           selector: getObject(peer, 'podSelector'),
-          from: 'peer selector',
+          fieldDescription: 'peer selector',
           mayBeExternal: true,
         };
   }
   for (const { labelSelector } of pod?.spec.topologySpreadConstraints ?? [])
-    yield { selector: labelSelector, from: 'topology spread selector' };
+    yield { selector: labelSelector, fieldDescription: 'topology spread selector' };
   for (const term of affinityTermsOf(pod))
     if ((term.namespaces ?? term.namespaceSelector) === undefined)
-      yield { selector: term.labelSelector, from: 'Pod affinity selector', mayBeExternal: true };
+      yield {
+        selector: term.labelSelector,
+        fieldDescription: 'Pod affinity selector',
+        mayBeExternal: true,
+      };
 }
 
 export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
   for (const podSelector of podSelectorsOf(subject)) {
-    const { selector, from, ports = [] } = podSelector;
+    const { selector, fieldDescription, ports = [] } = podSelector;
     const matcher = labelSelectorFrom(selector);
     if (selector === undefined || matcher.empty) continue;
     const pods = subject.pods(subject.namespace);
@@ -86,7 +96,7 @@ export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
     }
     const advice = explainNoMatch(subject, podSelector, pods);
     if (advice === undefined) continue;
-    const message = `${from} ${matcher.text} matches no Pod${describeWebhooks(subject)}${advice}`;
+    const message = `${fieldDescription} ${matcher.text} matches no Pod${describeWebhooks(subject)}${advice}`;
     yield { rule: 'selector-matches-nothing', message };
   }
 }
@@ -129,7 +139,9 @@ function explainNoMatch(
     // A database labels the Pod that is its leader. Wholly different labels belong to other Pods,
     // which a controller may create.
     const verbs = absent.length < Object.keys(wanted).length ? ['patch', 'update'] : ['create'];
-    return verbs.some((verb) => mayDo(subject, pod, { verb, resource: 'pods', namespace }));
+    return verbs.some((verb) =>
+      isPodAuthorized(subject, pod, { verb, resource: 'pods', namespace }),
+    );
   });
   if (getsLabelsLater && nearMiss?.isTypo !== true) return undefined;
   const matcher = labelSelectorFrom(selector);

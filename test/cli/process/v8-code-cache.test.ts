@@ -20,9 +20,12 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 
 /** Runs the script and returns its result and whether it was recompiled. */
 const runSum = (): readonly [number, boolean] => {
-  const { exports, keep } = runScript(script, cachePath);
+  const { exports, saveCache } = runScript(script, cachePath);
   // Safe because the script exports `sum`.
-  return [(exports as { sum: (a: number, b: number) => number }).sum(2, 3), keep !== undefined];
+  return [
+    (exports as { sum: (a: number, b: number) => number }).sum(2, 3),
+    saveCache !== undefined,
+  ];
 };
 
 it('runs a script as a CommonJS module', () => {
@@ -35,7 +38,7 @@ it('reads the script as UTF-8, because esbuild leaves non-ASCII in regular expre
 });
 
 it('uses the cache on the second run', () => {
-  runScript(script, cachePath).keep?.();
+  runScript(script, cachePath).saveCache?.();
   expect(runSum()).toEqual([5, false]);
 });
 
@@ -49,9 +52,9 @@ it('adds the code of a later run only if that run did twice as much work', async
     // Use a child process, because V8 shares the compiled functions of a script within a process.
     const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
     const run = `const { runScript } = await import(process.argv[1]);
-      const { exports, extend } = runScript(...process.argv.slice(2));
+      const { exports, extendCache } = runScript(...process.argv.slice(2));
       exports.${name}();
-      extend(${workMs});`;
+      extendCache(${workMs});`;
     execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, cachePath]);
     return (await readFile(cachePath)).length;
   };
@@ -61,7 +64,7 @@ it('adds the code of a later run only if that run did twice as much work', async
 });
 
 it('recompiles a changed script of the same length', async () => {
-  runScript(script, cachePath).keep?.();
+  runScript(script, cachePath).saveCache?.();
   await writeFile(script, (await readFile(script, 'utf8')).replace('a + b', 'a * b'));
   expect(runSum()).toEqual([6, true]);
 });
@@ -71,13 +74,13 @@ it.each([
   ['empty', () => Buffer.alloc(0)],
   ['damaged', (bytes: Buffer) => Buffer.from(bytes).fill(0, bytes.length - 40)],
 ])('ignores a cache file that is %s', async (_, damage) => {
-  runScript(script, cachePath).keep?.();
+  runScript(script, cachePath).saveCache?.();
   await writeFile(cachePath, damage(await readFile(cachePath)));
   expect(runSum()).toEqual([5, true]);
 });
 
 it('ignores a cache file that other users can write', async () => {
-  runScript(script, cachePath).keep?.();
+  runScript(script, cachePath).saveCache?.();
   await chmod(cachePath, 0o666);
   expect(runSum()).toEqual([5, true]);
 });
@@ -101,7 +104,7 @@ it('runs if the cache cannot be read', async () => {
 it('runs if the cache cannot be written', async () => {
   await writeFile(join(folder, 'compiled'), '');
   await chmod(folder, 0o500);
-  const { keep } = runScript(script, cachePath);
-  expect(keep).toThrow();
+  const { saveCache } = runScript(script, cachePath);
+  expect(saveCache).toThrow();
   expect(runSum()).toEqual([5, true]);
 });
