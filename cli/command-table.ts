@@ -19,7 +19,7 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: 'Run the Kubernetes API server with its built-in store (default).',
     load: async () => (await import('./commands/serve.js')).serve,
     flags: serverFlags,
-    variables: 'FRONTDESK',
+    envPrefix: 'FRONTDESK',
   },
   learn: {
     usage:
@@ -99,21 +99,21 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: 'Save, inspect or restore a snapshot of the store.',
     load: async () => (await import('./commands/snapshot.js')).snapshot,
     flags: async () => (await import('./commands/snapshot-flags.js')).snapshotFlags,
-    verbs: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
+    subcommands: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
   },
   etcd: {
     usage: '[FLAGS]',
     summary: "Run only the store, with etcd's API and flags.",
     load: async () => (await import('./etcd/etcd.js')).etcd,
     flags: async () => (await import('./etcd/settings.js')).allFlags,
-    variables: 'ETCD',
+    envPrefix: 'ETCD',
   },
   apiserver: {
     usage: '--etcd-servers URL,... [FLAGS]',
     summary: 'Run only the API server, backed by an external etcd.',
     load: async () => (await import('./commands/apiserver.js')).apiserver,
     flags: serverFlags,
-    variables: 'FRONTDESK',
+    envPrefix: 'FRONTDESK',
   },
   'kube-apiserver': {
     usage: '--etcd-servers URL,... [FLAGS]',
@@ -144,7 +144,7 @@ export const commands: Readonly<Record<string, Command>> = {
       return (argv) => completion(commands, argv);
     },
     flags: () => Promise.resolve({}),
-    verbs: () => Promise.resolve({ bash: {}, zsh: {}, fish: {} }),
+    subcommands: () => Promise.resolve({ bash: {}, zsh: {}, fish: {} }),
   },
   version: {
     usage: '',

@@ -12,7 +12,7 @@ export interface Command {
   /** For a command with subcommands, the union of their flags. */
   readonly flags: () => Promise<FlagTable>;
   /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */
-  readonly variables?: string;
+  readonly envPrefix?: string;
   /** The subcommands, each with its own flags. */
-  readonly verbs?: () => Promise<Readonly<Record<string, FlagTable>>>;
+  readonly subcommands?: () => Promise<Readonly<Record<string, FlagTable>>>;
 }

@@ -18,8 +18,9 @@ export async function program(argv: readonly string[]): Promise<number> {
   }
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   // The arguments after `--` belong to another program.
-  const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  if (command === undefined || own.includes('--help') || own.includes('-h')) return help(name, own);
+  const ownArgs = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+  if (command === undefined || ownArgs.includes('--help') || ownArgs.includes('-h'))
+    return help(name, ownArgs);
   try {
     const run = await command.load();
     return await run(args);

@@ -94,10 +94,10 @@ export class ApiClient {
     const code = response.statusCode ?? 0;
     if (code >= 400) throw new ServerError(code, errorMessage(await readBody(response), code));
     response.setEncoding('utf8');
-    let rest = '';
+    let partialLine = '';
     for await (const chunk of response) {
-      const lines = `${rest}${String(chunk)}`.split('\n');
-      rest = lines.pop() ?? '';
+      const lines = `${partialLine}${String(chunk)}`.split('\n');
+      partialLine = lines.pop() ?? '';
       yield* lines.filter((line) => line !== '');
     }
   }
@@ -123,7 +123,7 @@ export class ApiClient {
     // With a string body, Node.js would encode the header bytes as UTF-8 a second time.
     const body = apiRequest.body === undefined ? undefined : Buffer.from(apiRequest.body);
     return new Promise((resolve, reject) => {
-      const sent = request(
+      const outgoing = request(
         {
           agent,
           protocol: url.protocol,
@@ -144,8 +144,8 @@ export class ApiClient {
         },
         resolve,
       );
-      sent.once('error', reject);
-      sent.end(body);
+      outgoing.once('error', reject);
+      outgoing.end(body);
     });
   }
 }

@@ -167,7 +167,7 @@ async function adoptClientSideFields(
   });
 }
 
-/** Keeps a manifest's resourceVersion precondition valid across a write of this command's own. */
+/** Moves a manifest's resourceVersion precondition past a write that this command has made. */
 function rebased(manifest: KubeObject, before: KubeObject, after: KubeObject): KubeObject {
   const { resourceVersion } = after.metadata;
   if (resourceVersion === undefined) return manifest;

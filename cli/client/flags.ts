@@ -256,8 +256,8 @@ const keyLimitFlag = {
 
 export function flagsForCommand(command: ClientCommand): FlagTable {
   const flags = flagsByCommand[command].map((name) => [name, clientFlags[name]] as const);
-  const own = command === 'inspect' ? { output: keyOutputFlag, limit: keyLimitFlag } : {};
-  return { ...Object.fromEntries(flags), ...own };
+  const overrides = command === 'inspect' ? { output: keyOutputFlag, limit: keyLimitFlag } : {};
+  return { ...Object.fromEntries(flags), ...overrides };
 }
 
 /** Splits combined shorthands that start with a switch: `-Rf` becomes `-R -f`. */

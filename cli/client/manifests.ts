@@ -105,17 +105,17 @@ export function namespaceOf(
   resource: ServedResource,
   namespaces: { readonly flag: string | undefined; readonly context: string },
 ): string | undefined {
-  const own = stringField(metadata.namespace, 'namespace');
+  const declared = stringField(metadata.namespace, 'namespace');
   if (!resource.namespaced) return undefined;
   const { flag, context } = namespaces;
-  if (own === '') return flag ?? context;
-  if (flag !== undefined && flag !== own) {
+  if (declared === '') return flag ?? context;
+  if (flag !== undefined && flag !== declared) {
     throw new UsageError(
-      `the namespace from the provided object "${own}" does not match the namespace "${flag}". ` +
-        `You must pass '--namespace=${own}' to perform this operation.`,
+      `the namespace from the provided object "${declared}" does not match the namespace "${flag}". ` +
+        `You must pass '--namespace=${declared}' to perform this operation.`,
     );
   }
-  return own;
+  return declared;
 }
 
 function stringField(value: Json | undefined, field: string): string {

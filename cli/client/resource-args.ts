@@ -19,13 +19,13 @@ export async function parseResourceArgs(
   const { flags, positionals } = parseClientArguments(command, argv);
   const [first = '', ...rest] = positionals;
   if (first === '') throw new UsageError(`specify the resource to ${command}: RESOURCE [NAME]`);
-  const [word, name, extra] = first.includes('/')
+  const [resourceName, name, extra] = first.includes('/')
     ? [...splitResourceAndName(first), ...rest]
     : [first, ...rest];
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   if (name !== undefined) checkName(name);
   const client = await ApiClient.open(flags.kubeconfig, flags);
-  const resource = await new RestMapper(client).resolveName(word);
+  const resource = await new RestMapper(client).resolveName(resourceName);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
   return { client, resource, name, namespace, flags };
@@ -38,12 +38,12 @@ export type ObjectArgs = ResourceArgs & { readonly name: string };
  * same object. Only the group of a custom resource has a dot in that position.
  */
 function keyToArguments(key: string): readonly string[] {
-  const [, , first = '', ...rest] = key.split('/');
-  const resource = first.includes('.') ? `${rest.shift() ?? ''}.${first}` : first;
-  const name = rest.pop() ?? '';
-  if (name === '' || rest.length > 1)
+  const [, , first = '', ...segments] = key.split('/');
+  const resource = first.includes('.') ? `${segments.shift() ?? ''}.${first}` : first;
+  const name = segments.pop() ?? '';
+  if (name === '' || segments.length > 1)
     throw new UsageError(`${key} is not the key of an object: specify KIND/NAME`);
-  return [resource, name, ...rest.map((namespace) => `--namespace=${namespace}`)];
+  return [resource, name, ...segments.map((namespace) => `--namespace=${namespace}`)];
 }
 
 /** Like `parseResourceArgs`, for commands that require an object. It can also be given by key. */

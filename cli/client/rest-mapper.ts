@@ -161,10 +161,10 @@ const groupVersionPath = (groupVersion: string): string =>
  */
 export function checkName(
   name: string,
-  what: 'resource name' | 'namespace' = 'resource name',
+  subject: 'resource name' | 'namespace' = 'resource name',
 ): void {
-  if (name === '') throw new UsageError(`${what} may not be empty`);
-  const invalid = `invalid ${what} ${JSON.stringify(name)}`;
+  if (name === '') throw new UsageError(`${subject} may not be empty`);
+  const invalid = `invalid ${subject} ${JSON.stringify(name)}`;
   if (name === '.' || name === '..') throw new UsageError(`${invalid}: may not be '${name}'`);
   const character = /[/%]/.exec(name)?.[0];
   if (character !== undefined) throw new UsageError(`${invalid}: may not contain '${character}'`);

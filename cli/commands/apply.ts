@@ -148,7 +148,7 @@ export class Applier {
       try {
         return await this.#resources.resolveKind(object.apiVersion, object.kind);
       } catch (error) {
-        const crd = this.#crds.find((applied) => defines(applied.object, object));
+        const crd = this.#crds.find((applied) => servesKindOf(applied.object, object));
         if (!(error instanceof UsageError) || crd === undefined) throw error;
         if (this.#options.dryRun !== 'none') return undefined;
         const conflict = namesConflictOf((await crd.endpoint.get()) ?? crd.object);
@@ -166,7 +166,7 @@ export class Applier {
 }
 
 /** Whether a CRD serves the object's kind in the object's version. */
-function defines({ spec }: KubeObject, { apiVersion, kind }: KubeObject): boolean {
+function servesKindOf({ spec }: KubeObject, { apiVersion, kind }: KubeObject): boolean {
   if (!isJsonObject(spec)) return false;
   const { group, version } = parseApiVersion(apiVersion);
   const { names, versions } = spec;

@@ -6,17 +6,17 @@ import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 interface CompletableCommand {
   readonly summary: string;
   readonly flags: () => Promise<FlagTable>;
-  readonly verbs?: () => Promise<Readonly<Record<string, FlagTable>>>;
+  readonly subcommands?: () => Promise<Readonly<Record<string, FlagTable>>>;
 }
 
 interface CommandCompletions {
   readonly name: string;
   readonly summary: string;
-  readonly verbs: readonly string[];
+  readonly subcommands: readonly string[];
   readonly flags: FlagTable;
 }
 
-const writers: Readonly<Record<string, (entries: readonly CommandCompletions[]) => string>> = {
+const generators: Readonly<Record<string, (entries: readonly CommandCompletions[]) => string>> = {
   bash: bashScript,
   zsh: (entries) =>
     `#compdef frontdesk\nautoload -U +X bashcompinit && bashcompinit\n${bashScript(entries)}`,
@@ -28,16 +28,16 @@ export async function completion(
   argv: readonly string[],
 ): Promise<number> {
   const [shell = '', extra] = argv;
-  const write = Object.hasOwn(writers, shell) ? writers[shell] : undefined;
-  if (write === undefined || extra !== undefined)
-    throw new UsageError(`specify a shell: ${Object.keys(writers).join(', ')}`);
-  const entries = Object.entries(commands).map(async ([name, { summary, verbs, flags }]) => ({
+  const generate = Object.hasOwn(generators, shell) ? generators[shell] : undefined;
+  if (generate === undefined || extra !== undefined)
+    throw new UsageError(`specify a shell: ${Object.keys(generators).join(', ')}`);
+  const entries = Object.entries(commands).map(async ([name, { summary, subcommands, flags }]) => ({
     name,
     summary,
-    verbs: Object.keys((await verbs?.()) ?? {}),
+    subcommands: Object.keys((await subcommands?.()) ?? {}),
     flags: await flags(),
   }));
-  process.stdout.write(write(await Promise.all(entries)));
+  process.stdout.write(generate(await Promise.all(entries)));
   return 0;
 }
 
@@ -50,8 +50,8 @@ const flagWords = (flags: FlagTable): string =>
 function bashScript(entries: readonly CommandCompletions[]): string {
   const names = entries.map(({ name }) => name).join(' ');
   const cases = entries
-    .map(({ name, verbs, flags }) => {
-      const words = verbs.length === 0 ? '' : `words='${verbs.join(' ')}' `;
+    .map(({ name, subcommands, flags }) => {
+      const words = subcommands.length === 0 ? '' : `words='${subcommands.join(' ')}' `;
       return `    ${name}) ${words}flags='${flagWords(flags)}' ;;`;
     })
     .join('\n');
@@ -78,15 +78,15 @@ complete -o default -F _frontdesk frontdesk
 }
 
 function fishScript(entries: readonly CommandCompletions[]): string {
-  const quoted = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
-  const lines = entries.flatMap(({ name, summary, verbs, flags }) => {
-    const isHere = `-n '__fish_seen_subcommand_from ${name}'`;
+  const quote = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
+  const lines = entries.flatMap(({ name, summary, subcommands, flags }) => {
+    const condition = `-n '__fish_seen_subcommand_from ${name}'`;
     return [
-      `complete -c frontdesk -n __fish_use_subcommand -f -a ${name} -d ${quoted(summary)}`,
-      ...verbs.map((verb) => `complete -c frontdesk ${isHere} -f -a ${verb}`),
+      `complete -c frontdesk -n __fish_use_subcommand -f -a ${name} -d ${quote(summary)}`,
+      ...subcommands.map((subcommand) => `complete -c frontdesk ${condition} -f -a ${subcommand}`),
       ...Object.entries(flags).map(
         ([flag, { value, help }]) =>
-          `complete -c frontdesk ${isHere} -l ${flag}${value === '' ? '' : ' -r'} -d ${quoted(help)}`,
+          `complete -c frontdesk ${condition} -l ${flag}${value === '' ? '' : ' -r'} -d ${quote(help)}`,
       ),
     ];
   });

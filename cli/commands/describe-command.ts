@@ -11,20 +11,20 @@ export async function describeCommand(
   command: Command,
   width = maxWidth,
 ): Promise<string> {
-  const { usage, summary, variables } = command;
+  const { usage, summary, envPrefix } = command;
   const synopsis = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${summary}\n`;
   const flags = await describeFlagsOf(name, command, width);
   const environment =
-    variables === undefined
+    envPrefix === undefined
       ? ''
-      : `\nEach flag may also be set in the environment: --data-dir as ${variables}_DATA_DIR.\n`;
+      : `\nEach flag may also be set in the environment: --data-dir as ${envPrefix}_DATA_DIR.\n`;
   return flags === '' ? synopsis : `${synopsis}\n${flags}\n${environment}`;
 }
 
 async function describeFlagsOf(name: string, command: Command, width: number): Promise<string> {
-  if (command.verbs === undefined) return describeGroups(await command.flags(), width);
-  return Object.entries(await command.verbs())
+  if (command.subcommands === undefined) return describeGroups(await command.flags(), width);
+  return Object.entries(await command.subcommands())
     .filter(([, table]) => Object.keys(table).length > 0)
-    .map(([verb, table]) => `${name} ${verb}:\n${describeFlags(table, width)}`)
+    .map(([subcommand, table]) => `${name} ${subcommand}:\n${describeFlags(table, width)}`)
     .join('\n\n');
 }

@@ -56,9 +56,10 @@ function formatChange(change: Change, kv: InspectedKey, flags: Flags, now: Date)
   ].join('  ');
   if (verb !== 'update' || flags['keys-only'] === true) return prefix;
   const before = change.before === undefined ? undefined : filterKeyFields(change.before, flags);
-  const length = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + key.length;
-  const used = length + 2;
-  return `${prefix}  ${fitToLine(describeFields(before, kv, remainingColumns(used)), used)}`;
+  // This adds up the four columns and their gaps, because `prefix.length` includes color codes.
+  const prefixLength = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + key.length;
+  const usedColumns = prefixLength + 2;
+  return `${prefix}  ${fitToLine(describeFields(before, kv, remainingColumns(usedColumns)), usedColumns)}`;
 }
 
 function verbOf({ type, kv }: Change): Verb {
@@ -88,14 +89,14 @@ export function describeFields(
     ...fields.filter((field) => !isGeneration(field)),
     ...fields.filter(isGeneration),
   ];
-  const rest = fields.length > maxFields ? ', …' : '';
+  const ellipsis = fields.length > maxFields ? ', …' : '';
   const listed = ordered.slice(0, maxFields);
-  const text = `${listed.map(describeField).join(', ')}${rest}`;
+  const text = `${listed.map(describeField).join(', ')}${ellipsis}`;
   if (text.length <= maxWidth) return text;
   const summaries = listed.map((field) =>
     describeField({ ...field, path: abbreviatePath(field.path) }),
   );
-  return `${summaries.join(', ')}${rest}`;
+  return `${summaries.join(', ')}${ellipsis}`;
 }
 
 /** Shortens `spec.containers[main].image` to `….image`. */

@@ -59,10 +59,12 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
     process.stdout.write(formatDocument({ revision, count, keys: entries }, flags.output));
     return;
   }
-  const left = count > keys.length ? `, ${keys.length} shown` : '';
+  const shownSuffix = count > keys.length ? `, ${keys.length} shown` : '';
   if (count === 0 && !prefix.startsWith('/'))
     process.stderr.write(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
-  process.stdout.write(`# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${left}\n`);
+  process.stdout.write(
+    `# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${shownSuffix}\n`,
+  );
   for (const key of entries) process.stdout.write(describeKey(key));
 }
 
@@ -90,10 +92,10 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     throw new Error(
       `no history for key ${name}; frontdesk inspect --keys-only lists the existing keys`,
     );
-  const shown =
+  const shownSuffix =
     entries.length < events.length ? `; last ${entries.length} of ${events.length} changes` : '';
   process.stdout.write(
-    `# ${name} at revision ${revision}; compacted up to ${compactRevision}${shown}\n`,
+    `# ${name} at revision ${revision}; compacted up to ${compactRevision}${shownSuffix}\n`,
   );
   if (events.length === 0)
     process.stdout.write(

@@ -69,13 +69,13 @@ async function userFromFlags(flags: Values): Promise<User | undefined> {
 
 /** Copies only the certificates, so that a private key in the same file is not passed on. */
 async function readCertificates(file: string): Promise<string> {
-  const found = (await readFile(file, 'latin1')).match(certificate);
+  const found = (await readFile(file, 'latin1')).match(certificatePattern);
   if (found === null)
     throw new Error(`there is no certificate in ${file}: has it been issued already?`);
   return Buffer.from(`${found.join('\n')}\n`).toString('base64');
 }
 
-const certificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+const certificatePattern = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 async function buildUserKubeconfig(user: User, flags: Values): Promise<string> {
   const { cluster } = await readClientConfig(namedKubeconfig(flags));

@@ -51,8 +51,8 @@ function formatTable(headings: readonly string[], cells: readonly string[]): str
     return `${' '.repeat(left)}${text}${' '.repeat(padding - left)}`;
   });
   const rightAligned = cells.map((text, index) => text.padStart(widths[index] ?? 0));
-  const row = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
-  return [border, row(centered), border, row(rightAligned), border].join('\n');
+  const formatRow = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
+  return [border, formatRow(centered), border, formatRow(rightAligned), border].join('\n');
 }
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;

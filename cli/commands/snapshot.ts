@@ -24,10 +24,10 @@ import { describeBackup } from './snapshot-table.js';
 const usage = 'expected snapshot save FILE, snapshot status FILE or snapshot restore FILE';
 
 export async function snapshot(argv: readonly string[]): Promise<number> {
-  const [verb, ...rest] = argv;
-  if (verb === 'save') await save(rest);
-  else if (verb === 'status') await status(rest);
-  else if (verb === 'restore') await restore(rest);
+  const [subcommand, ...args] = argv;
+  if (subcommand === 'save') await save(args);
+  else if (subcommand === 'status') await status(args);
+  else if (subcommand === 'restore') await restore(args);
   else throw new UsageError(usage);
   return 0;
 }
@@ -62,7 +62,8 @@ async function restore(argv: readonly string[]): Promise<void> {
   const { flags, positionals } = parseRestoreArguments(argv);
   const file = fileArgument(positionals, 'restore');
   const bumpRevision = requireFlag(flags, 'bump-revision');
-  if (bumpRevision > 0 !== (flags['mark-compacted'] === true))
+  const isBumped = bumpRevision > 0;
+  if (isBumped !== (flags['mark-compacted'] === true))
     throw new UsageError('--bump-revision and --mark-compacted must be used together');
   const name = requireFlag(flags, 'name');
   // As in etcdutl, the default data directory is named after the member.
@@ -84,22 +85,22 @@ async function restore(argv: readonly string[]): Promise<void> {
   process.stdout.write(`Restored revision ${revision} into ${dataDir}: ${ids}, ${count}\n`);
 }
 
-function fileArgument(words: readonly string[], verb: string): string {
+function fileArgument(words: readonly string[], subcommand: string): string {
   const [file, ...others] = words;
   if (file === undefined || others.length > 0)
-    throw new UsageError(`snapshot ${verb} takes one file`);
+    throw new UsageError(`snapshot ${subcommand} takes one file`);
   return file;
 }
 
 /** Returns --initial-cluster, after checking that it lists this member's advertised peer URLs. */
 function checkedInitialCluster(flags: RestoreFlags, name: string): readonly NamedPeer[] {
   const cluster = requireFlag(flags, 'initial-cluster');
-  const own = requireFlag(flags, 'initial-advertise-peer-urls');
+  const advertised = requireFlag(flags, 'initial-advertise-peer-urls');
   const listed = cluster.find((peer) => peer.name === name);
   if (!listed) throw new UsageError(`--initial-cluster has no member named ${name}`);
-  if (listed.peerUrls.join() !== own.join()) {
+  if (listed.peerUrls.join() !== advertised.join()) {
     throw new UsageError(
-      `--initial-cluster has ${name}=${listed.peerUrls.join(',')} but --initial-advertise-peer-urls is ${own.join(',')}`,
+      `--initial-cluster has ${name}=${listed.peerUrls.join(',')} but --initial-advertise-peer-urls is ${advertised.join(',')}`,
     );
   }
   return cluster;

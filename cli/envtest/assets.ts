@@ -36,14 +36,14 @@ export async function envtestAssets(
   );
   ensureDirectory(dir, 0o777);
   // The compile cache lives next to the scripts and is filled by the first start.
-  const compiled = `export NODE_COMPILE_CACHE=${shellQuote(join(dir, 'compiled'))}`;
+  const exportCacheDir = `export NODE_COMPILE_CACHE=${shellQuote(join(dir, 'compiled'))}`;
   await Promise.all([
     ...Object.entries(commands)
       .filter(([name]) => wrappedCommands.includes(name))
       .map(async ([name, command]) => {
         const help = shellQuote(await describeCommand(name, command));
         const helpShortcut = `case "$*" in --help) printf %s ${help}; exit;; esac`;
-        const launch = `${compiled}\n${startNodeScript([...script, name])}`;
+        const launch = `${exportCacheDir}\n${startNodeScript([...script, name])}`;
         await ensureScript(join(dir, name), `${helpShortcut}\n${launch}`);
       }),
     ensureKubectlScript(dir),

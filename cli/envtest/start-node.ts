@@ -21,9 +21,9 @@ const semiSpaceFlag = '--min-semi-space-size=16';
 export function startNodeScript(args: readonly string[], certDir = systemCertDir): string {
   // The standalone executable takes no Node.js flags, and NODE_OPTIONS does not accept this one.
   const node = [shellQuote(process.execPath), ...(isStandalone() ? [] : [semiSpaceFlag])].join(' ');
-  const rest = `${args.map(shellQuote).join(' ')} "$@"`;
+  const nodeArgs = `${args.map(shellQuote).join(' ')} "$@"`;
   const bundle = join(certDir, 'ca-certificates.crt');
-  if (!isBundleFullyHashed(certDir, bundle)) return `exec ${node} ${rest}`;
+  if (!isBundleFullyHashed(certDir, bundle)) return `exec ${node} ${nodeArgs}`;
   // A CA file or CA option that the user has configured takes precedence.
   return `bundle=${shellQuote(bundle)}
 if [ "\${NODE_EXTRA_CA_CERTS:-$bundle}" = "$bundle" ] && [ "\${SSL_CERT_FILE:-$bundle}" = "$bundle" ] &&
@@ -32,7 +32,7 @@ if [ "\${NODE_EXTRA_CA_CERTS:-$bundle}" = "$bundle" ] && [ "\${SSL_CERT_FILE:-$b
   export SSL_CERT_FILE=/dev/null SSL_CERT_DIR=${shellQuote(certDir)}"\${SSL_CERT_DIR:+:$SSL_CERT_DIR}"
   export NODE_OPTIONS="$NODE_OPTIONS --use-openssl-ca"
 fi
-exec ${node} ${rest}`;
+exec ${node} ${nodeArgs}`;
 }
 
 /**
@@ -42,9 +42,9 @@ exec ${node} ${rest}`;
 function isBundleFullyHashed(certDir: string, bundle: string): boolean {
   try {
     const names = readdirSync(certDir).filter((name) => /^[0-9a-f]{8}\.\d+$/.test(name));
-    const named = new Set(names.flatMap((name) => certificatesIn(join(certDir, name))));
-    const all = certificatesIn(bundle);
-    return all.length > 0 && all.every((certificate) => named.has(certificate));
+    const hashed = new Set(names.flatMap((name) => certificatesIn(join(certDir, name))));
+    const bundled = certificatesIn(bundle);
+    return bundled.length > 0 && bundled.every((certificate) => hashed.has(certificate));
   } catch {
     // This system has no such directory or bundle.
     return false;

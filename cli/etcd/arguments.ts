@@ -21,8 +21,8 @@ export const envPrefix = 'ETCD_';
  */
 export function normalizeArgs(argv: readonly string[]): string[] {
   return argv.map((arg) => {
-    const [, name, rest = ''] = /^--?([a-z][a-z0-9-]*)(=.*)?$/s.exec(arg) ?? [];
-    return name === undefined ? arg : `--${currentName(name)}${rest}`;
+    const [, name, valueSuffix = ''] = /^--?([a-z][a-z0-9-]*)(=.*)?$/s.exec(arg) ?? [];
+    return name === undefined ? arg : `--${currentName(name)}${valueSuffix}`;
   });
 }
 

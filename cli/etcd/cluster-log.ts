@@ -66,23 +66,23 @@ export function clusterLogLine(
 type SnapshotEvent = Extract<ClusterEvent, { readonly type: `snapshot-${string}` }>;
 
 function snapshotLine(event: SnapshotEvent, localId: string): ClusterLogLine {
-  const other = hexId(event.other);
-  const from = { 'local-member-id': localId, 'remote-snapshot-sender-id': other };
+  const peerId = hexId(event.other);
+  const senderFields = { 'local-member-id': localId, 'remote-snapshot-sender-id': peerId };
   switch (event.type) {
     case 'snapshot-sent': {
       const { index, bytes } = event;
-      const fields = { 'snapshot-index': index, 'remote-peer-id': other, bytes };
+      const fields = { 'snapshot-index': index, 'remote-peer-id': peerId, bytes };
       return { level: 'info', msg: 'sent database snapshot', fields };
     }
     case 'snapshot-received': {
       const { index, bytes } = event;
       const size = { 'incoming-snapshot-index': index, 'incoming-snapshot-size-bytes': bytes };
-      const fields = { ...from, ...size };
+      const fields = { ...senderFields, ...size };
       return { level: 'info', msg: 'received and saved database snapshot', fields };
     }
     case 'snapshot-failed': {
       const msg = 'failed to save incoming database snapshot';
-      return { level: 'warn', msg, fields: { ...from, error: event.why } };
+      return { level: 'warn', msg, fields: { ...senderFields, error: event.why } };
     }
   }
 }

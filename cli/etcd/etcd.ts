@@ -18,6 +18,7 @@ import { EtcdLog } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
 
+/** The value of the `caller` field in each log line. */
 const caller = 'cli/etcd.ts';
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
@@ -183,8 +184,8 @@ async function serveClients(
 
 const rejectionLogger =
   (log: EtcdLog, message: string) =>
-  (from: string, reason: string): void => {
-    log.write('warn', caller, message, { 'remote-addr': from, error: reason });
+  (remoteAddress: string, reason: string): void => {
+    log.write('warn', caller, message, { 'remote-addr': remoteAddress, error: reason });
   };
 
 /** Logs the readiness lines that harnesses for the various etcd releases wait for. */

@@ -77,7 +77,7 @@ export function readSettings(argv: readonly string[], env: Environment): EtcdSet
   const path = values['config-file'];
   if (path === undefined) {
     const isSet = (name: string): boolean =>
-      variables[variable(name)] !== undefined || hasFlag(words, name);
+      variables[variableOf(name)] !== undefined || hasFlag(words, name);
     return buildSettings(values, isSet, collectWarnings(env, variables, words));
   }
   const file = readConfigFileArgs(path, { isKnown, isDuration });
@@ -88,19 +88,19 @@ export function readSettings(argv: readonly string[], env: Environment): EtcdSet
   ]);
 }
 
-const variable = (name: string): string => envVariableName(name, envPrefix);
+const variableOf = (name: string): string => envVariableName(name, envPrefix);
 const hasFlag = (words: readonly string[], name: string): boolean =>
   words.some((word) => word === `--${name}` || word.startsWith(`--${name}=`));
 const isKnown = (name: string): boolean => Object.hasOwn(allFlags, name);
 const isDuration = (name: string): boolean =>
   Object.entries(allFlags).some(
-    ([variables, { value }]) => variables === name && value === 'DURATION',
+    ([flagName, { value }]) => flagName === name && value === 'DURATION',
   );
 
 function parse(words: readonly string[], variables: Environment): Values {
   try {
-    const { flags, positionals: rest } = parseArguments(allFlags, words, variables, envPrefix);
-    const [word] = rest;
+    const { flags, positionals } = parseArguments(allFlags, words, variables, envPrefix);
+    const [word] = positionals;
     if (word !== undefined) throw new UsageError(`${JSON.stringify(word)} is not a valid flag`);
     // The parsed table includes every supported flag with its type.
     return flags;
@@ -118,7 +118,7 @@ function collectWarnings(
   words: readonly string[],
 ): Warning[] {
   const shadowed = Object.keys(allFlags).filter(
-    (name) => variables[variable(name)] !== undefined && hasFlag(words, name),
+    (name) => variables[variableOf(name)] !== undefined && hasFlag(words, name),
   );
   return [
     ...unknownVariables(env, Object.keys(allFlags)).map((name) =>
@@ -128,7 +128,7 @@ function collectWarnings(
     ),
     ...shadowed.map((name) =>
       warning('environment variable is shadowed by its flag', {
-        'environment-variable': variable(name),
+        'environment-variable': variableOf(name),
       }),
     ),
     ...ignoredFlagWarnings(words),
@@ -180,7 +180,9 @@ function buildSettings(
     },
     log: {
       level: requireFlag(values, 'log-level'),
-      outputs: requireFlag(values, 'log-outputs').map((to) => (to === 'default' ? 'stderr' : to)),
+      outputs: requireFlag(values, 'log-outputs').map((output) =>
+        output === 'default' ? 'stderr' : output,
+      ),
       format: requireFlag(values, 'log-format'),
     },
     warnings,

@@ -53,8 +53,10 @@ async function switchKubeconfig(argv: readonly string[]): Promise<number> {
   }
   const currentPath = flags.kubeconfig ?? process.env['KUBECONFIG'] ?? '';
   const originalPath = activeExtension?.back ?? currentPath;
-  const next = isNow ? originalPath : await writeRevisionKubeconfig(config, revision, originalPath);
-  process.stdout.write(`export KUBECONFIG=${shellQuote(next)}${cleanupCommand(currentPath)}\n`);
+  const nextPath = isNow
+    ? originalPath
+    : await writeRevisionKubeconfig(config, revision, originalPath);
+  process.stdout.write(`export KUBECONFIG=${shellQuote(nextPath)}${cleanupCommand(currentPath)}\n`);
   process.stderr.write(
     `kubectl shows ${isNow ? 'now' : `revision ${revision} (read-only); ${returnHint}`}\n`,
   );
@@ -102,8 +104,8 @@ async function resolveRevision(
 ): Promise<number> {
   if (target.type === 'revision') return target.revision;
   const { cluster } = config;
-  const present = { ...config, cluster: { ...cluster, server: liveUrl(cluster.server) } };
-  const client = await ApiClient.with(present);
+  const liveConfig = { ...config, cluster: { ...cluster, server: liveUrl(cluster.server) } };
+  const client = await ApiClient.with(liveConfig);
   const query = new URLSearchParams({ time: target.time.toISOString() });
   const response = await client.json({ path: `/inspect/v1/moment?${query.toString()}` });
   client.close();

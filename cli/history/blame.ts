@@ -49,18 +49,18 @@ interface Line {
  * them.
  */
 export function formatBlame(object: KubernetesObject, node: BlameNode): string {
-  const print: Print = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
+  const toLines: ToYamlLines = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
   const metadata = Object.entries(object.metadata ?? {}).filter(
     ([name]) => name !== 'managedFields',
   );
   const printed = { ...object, metadata: Object.fromEntries(metadata) };
-  const lines = [...yamlLines(printed, node, print)];
+  const lines = [...yamlLines(printed, node, toLines)];
   const [header = '', ...prefixes] = formatPrefixes(
     lines.map(({ lastChange }) => lastChange),
     new Date(),
   );
-  const body = lines.map(({ text }, at) => {
-    const prefix = prefixes[at] ?? '';
+  const body = lines.map(({ text }, index) => {
+    const prefix = prefixes[index] ?? '';
     return `${colorize('quiet', prefix)}  ${fitToLine(text, prefix.length + 2)}\n`;
   });
   return `${colorize('quiet', header.trimEnd())}\n${body.join('')}`;
@@ -70,15 +70,15 @@ export function formatBlame(object: KubernetesObject, node: BlameNode): string {
  * Formats a header, followed by aligned prefixes such as `12  14:05:59  kubectl-set`. Dates are
  * omitted if all are today.
  */
-function formatPrefixes(marks: readonly BlameEntry[], now: Date): readonly string[] {
+function formatPrefixes(entries: readonly BlameEntry[], now: Date): readonly string[] {
   const today = localTime(now.toISOString()).slice(0, dateLength);
-  const times = marks.map(({ time }) => localTime(time));
+  const times = entries.map(({ time }) => localTime(time));
   const isToday = times.every((time) => time.trim() === '' || time.startsWith(today));
   const rows = [
     { revision: 'REV', time: 'TIME', manager: 'MANAGER' },
-    ...marks.map(({ isUpperBound, revision, manager }, at) => ({
+    ...entries.map(({ isUpperBound, revision, manager }, index) => ({
       revision: `${isUpperBound ? '≤' : ''}${revision}`,
-      time: times[at]?.slice(isToday ? dateLength + 1 : 0) ?? '',
+      time: times[index]?.slice(isToday ? dateLength + 1 : 0) ?? '',
       manager: manager === '' ? '-' : manager,
     })),
   ];
@@ -95,36 +95,35 @@ function formatPrefixes(marks: readonly BlameEntry[], now: Date): readonly strin
   );
 }
 
-type Print = (value: unknown) => readonly string[];
+type ToYamlLines = (value: unknown) => readonly string[];
 
 /** Yields the lines in kubectl's YAML style: keys are sorted and lists are not indented. */
-function* yamlLines(value: unknown, { members }: BlameNode, print: Print): Generator<Line> {
-  const found = membersOf(value);
-  if (found === undefined) return;
-  const names = [...found.values.keys()];
-  for (const name of found.isList ? names : names.sort()) {
-    const member = found.values.get(name);
+function* yamlLines(value: unknown, { members }: BlameNode, toLines: ToYamlLines): Generator<Line> {
+  const parent = membersOf(value);
+  if (parent === undefined) return;
+  const names = [...parent.values.keys()];
+  for (const name of parent.isList ? names : names.sort()) {
+    const member = parent.values.get(name);
     const node = members.get(name);
     if (member === undefined || node === undefined) continue;
-    const inner = membersOf(member);
-    if (inner === undefined || inner.values.size === 0) {
-      for (const text of print(found.isList ? [member] : { [name]: member }))
+    const nested = membersOf(member);
+    if (nested === undefined || nested.values.size === 0) {
+      for (const text of toLines(parent.isList ? [member] : { [name]: member }))
         yield { text, lastChange: node.lastChange };
       continue;
     }
-    if (!found.isList) {
-      yield {
-        text: print({ [name]: 0 })
-          .join('')
-          .slice(0, -2),
-        lastChange: node.lastChange,
-      };
+    if (!parent.isList) {
+      // Printing the key with a dummy value gives it YAML's quoting.
+      const keyLine = toLines({ [name]: 0 })
+        .join('')
+        .slice(0, -' 0'.length);
+      yield { text: keyLine, lastChange: node.lastChange };
     }
-    const isDeeper = !found.isList && !inner.isList;
-    let prefix = found.isList ? '- ' : isDeeper ? '  ' : '';
-    for (const { text, lastChange } of yamlLines(member, node, print)) {
+    const isIndented = !parent.isList && !nested.isList;
+    let prefix = parent.isList ? '- ' : isIndented ? '  ' : '';
+    for (const { text, lastChange } of yamlLines(member, node, toLines)) {
       yield { text: prefix + text, lastChange };
-      if (found.isList) prefix = '  ';
+      if (parent.isList) prefix = '  ';
     }
   }
 }

@@ -64,20 +64,20 @@ export async function* readChanges(
 }
 
 function toChange(
-  { user, at }: Line,
+  { user, at: commitTime }: Line,
   revision: number,
   before: KubernetesObject | undefined,
   after: KubernetesObject | undefined,
 ): Change {
   if (after === undefined)
-    return { revision, verb: 'deleted', time: at, managers: [], user, before, after };
+    return { revision, verb: 'deleted', time: commitTime, managers: [], user, before, after };
   const isMarked = (object: KubernetesObject): boolean =>
     object.metadata?.deletionTimestamp !== undefined;
   if (before !== undefined && isMarked(after) && !isMarked(before)) {
     const verb = 'marked for deletion';
-    return { revision, verb, time: at, managers: [], user, before, after };
+    return { revision, verb, time: commitTime, managers: [], user, before, after };
   }
-  const { managers, time } = writersOf(before, after, at);
+  const { managers, time } = writersOf(before, after, commitTime);
   const verb = before === undefined ? 'created' : 'updated';
-  return { revision, verb, time: at ?? time, managers, user, before, after };
+  return { revision, verb, time: commitTime ?? time, managers, user, before, after };
 }

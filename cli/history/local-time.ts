@@ -13,5 +13,6 @@ export function localTime(time: string | undefined): string {
     padTwoDigits(parsed.getMonth() + 1),
     padTwoDigits(parsed.getDate()),
   ].join('-');
-  return `${date} ${[parsed.getHours(), parsed.getMinutes(), parsed.getSeconds()].map(padTwoDigits).join(':')}`;
+  const timeOfDay = [parsed.getHours(), parsed.getMinutes(), parsed.getSeconds()];
+  return `${date} ${timeOfDay.map(padTwoDigits).join(':')}`;
 }

@@ -16,7 +16,7 @@ const maxFields = 100;
 export async function log(argv: readonly string[]): Promise<number> {
   const args = await parseObjectArgs('log', argv);
   const { client, resource, name, flags } = args;
-  const { limit: count = Infinity } = flags;
+  const { limit = Infinity } = flags;
   let historyStart: HistoryStart = { oldest: 1, object: undefined };
   // Only the formatted text is retained, because objects can be large.
   let texts: string[] = [];
@@ -24,16 +24,19 @@ export async function log(argv: readonly string[]): Promise<number> {
   for await (const change of readChanges(args, (start) => (historyStart = start))) {
     total++;
     texts.push(formatLogEntry(change));
-    if (texts.length >= 2 * count) texts = texts.slice(-count);
+    if (texts.length >= 2 * limit) texts = texts.slice(-limit);
   }
   client.close();
-  const first = formatHistoryStart(historyStart);
+  const startEntry = formatHistoryStart(historyStart);
   if (total === 0 && historyStart.object === undefined)
     throw new Error(
       `there is no ${formatObjectName(resource, name)}, and was none since revision ${historyStart.oldest}`,
     );
-  const all = [...(first === undefined || total >= count ? [] : [first]), ...texts.slice(-count)];
-  process.stdout.write((flags.reverse === true ? all : all.reverse()).join('\n'));
+  const entries = [
+    ...(startEntry === undefined || total >= limit ? [] : [startEntry]),
+    ...texts.slice(-limit),
+  ];
+  process.stdout.write((flags.reverse === true ? entries : entries.reverse()).join('\n'));
   return 0;
 }
 
@@ -80,8 +83,8 @@ const serverManagedPath =
   /^metadata\.generation$|^metadata\.annotations(?:\["kubectl\.kubernetes\.io\/last-applied-configuration"\])?$/;
 
 function withoutBookkeeping(fields: readonly ChangedField[]): readonly ChangedField[] {
-  const rest = fields.filter(({ path }) => !serverManagedPath.test(path));
-  return rest.length > 0 ? rest : fields;
+  const significant = fields.filter(({ path }) => !serverManagedPath.test(path));
+  return significant.length > 0 ? significant : fields;
 }
 
 /** Redacts Secret values, because others may see the terminal. */

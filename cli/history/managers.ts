@@ -48,16 +48,16 @@ export interface WriteAuthors {
 
 /**
  * Returns the managers of a change, which are those with new entries. If there are none, it falls
- * back to the entries from the same second as the change (`at`). The result may be empty.
+ * back to the entries from the same second as the change (`commitTime`). The result may be empty.
  */
 export function writersOf(
   before: KubernetesObject | undefined,
   after: KubernetesObject,
-  at: string | undefined,
+  commitTime: string | undefined,
 ): WriteAuthors {
-  const known = new Set(entriesOf(before).map(idOf));
-  const written = entriesOf(after).filter((entry) => !known.has(idOf(entry)));
-  const second = at?.slice(0, secondLength);
+  const previousIds = new Set(entriesOf(before).map(idOf));
+  const written = entriesOf(after).filter((entry) => !previousIds.has(idOf(entry)));
+  const second = commitTime?.slice(0, secondLength);
   const sameSecond = entriesOf(after).filter(({ time }) => time?.slice(0, secondLength) === second);
   const writers = written.length > 0 || second === undefined ? written : sameSecond;
   return {

@@ -29,25 +29,25 @@ export function createProcessControl(
   store: KeyValueStore,
 ): MemberProcesses {
   let isRestoring = false;
-  const busy = (): ConsoleRequestError =>
+  const restoringError = (): ConsoleRequestError =>
     new ConsoleRequestError('a restore is in progress; try again shortly');
   /** Throws during a restore, when a starting member would open the old store or none at all. */
-  const find = (name: string): MemberProcess | undefined => {
-    if (isRestoring) throw busy();
+  const findMember = (name: string): MemberProcess | undefined => {
+    if (isRestoring) throw restoringError();
     return members.find((member) => member.name === name);
   };
   return {
-    kill: (name) => find(name)?.kill(),
-    pause: (name) => find(name)?.pause(),
+    kill: (name) => findMember(name)?.kill(),
+    pause: (name) => findMember(name)?.pause(),
     start: (name) => {
-      find(name)
+      findMember(name)
         ?.start()
         .catch((error: unknown) => {
           process.stderr.write(`frontdesk: ${error instanceof Error ? error.message : name}\n`);
         });
     },
     async restore(file) {
-      if (isRestoring) throw busy();
+      if (isRestoring) throw restoringError();
       isRestoring = true;
       try {
         return await restoreAll(members, store, file);

@@ -18,11 +18,11 @@ const addressFile = (dir: string): string => join(dir, 'page.json');
 export const writeConsoleAddress = (dir: string, address: ConsoleAddress): Promise<void> =>
   writeFile(addressFile(dir), JSON.stringify(address), { mode: 0o600 });
 
-const fault =
+const faultCommand =
   (kind: Fault) =>
   (member: string): ControlCommand => ({ type: 'fault', member, fault: kind });
 
-function hold(word: string): ControlCommand {
+function holdCommand(word: string): ControlCommand {
   const breakpoint = breakpoints.find((each) => each === word);
   if (breakpoint === undefined) throw new UsageError(argumentErrors.breakpoint);
   return { type: 'hold', breakpoint, client: 'kubectl' };
@@ -35,12 +35,12 @@ interface Subcommand {
 }
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
-  kill: { argumentType: 'members', command: fault('kill') },
-  pause: { argumentType: 'members', command: fault('pause') },
-  'cut-off': { argumentType: 'members', command: fault('cut off') },
-  'slow-disk': { argumentType: 'members', command: fault('slow disk') },
+  kill: { argumentType: 'members', command: faultCommand('kill') },
+  pause: { argumentType: 'members', command: faultCommand('pause') },
+  'cut-off': { argumentType: 'members', command: faultCommand('cut off') },
+  'slow-disk': { argumentType: 'members', command: faultCommand('slow disk') },
   heal: { argumentType: 'members', command: (member) => ({ type: 'heal', member }) },
-  hold: { argumentType: 'breakpoint', command: hold },
+  hold: { argumentType: 'breakpoint', command: holdCommand },
   release: { argumentType: 'nothing', command: () => ({ type: 'release', id: '' }) },
   link: { argumentType: 'nothing', command: () => ({ type: 'link' }) },
   compact: { argumentType: 'nothing', command: () => ({ type: 'compact', revision: 0 }) },
@@ -90,7 +90,7 @@ export async function runControlCommand([
 const maxLeaderWaitMs = 30_000;
 const retryMs = 200;
 
-/** Waits until the server is ready, so that the learner's next command finds a leader. */
+/** Waits until the server is ready, so that the user's next command finds a leader. */
 async function waitForLeader(): Promise<void> {
   const client = await ApiClient.open(undefined);
   const deadlineMs = Date.now() + maxLeaderWaitMs;

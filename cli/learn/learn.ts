@@ -96,18 +96,15 @@ async function startLearnCluster(
     kubeconfigPath: kubeconfig,
     etcdEndpoint: `http://127.0.0.1:${clientPort}`,
   });
-  const { link, cookie, close } = {
-    link: consoleServer.newLink(),
-    cookie: consoleServer.newCookie(),
-    close: consoleServer.close.bind(consoleServer),
-  };
-  cleanups.push(close);
+  const link = consoleServer.newLink();
+  const cookie = consoleServer.newCookie();
+  cleanups.push(consoleServer.close.bind(consoleServer));
   cleanups.push(limitHistorySize(store, requireFlag(flags, 'history-bytes')));
   await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie });
   return formatInstructions(link, { kubeconfig, clientPort }, count);
 }
 
-/** Heartbeats are off, so that the store changes only when the learner causes it. */
+/** Heartbeats are off, so that the store changes only when the user causes it. */
 const simulationFlags = ({ 'simulated-nodes': count = 1 }: Flags): readonly string[] =>
   count === 0 ? [] : [`--simulated-nodes=${count}`, '--controllers=*,-node-heartbeat'];
 
@@ -128,11 +125,11 @@ async function startProxies(
   leader: () => string,
   cleanups: (() => void)[],
 ): Promise<{ readonly securePort: number; readonly clientPort: number }> {
-  const toLeader = async (portOf: (addresses: MemberAddresses) => number): Promise<number> => {
+  const startProxy = async (portOf: (addresses: MemberAddresses) => number): Promise<number> => {
     const proxy = await TcpProxy.listen(() => {
       const running = members.filter(({ state }) => state === 'running');
-      const selection = running.find(({ name }) => name === leader()) ?? running[0];
-      return selection && portOf(selection.addresses);
+      const target = running.find(({ name }) => name === leader()) ?? running[0];
+      return target && portOf(target.addresses);
     });
     cleanups.push(() => {
       proxy.close();
@@ -140,8 +137,8 @@ async function startProxies(
     return proxy.port;
   };
   return {
-    securePort: await toLeader((addresses) => addresses.securePort),
-    clientPort: await toLeader(({ clientUrl }) => Number(new URL(clientUrl).port)),
+    securePort: await startProxy((addresses) => addresses.securePort),
+    clientPort: await startProxy(({ clientUrl }) => Number(new URL(clientUrl).port)),
   };
 }
 
@@ -216,10 +213,10 @@ async function loadMemberAddresses(
   count: number,
 ): Promise<readonly MemberAddresses[]> {
   const file = join(dir, 'members.json');
-  const known = await readFile(file, 'utf8').catch(() => undefined);
-  if (known !== undefined) {
+  const saved = await readFile(file, 'utf8').catch(() => undefined);
+  if (saved !== undefined) {
     // Safe because this function wrote the file.
-    const addresses = JSON.parse(known) as readonly MemberAddresses[];
+    const addresses = JSON.parse(saved) as readonly MemberAddresses[];
     if (addresses.length !== count)
       throw new UsageError(
         `${dir} holds a cluster of ${addresses.length}: --members=${addresses.length}`,
@@ -227,9 +224,9 @@ async function loadMemberAddresses(
     return addresses.map((address) => ({ ...address, dataDir: join(dir, address.name) }));
   }
   const ports = await freePorts(3 * count);
-  const addresses = Array.from({ length: count }, (_, at): MemberAddresses => {
-    const [securePort = 0, peerPort = 0, clientPort = 0] = ports.slice(3 * at, 3 * at + 3);
-    const name = `member-${at + 1}`;
+  const addresses = Array.from({ length: count }, (_, index): MemberAddresses => {
+    const [securePort = 0, peerPort = 0, clientPort = 0] = ports.slice(3 * index, 3 * index + 3);
+    const name = `member-${index + 1}`;
     return {
       name,
       dataDir: join(dir, name),
@@ -252,8 +249,8 @@ async function writeKubeconfig(
   if (first === undefined) throw new Error('there is no member');
   const text = await readFile(join(first.addresses.dataDir, 'kubeconfig'), 'utf8');
   const path = join(dir, 'kubeconfig');
-  const own = `127.0.0.1:${first.addresses.securePort}`;
-  await writeFile(path, text.replaceAll(own, `127.0.0.1:${port}`), { mode: 0o600 });
+  const memberAddress = `127.0.0.1:${first.addresses.securePort}`;
+  await writeFile(path, text.replaceAll(memberAddress, `127.0.0.1:${port}`), { mode: 0o600 });
   return path;
 }
 

@@ -17,9 +17,9 @@ export async function restoreAll(
   store: KeyValueStore,
   file: string,
 ): Promise<RestoreResult> {
-  const saved = await statusOfBackup(file);
+  const snapshot = await statusOfBackup(file);
   const { revision } = await store.status();
-  const bumpRevision = Math.max(0, revision - saved.revision) + revisionMargin;
+  const bumpRevision = Math.max(0, revision - snapshot.revision) + revisionMargin;
   const initialCluster = members.map(({ name, addresses }) => ({
     name,
     peerUrls: [addresses.peerUrl],
@@ -40,18 +40,22 @@ export async function restoreAll(
     }
     await Promise.all(members.map((member) => member.stop()));
     for (const member of members) {
-      const old = join(member.addresses.dataDir, 'member');
-      await rm(old, { recursive: true, force: true });
-      await rename(join(stagingDir(member), 'member'), old);
+      const memberDir = join(member.addresses.dataDir, 'member');
+      await rm(memberDir, { recursive: true, force: true });
+      await rename(join(stagingDir(member), 'member'), memberDir);
     }
   } finally {
     for (const member of members) await rm(stagingDir(member), { recursive: true, force: true });
   }
-  const at = systemClock.now();
+  const restoredAtMs = systemClock.now();
   await Promise.all(members.map((member) => member.start()));
   // The client retries this read until a member can serve it.
   await store.range({ key: encodeUtf8('/') });
-  return { snapshotRevision: saved.revision, revision: saved.revision + bumpRevision, at };
+  return {
+    snapshotRevision: snapshot.revision,
+    revision: snapshot.revision + bumpRevision,
+    at: restoredAtMs,
+  };
 }
 
 const stagingDir = ({ addresses }: MemberProcess): string => `${addresses.dataDir}.restored`;

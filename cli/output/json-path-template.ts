@@ -36,7 +36,7 @@ function parseBlock(tokens: string[], isRange: boolean): Template {
   return (root) => parts.map((part) => part(root)).join('');
 }
 
-function parsePart(token: string, rest: string[]): Template {
+function parsePart(token: string, remainingTokens: string[]): Template {
   if (!token.startsWith('{')) return () => token;
   const action = token.slice(1, -1).trim();
   if (/^(["']).*\1$/s.test(action)) {
@@ -45,7 +45,7 @@ function parsePart(token: string, rest: string[]): Template {
   }
   if (/^range\s/.test(action)) {
     const items = parseFieldPath(action.slice('range'.length));
-    const body = parseBlock(rest, true);
+    const body = parseBlock(remainingTokens, true);
     return (root) => items(root).map(body).join('');
   }
   const path = parseFieldPath(action);

@@ -1,4 +1,4 @@
-// The order of `--sort-by`.
+// Sorts objects by the field that `--sort-by` names. Quantities are compared by their value.
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import { compareQuantities, parseQuantity } from '../../apiserver/apimachinery/quantity.js';
 

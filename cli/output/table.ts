@@ -33,8 +33,8 @@ export interface TableOptions {
 
 const minWidth = 3;
 
-/** Most names and cells fit into these widths. */
-const growingWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
+/** The initial column widths of a watch. Most names and cells fit into them. */
+const watchWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
 
 export class TablePrinter {
   readonly #options: TableOptions;
@@ -66,23 +66,23 @@ export class TablePrinter {
       ...visible.map(({ index }) => cellText(cells[index])),
       ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
-    if (isFirst && this.#options.expectsMoreRows) this.#widths.push(...heading.map(growingWidth));
-    return this.#inColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
+    if (isFirst && this.#options.expectsMoreRows) this.#widths.push(...heading.map(watchWidthOf));
+    return this.#alignColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
   }
 
-  #inColumns(rows: readonly (readonly string[])[]): string {
+  #alignColumns(rows: readonly (readonly string[])[]): string {
     for (const row of rows) {
       for (const [index, text] of row.entries())
         this.#widths[index] = Math.max(this.#widths[index] ?? minWidth, text.length);
     }
-    const padded = (text: string, index: number): string =>
+    const pad = (text: string, index: number): string =>
       text.padEnd((this.#widths[index] ?? 0) + 3);
-    return rows.map((row) => `${row.map(padded).join('').trimEnd()}\n`).join('');
+    return rows.map((row) => `${row.map(pad).join('').trimEnd()}\n`).join('');
   }
 }
 
-const growingWidth = (heading: string): number =>
-  heading === 'NAME' || heading === 'NAMESPACE' ? growingWidths[heading] : growingWidths.other;
+const watchWidthOf = (heading: string): number =>
+  heading === 'NAME' || heading === 'NAMESPACE' ? watchWidths[heading] : watchWidths.other;
 
 function labelsText(labels: Readonly<Record<string, string>> = {}): string {
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);

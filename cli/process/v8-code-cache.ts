@@ -90,10 +90,10 @@ function readWrapped(path: string): Buffer {
   try {
     const end = head.length + fstatSync(file).size;
     const bytes = Buffer.allocUnsafeSlow(end + tail.length);
-    for (let at = bytes.write(head); at < end;) {
-      const count = readSync(file, bytes, at, end - at, null);
+    for (let offset = bytes.write(head); offset < end;) {
+      const count = readSync(file, bytes, offset, end - offset, null);
       if (count === 0) throw new Error(`${path} was truncated while it was read`);
-      at += count;
+      offset += count;
     }
     bytes.write(tail, end);
     return bytes;

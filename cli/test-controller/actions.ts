@@ -43,7 +43,7 @@ export async function performAction(
   for (const { object, source } of type === 'delete' ? [...manifests].reverse() : manifests) {
     for (let retries = 0; ; retries++) {
       try {
-        await write(environment.client, type, inNamespace(object, namespace));
+        await sendWrite(environment.client, type, inNamespace(object, namespace));
         break;
       } catch (error) {
         const isTransient = hasCode(error, 500) || (hasCrd && hasCode(error, 404));
@@ -55,7 +55,7 @@ export async function performAction(
   }
 }
 
-function write(client: LocalClient, type: string, object: KubeObject): Promise<unknown> {
+function sendWrite(client: LocalClient, type: string, object: KubeObject): Promise<unknown> {
   if (type === 'apply') return client.apply(object, { ...writeOptions, force: true });
   if (type === 'patch') return client.patch(object, object, writeOptions);
   return client.delete(object, { propagationPolicy: 'Background' }).catch((error: unknown) => {

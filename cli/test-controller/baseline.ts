@@ -1,4 +1,5 @@
-// The results of the clean runs, for each step.
+// Holds the state after each step of the clean runs (the runs without faults). Runs with a fault
+// are compared with it.
 import { isRejected } from '../../apiserver/test-controls/match.js';
 import type { Checkpoint } from './clean-run.js';
 import { compare, writesBetween, type Difference } from './compare.js';
@@ -11,10 +12,12 @@ import type { IgnoreRule } from './scenario.js';
 export class Baseline {
   /** The checkpoints of the first clean runs, by run and step. */
   readonly runs: readonly (readonly Checkpoint[])[];
+  /** Replaces the random suffix of an object's key with `*`. */
   readonly reduceKey: (key: string) => string;
   /** The resources that the controller watches once it has started. */
   readonly watchedResources: readonly string[];
   readonly #ignore: readonly IgnoreRule[];
+  /** The normalized states, by step and run. */
   readonly #states: State[][] = [];
   /** The fields that the controller changes from time to time, without a cause. */
   readonly #periodic = new Set<string>();
@@ -33,8 +36,8 @@ export class Baseline {
         .filter((record) => record.verb === 'watch' && !isRejected(record) && !isBackground(record))
         .map(({ resource }) => resource),
     );
-    this.watchedResources = watched.reduce((common, own) =>
-      common.filter((resource) => own.includes(resource)),
+    this.watchedResources = watched.reduce((common, ofRun) =>
+      common.filter((resource) => ofRun.includes(resource)),
     );
   }
 
@@ -59,11 +62,11 @@ export class Baseline {
    * Adds a clean run that went on waiting after its last step. Returns how the state changed
    * during that wait. Any such difference means that the clean runs were cut short.
    */
-  addLongRun(run: readonly Checkpoint[], late: Snapshot): Difference[] {
+  addLongRun(run: readonly Checkpoint[], lateSnapshot: Snapshot): Difference[] {
     this.add(run);
     const index = run.length - 1;
     const states = this.#states[index] ?? [];
-    const state = this.normalize(late);
+    const state = this.normalize(lateSnapshot);
     const differences = this.compare(index, state).filter(({ type }) => type !== 'changes');
     for (const { message } of writesBetween(states.at(-1) ?? state, state))
       this.#periodic.add(message);

@@ -23,32 +23,32 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
   const afterId = run.lastRequestId;
   await run.perform(step);
   const { quietMs, timeoutMs } = run.settings;
-  const watch = new Stopwatch(run);
+  const stopwatch = new Stopwatch(run);
   for (;;) {
     await run.tick();
-    checkProcess(run, watch);
+    checkProcess(run, stopwatch);
     // A controller that has started its watches has nothing else to wait for.
     const isStarted = step.action.type === 'start' && run.watches().length > 0;
     const isQuiet = run.quietMs >= (isStarted ? quietMs / 3 : quietMs);
     const isExpired =
-      watch.idleMs >= timeoutMs + quietMs ||
-      (watch.wallMs >= timeoutMs && watch.writeCount > manyWrites && !isQuiet);
+      stopwatch.idleMs >= timeoutMs + quietMs ||
+      (stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites && !isQuiet);
     if ((isQuiet || isExpired) && run.isConnected) {
       const unmet = await run.unmetConditions(step);
       if (isQuiet && unmet.length === 0) break;
       if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
     }
-    watch.checkProgress(timeoutMs);
+    stopwatch.checkProgress(timeoutMs);
   }
-  const { idleMs, writeCount } = watch;
+  const { idleMs, writeCount } = stopwatch;
   return { snapshot: await run.snapshot(), requests: run.requests(afterId), idleMs, writeCount };
 }
 
-function checkProcess(run: Run, watch: Stopwatch): void {
+function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
   const [exit] = exits.slice(-1);
   const hasConnected = run.lastRequestId > 0;
-  if (exit !== undefined && (!hasConnected || watch.isCrashLooping)) {
+  if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
     const hints = log.some((line) => /address already in use|EADDRINUSE/i.test(line))
       ? ['A port is in use. Replace each port in the command with {port}.']
       : [];
@@ -59,7 +59,7 @@ function checkProcess(run: Run, watch: Stopwatch): void {
     throw new InconclusiveError(`the controller ${exit}${suffix}`, hints);
   }
   const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
-  if (!hasConnected && watch.idleMs >= limitMs)
+  if (!hasConnected && stopwatch.idleMs >= limitMs)
     throw new InconclusiveError(`the controller did not connect within ${seconds(limitMs)}`, [
       'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.',
     ]);
@@ -81,10 +81,10 @@ async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly string
 
 /** Waits for as long as a run with a fault may, to reveal work that follows a long pause. */
 export async function waitForLateWrites(run: Run, timeoutMs: number): Promise<Snapshot> {
-  const watch = new Stopwatch(run);
-  while (watch.idleMs < timeoutMs || run.quietMs < run.settings.quietMs / 3) {
+  const stopwatch = new Stopwatch(run);
+  while (stopwatch.idleMs < timeoutMs || run.quietMs < run.settings.quietMs / 3) {
     await run.tick();
-    watch.checkProgress(timeoutMs);
+    stopwatch.checkProgress(timeoutMs);
   }
   return run.snapshot();
 }

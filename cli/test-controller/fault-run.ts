@@ -67,10 +67,13 @@ export class FaultRun {
       const finishStep = async (): Promise<void> => {
         await run.perform(step);
         if (index < planned.index) staleRevision = requestLog.revision;
-        const early = await this.#wait(index, step, undefined);
-        if (early === undefined) return;
+        const earlyDeviation = await this.#wait(index, step, undefined);
+        if (earlyDeviation === undefined) return;
         const message = 'the run differed from the clean runs before the fault';
-        throw new InconclusiveError(message, [early.summary, ...early.differences]);
+        throw new InconclusiveError(message, [
+          earlyDeviation.summary,
+          ...earlyDeviation.differences,
+        ]);
       };
       if (index < planned.index) {
         await finishStep();
@@ -117,15 +120,16 @@ export class FaultRun {
     const extraMs = fault === undefined ? run.settings.quietMs : this.#options.timeoutMs;
     const timeoutMs = extraMs + Math.max(...clean.map(({ idleMs }) => idleMs));
     const maxWrites = 20 + 5 * Math.max(...clean.map(({ writeCount }) => writeCount));
-    const watch = new Stopwatch(run);
+    const stopwatch = new Stopwatch(run);
     let observed: { changeCount: number; state: State; differences: Difference[] } | undefined;
     for (;;) {
       await run.tick();
-      watch.checkProgress(timeoutMs);
+      stopwatch.checkProgress(timeoutMs);
       const isQuiet = run.quietMs >= (fault?.quietMs ?? minQuietMs);
-      const isRestless = !isQuiet && watch.wallMs >= timeoutMs && watch.writeCount > maxWrites;
-      const isExpired = watch.idleMs >= timeoutMs && run.quietMs >= minQuietMs;
-      if (!isRestless && !isExpired && !(isQuiet && this.#isReady())) continue;
+      const keepsWriting =
+        !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > maxWrites;
+      const isExpired = stopwatch.idleMs >= timeoutMs && run.quietMs >= minQuietMs;
+      if (!keepsWriting && !isExpired && !(isQuiet && this.#isReady())) continue;
       const { changeCount } = run.environment.journal;
       if (observed?.changeCount !== changeCount) {
         const state = baseline.normalize(await run.snapshot());
@@ -133,15 +137,15 @@ export class FaultRun {
       }
       const { state, differences } = observed;
       const unmet = await run.unmetConditions(step);
-      const isOnTarget = unmet.length === 0 && !differences.some(isCorrectable);
+      const isAsExpected = unmet.length === 0 && !differences.some(isCorrectable);
       if (fault?.hasFired() === false) {
-        if (isRestless || isExpired || (isOnTarget && run.quietMs >= run.settings.quietMs))
+        if (keepsWriting || isExpired || (isAsExpected && run.quietMs >= run.settings.quietMs))
           throw new InconclusiveError('the fault never applied, because the request was not sent');
         continue;
       }
-      const judge = () => this.#judgeHistory(index, state);
-      const permanent = judge();
-      const hasTimedOut = isRestless || isExpired;
+      const judgeHistory = () => this.#judgeHistory(index, state);
+      const permanent = judgeHistory();
+      const hasTimedOut = keepsWriting || isExpired;
       const report = (problem: Problem, persists: () => boolean): Deviation => ({
         ...problem,
         ...collectEvidence(run, this.#afterId),
@@ -149,19 +153,20 @@ export class FaultRun {
         hasTimedOut,
         persists,
       });
-      if (isRestless) return report(this.#describeRestless(permanent), () => true);
-      if (permanent !== undefined) return report(permanent, () => judge() !== undefined);
-      if (isOnTarget && this.#isReady()) {
+      if (keepsWriting) return report(this.#describeEndlessWrites(permanent), () => true);
+      if (permanent !== undefined) return report(permanent, () => judgeHistory() !== undefined);
+      if (isAsExpected && this.#isReady()) {
         this.#noteWarnings(index, state);
         return undefined;
       }
       if (!hasTimedOut) continue;
-      if (isOnTarget && !watch.isCrashLooping)
+      if (isAsExpected && !stopwatch.isCrashLooping)
         throw new InconclusiveError('the controller did not start its watches again');
       const lines = [...unmet, ...differences.filter(isCorrectable).map(({ message }) => message)];
-      const isCertain = unmet.length > 0 || isOnTarget;
+      // Further clean runs can explain a difference, but not an unmet condition or a crash loop.
+      const isCertain = unmet.length > 0 || isAsExpected;
       return report(
-        this.#describeTimeout(watch, lines),
+        this.#describeTimeout(stopwatch, lines),
         () => isCertain || baseline.compare(index, state).some(isCorrectable),
       );
     }
@@ -214,8 +219,10 @@ export class FaultRun {
     if (fault !== 'stale-list') return false;
     // A stale cache makes it repeat earlier work. That does harm only if it replaces an object.
     const before = this.#beforeRestart?.get(object)?.uids ?? [];
-    const now = state.get(object)?.uids ?? [];
-    return isGeneratedKey(object) || now.length === 0 || before.every((uid) => now.includes(uid));
+    const after = state.get(object)?.uids ?? [];
+    return (
+      isGeneratedKey(object) || after.length === 0 || before.every((uid) => after.includes(uid))
+    );
   }
 
   #noteWarnings(index: number, state: State): void {
@@ -227,16 +234,16 @@ export class FaultRun {
       this.warnings.add(`${message} after a restart`);
   }
 
-  #describeRestless(permanent: Problem | undefined): Problem {
+  #describeEndlessWrites(permanent: Problem | undefined): Problem {
     const writes = summarizeWrites(this.#run, this.#afterId);
     const differences = [...(permanent?.differences ?? []), ...writes];
     return { type: 'never-at-rest', summary: 'the controller never comes to rest', differences };
   }
 
-  #describeTimeout(watch: Stopwatch, differences: readonly string[]): Problem {
+  #describeTimeout(stopwatch: Stopwatch, differences: readonly string[]): Problem {
     const run = this.#run;
-    const after = seconds(this.#options.timeoutMs);
-    if (watch.isCrashLooping) {
+    const timeout = seconds(this.#options.timeoutMs);
+    if (stopwatch.isCrashLooping) {
       const summary = `no recovery: the controller keeps exiting (it ${run.controller.exits.at(-1)})`;
       return { type: 'no-recovery', summary, differences };
     }
@@ -245,10 +252,15 @@ export class FaultRun {
       .filter((record) => !isBackground(record))
       .findLast(({ changed, fault }) => changed === true || fault !== undefined);
     return last?.changed === true && last.fault === undefined
-      ? { type: 'different-end-state', summary: `different end state after ${after}`, differences }
-      : { type: 'no-recovery', summary: `no recovery within ${after}`, differences };
+      ? {
+          type: 'different-end-state',
+          summary: `different end state after ${timeout}`,
+          differences,
+        }
+      : { type: 'no-recovery', summary: `no recovery within ${timeout}`, differences };
   }
 }
 
+/** Whether the difference is in the present state, which the controller can still change. */
 const isCorrectable = ({ type }: Difference): boolean => type === 'count' || type === 'field';
 const isStatusWrite = ({ field }: Difference): boolean => isStatusPath(field ?? '');

@@ -109,8 +109,11 @@ async function changeResourceVersion({ environment }: Run, record: RequestRecord
   }
 }
 
-/** Performs the step and lets the built-in controllers react, and then calls `resume` once. */
-async function performUnseen({ run, planned }: FaultContext, resume: () => Promise<void>) {
+/**
+ * Performs the step while the controller receives no events. It calls `resume` once, after the
+ * built-in controllers have reacted.
+ */
+async function performWithoutEvents({ run, planned }: FaultContext, resume: () => Promise<void>) {
   let resumed: Promise<void> | undefined;
   const resumeOnce = (): Promise<void> => (resumed ??= resume());
   await run.perform(planned.step, resumeOnce);
@@ -126,7 +129,7 @@ const endWatches =
     // The stall puts the step's events into the gap between two watches.
     const stall = stallOpenWatches(context);
     let handle: FaultHandle | undefined;
-    await performUnseen(context, () => {
+    await performWithoutEvents(context, () => {
       handle = inject(context, { type });
       stall.remove();
       return Promise.resolve();
@@ -154,7 +157,7 @@ export const applyFault: Record<FaultType, (context: FaultContext) => Promise<Ac
   downtime: async (context) => {
     const { controller } = context.run;
     await controller.kill();
-    await performUnseen(context, () => controller.start());
+    await performWithoutEvents(context, () => controller.start());
     return { hasFired: () => true, quietMs: shortQuietMs(context) };
   },
   restart: async (context) => {

@@ -105,14 +105,17 @@ export class Journal {
     for (const object of objects) this.#recordObject(object, request, isCreated);
     // The reply to a deletion, a binding, an eviction or a scale is not the object.
     if (objects.length > 0 || kind === 'Lease' || reply.type === 'list') return;
-    const known = [...this.#histories.values()].findLast(
-      ({ latest: { metadata, kind: own } }) =>
-        own === kind && metadata.name === request.name && metadata.namespace === request.namespace,
+    const history = [...this.#histories.values()].findLast(
+      ({ latest }) =>
+        latest.kind === kind &&
+        latest.metadata.name === request.name &&
+        latest.metadata.namespace === request.namespace,
     );
-    if (known !== undefined && (subresource === 'scale' || verb !== 'patch'))
-      this.#recordObject(known.latest, request, false, subresource !== 'scale');
+    if (history !== undefined && (subresource === 'scale' || verb !== 'patch'))
+      this.#recordObject(history.latest, request, false, subresource !== 'scale');
   }
 
+  /** @param isChange Counts the write as a change even if `object` has no newer resourceVersion. */
   #recordObject(
     object: KubeObject,
     { user, verb }: WriteRequest,

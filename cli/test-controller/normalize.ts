@@ -33,11 +33,13 @@ export function learnRandomSuffixes(
   const counts = new Map<string, number>();
   for (const run of runs)
     for (const text of new Set(run)) counts.set(text, (counts.get(text) ?? 0) + 1);
+  // A string that occurs in only one run is partly random.
   const [first = [], ...others] = runs.map((run) => run.filter((text) => counts.get(text) === 1));
   const candidates = first.map((text) => {
     const lengths = others.map((run) =>
       run.reduce((longest, other) => Math.max(longest, commonLength(text, other)), 0),
     );
+    // The prefix that all runs share is cut back to its last separator.
     return /^.*[-./["]/.exec(text.slice(0, Math.min(...lengths)))?.[0] ?? '';
   });
   const prefixes = [...new Set(candidates)].filter((prefix) => prefix !== '');
@@ -85,10 +87,10 @@ export interface NormalizeOptions {
 
 export function normalize(snapshot: Snapshot, { ignore, reduceKey }: NormalizeOptions): State {
   const members = new Map<string, { objects: KubeObject[]; histories: ObjectHistory[] }>();
-  const renamed = new Map<string, string>();
+  const aliases = new Map<string, string>();
   const membersOf = (object: KubeObject) => {
     const key = reduceKey(keyOf(object));
-    if (isGeneratedKey(nameInKey(key))) renamed.set(object.metadata.name ?? '', nameInKey(key));
+    if (isGeneratedKey(nameInKey(key))) aliases.set(object.metadata.name ?? '', nameInKey(key));
     const found = members.get(key) ?? { objects: [], histories: [] };
     members.set(key, found);
     return found;
@@ -99,9 +101,9 @@ export function normalize(snapshot: Snapshot, { ignore, reduceKey }: NormalizeOp
     const { kind, metadata } = object;
     if (isIgnored(ignore, { kind, name: metadata.name ?? '' })) continue;
     membersOf(object).objects.push(object);
-    renamed.set(metadata.uid ?? '', `<uid of ${reduceKey(keyOf(object))}>`);
+    aliases.set(metadata.uid ?? '', `<uid of ${reduceKey(keyOf(object))}>`);
   }
-  const rewrite = createRewriter(renamed);
+  const rewrite = createRewriter(aliases);
   const groups = [...members].map(([key, { objects, histories }]): [string, ObjectGroup] => {
     const kind = key.slice(0, key.indexOf(' '));
     const name = (objects[0] ?? histories[0]?.latest)?.metadata.name ?? '';
@@ -123,15 +125,15 @@ export function normalize(snapshot: Snapshot, { ignore, reduceKey }: NormalizeOp
 }
 
 /** Returns a function that replaces the given names and UIDs, also inside longer strings. */
-function createRewriter(renamed: ReadonlyMap<string, string>): (text: string) => string {
-  const names = [...renamed.keys()].filter((name) => name !== '');
+function createRewriter(aliases: ReadonlyMap<string, string>): (text: string) => string {
+  const names = [...aliases.keys()].filter((name) => name !== '');
   names.sort((a, b) => b.length - a.length);
   const escaped = names.map((name) => name.replace(/[^\w-]/g, '\\$&'));
   const pattern = new RegExp(escaped.join('|') || '(?!)', 'g');
   return (text) =>
     replacements.reduce(
       (result, [search, replacement]) => result.replace(search, replacement),
-      text.replace(pattern, (name) => renamed.get(name) ?? name),
+      text.replace(pattern, (name) => aliases.get(name) ?? name),
     );
 }
 

@@ -70,7 +70,7 @@ export class PermissionUse {
     this.#grants = grants;
   }
 
-  note(record: RequestRecord): void {
+  recordUse(record: RequestRecord): void {
     if (denialOf(record) !== undefined) return;
     // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
     const needsCreate = record.code === 201 || record.subresource === 'exec';

@@ -43,10 +43,10 @@ export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun
   const acceptsStale = requests.some(
     ({ verb, resourceVersion }) => verb === 'list' && resourceVersion === '0',
   );
-  const whyNot = (type: FaultType): string | undefined => {
+  const whyNotApplicable = (type: FaultType): string | undefined => {
     if (type.startsWith('watch-') && !hasWatches) return 'the controller does not watch';
-    const isMoot = type === 'stale-list' && !acceptsStale;
-    return isMoot ? 'the controller never lists with resourceVersion=0' : undefined;
+    const cannotBeStale = type === 'stale-list' && !acceptsStale;
+    return cannotBeStale ? 'the controller never lists with resourceVersion=0' : undefined;
   };
   return steps.flatMap((step, index) => [
     ...planWriteFaults(baseline, step, index),
@@ -56,7 +56,7 @@ export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun
       index,
       step,
       description: descriptions[type],
-      notApplicable: whyNot(type),
+      notApplicable: whyNotApplicable(type),
     })),
   ]);
 }

@@ -38,7 +38,7 @@ export class Run {
   /** The number of the controller's requests that were rejected, and that it should retry. */
   #rejectionCount = 0;
   /** The distinct requests of the current process. The first of each counts as activity. */
-  readonly #seen = new Set<string>();
+  readonly #distinctRequests = new Set<string>();
   /** The activity counters at the last tick, joined into one string for comparison. */
   #lastActivity = '';
   /** Whether a request has finished since the last tick. */
@@ -71,7 +71,7 @@ export class Run {
       if (record.user !== user || isBackground(record)) return;
       const { verb, path, name, code = 0, reason } = record;
       this.#hasRequested = true;
-      this.#seen.add(`${verb} ${path} ${name} ${code}`);
+      this.#distinctRequests.add(`${verb} ${path} ${name} ${code}`);
       // Many controllers create or delete on each resync, and ignore these two errors.
       const isExpected = reason === 'AlreadyExists' || code === 404;
       if (writeVerbs.includes(verb) && isRejected(record) && !isExpected) this.#rejectionCount += 1;
@@ -134,7 +134,7 @@ export class Run {
     const maxMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxMs);
     this.#hasRequested = false;
-    const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#seen.size}`;
+    const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size}`;
     this.idleMs += idleMs;
     this.quietMs = activity === this.#lastActivity ? this.quietMs + idleMs : 0;
     if (activity !== this.#lastActivity) this.#idleTicks = 0;
@@ -205,7 +205,7 @@ export class Run {
       });
     }
     this.#startId = this.lastRequestId;
-    this.#seen.clear();
+    this.#distinctRequests.clear();
     this.resetQuiet();
   }
 }

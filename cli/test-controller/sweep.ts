@@ -54,7 +54,7 @@ export class Sweep {
   readonly #findings: Finding[] = [];
   /** The run IDs for each warning. */
   readonly #warnings = new Map<string, Set<string>>();
-  readonly #denied = new Set<string>();
+  readonly #deniedPermissions = new Set<string>();
   readonly #permissions = new PermissionUse();
   /** The longer clean run for each step, by index. */
   readonly #longRuns = new Map<number, Promise<void>>();
@@ -79,10 +79,11 @@ export class Sweep {
     else signal.throwIfAborted();
     const order = runs.map(({ id }) => id);
     const findings = error instanceof DiagnosisError ? [] : this.#findings;
-    const isOpen = diagnosis !== undefined || runs.some(({ result }) => result === 'inconclusive');
+    const isInconclusive =
+      diagnosis !== undefined || runs.some(({ result }) => result === 'inconclusive');
     const isComplete = serviceAccount && !diagnosis && this.#options.replay === undefined;
     return {
-      result: findings.length > 0 ? 'failed' : isOpen ? 'inconclusive' : 'passed',
+      result: findings.length > 0 ? 'failed' : isInconclusive ? 'inconclusive' : 'passed',
       diagnosis,
       findings: findings.sort((a, b) => order.indexOf(a.run) - order.indexOf(b.run)),
       warnings: [...this.#warnings].map(([message, ids]) => ({ message, runs: [...ids] })),
@@ -114,7 +115,9 @@ export class Sweep {
     this.#options.onProgress(`Running the scenario ${cleanRunCount} times without faults`);
     await this.#forEach(numbers, async () => {
       runs.push(
-        await this.#performCleanRun(scenario.steps.length, (run, all) => this.#inspect(run, all)),
+        await this.#performCleanRun(scenario.steps.length, (run, checkpoints) =>
+          this.#checkCleanRun(run, checkpoints),
+        ),
       );
       this.#options.onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
     });
@@ -138,7 +141,7 @@ export class Sweep {
         return checkpoints;
       } catch (error) {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
-        this.#keep(run, undefined);
+        this.#keepCluster(run, undefined);
         const message = `without any fault${stepSuffix}: ${error.message}`;
         throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });
       }
@@ -146,7 +149,7 @@ export class Sweep {
   }
 
   /** Checks the end of a clean run. */
-  async #inspect(run: Run, checkpoints: readonly Checkpoint[]): Promise<void> {
+  async #checkCleanRun(run: Run, checkpoints: readonly Checkpoint[]): Promise<void> {
     const { scenario, serviceAccount } = this.#settings;
     if (run.environment.journal.controllerChangeCount === 0) {
       const rejections = summarizeWrites(run, 0);
@@ -183,21 +186,21 @@ export class Sweep {
         return await use(run);
       } finally {
         for (const record of serviceAccount ? run.requests() : []) {
-          this.#permissions.note(record);
+          this.#permissions.recordUse(record);
           const { permission, message = '' } = denialOf(record) ?? {};
-          if (permission === undefined || this.#denied.has(permission)) continue;
-          this.#denied.add(permission);
+          if (permission === undefined || this.#deniedPermissions.has(permission)) continue;
+          this.#deniedPermissions.add(permission);
           if (scenario.optionalPermissions.includes(permission)) continue;
           const problem = { summary: `RBAC denied "${permission}"`, differences: [message] };
           const evidence = collectEvidence(run, record.id - 1);
-          this.#keep(run, planned);
+          this.#keepCluster(run, planned);
           this.#addFinding(planned, { type: 'denied-request', ...problem, ...evidence });
         }
       }
     });
   }
 
-  #keep(run: Run, planned: PlannedRun | undefined): void {
+  #keepCluster(run: Run, planned: PlannedRun | undefined): void {
     if (this.#options.keepsFailedRun !== true || this.kept !== undefined) return;
     run.isKept = true;
     this.kept = { id: planned?.id ?? cleanRunId, environment: run.environment };
@@ -213,11 +216,11 @@ export class Sweep {
     this.#findings.push({ type, summary, run, fault, differences, requests, log, replay });
   }
 
-  #select(baseline: Baseline): PlannedRun[] {
+  #selectRuns(baseline: Baseline): PlannedRun[] {
     const { faults, replay } = this.#options;
-    const all = planRuns(baseline, this.#settings.scenario.steps);
-    if (replay === undefined) return all.filter(({ type }) => faults.includes(type));
-    const selected = all.filter(({ id }) => id === replay);
+    const plan = planRuns(baseline, this.#settings.scenario.steps);
+    if (replay === undefined) return plan.filter(({ type }) => faults.includes(type));
+    const selected = plan.filter(({ id }) => id === replay);
     if (selected.length > 0 || replay === cleanRunId) return selected;
     throw new UsageError(
       `--replay: the clean runs led to no run ${JSON.stringify(replay)}; -o json lists the IDs`,
@@ -226,7 +229,7 @@ export class Sweep {
 
   async #performFaultRuns(baseline: Baseline): Promise<RunResult[]> {
     const { onProgress, parallel, replay } = this.#options;
-    const plan = this.#select(baseline);
+    const plan = this.#selectRuns(baseline);
     const applicable = plan.filter(({ notApplicable }) => notApplicable === undefined);
     if (applicable.length === 0 && replay !== cleanRunId)
       this.#failed.abort(new InconclusiveError('no selected fault applies to this controller'));
@@ -234,7 +237,7 @@ export class Sweep {
     const outcomes = new Map<PlannedRun, Outcome & { durationMs: number }>();
     await this.#forEach(applicable, async (planned) => {
       const startMs = performance.now();
-      const outcome = await this.#decide(baseline, planned);
+      const outcome = await this.#judgeFault(baseline, planned);
       outcomes.set(planned, { ...outcome, durationMs: Math.round(performance.now() - startMs) });
       onProgress(
         `[${outcomes.size}/${applicable.length}] ${outcome.result.padEnd(6)} ${planned.id}`,
@@ -249,47 +252,52 @@ export class Sweep {
     });
   }
 
-  async #decide(baseline: Baseline, planned: PlannedRun): Promise<Outcome> {
+  /** Repeats the run until it passes, deviates twice at the same step, or has no attempts left. */
+  async #judgeFault(baseline: Baseline, planned: PlannedRun): Promise<Outcome> {
     const { timeoutMs, stallTimeoutMs } = this.#settings;
-    const fullMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
-    let first: Deviation | undefined;
-    let last = new InconclusiveError('the clean runs vary too much');
+    const fullTimeoutMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
+    let unconfirmed: Deviation | undefined;
+    let lastError = new InconclusiveError('the clean runs vary too much');
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       // The number of writes that change nothing varies, so a later attempt skips none.
-      const target = attempt > 1 && !first && planned.target && { ...planned.target, skip: 0 };
+      const skipsNone = attempt > 1 && unconfirmed === undefined;
+      const target = skipsNone && planned.target && { ...planned.target, skip: 0 };
       const result = await this.#attempt(
         baseline,
         target ? { ...planned, target } : planned,
-        first?.hasTimedOut === true ? Math.min(fullMs, repeatTimeoutMs) : fullMs,
-        first,
+        unconfirmed?.hasTimedOut === true
+          ? Math.min(fullTimeoutMs, repeatTimeoutMs)
+          : fullTimeoutMs,
+        unconfirmed,
       );
-      if (result === undefined && first === undefined) return { result: 'passed' };
+      if (result === undefined && unconfirmed === undefined) return { result: 'passed' };
       if (result instanceof InconclusiveError) {
-        last = result;
+        lastError = result;
         this.#options.onProgress(`Inconclusive attempt at ${planned.id}: ${result.message}`);
-      } else if (first !== undefined && result?.index === first.index) {
-        this.#addFinding(planned, first);
-        return { result: 'failed', reason: first.summary };
-      } else if (result !== undefined && first === undefined) {
+      } else if (unconfirmed !== undefined && result?.index === unconfirmed.index) {
+        this.#addFinding(planned, unconfirmed);
+        return { result: 'failed', reason: unconfirmed.summary };
+      } else if (result !== undefined && unconfirmed === undefined) {
         this.#options.onProgress(`Confirming ${planned.id}: ${result.summary}`);
         await this.#performLongRun(baseline, result.index);
-        if (result.persists()) first = result;
+        if (result.persists()) unconfirmed = result;
       }
     }
-    if (first === undefined)
-      return { result: 'inconclusive', reason: last.message, details: last.details };
-    const reason = `seen once and not again: ${first.summary}`;
-    return { result: 'inconclusive', reason, details: first.differences };
+    if (unconfirmed === undefined)
+      return { result: 'inconclusive', reason: lastError.message, details: lastError.details };
+    const reason = `seen once and not again: ${unconfirmed.summary}`;
+    return { result: 'inconclusive', reason, details: unconfirmed.differences };
   }
 
-  /** @param first The deviation of an earlier attempt, which this one may confirm. */
-  #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number, first?: Deviation) {
+  /** @param unconfirmed The deviation of an earlier attempt, which this one may confirm. */
+  #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number, unconfirmed?: Deviation) {
     return this.#withRun(planned, async (run) => {
       const faultRun = new FaultRun(run, { baseline, planned, timeoutMs });
       try {
         const deviation = await faultRun.perform();
         for (const warning of faultRun.warnings) this.#warn(warning, planned.id);
-        if (first !== undefined && deviation?.index === first.index) this.#keep(run, planned);
+        if (unconfirmed !== undefined && deviation?.index === unconfirmed.index)
+          this.#keepCluster(run, planned);
         return deviation;
       } catch (error) {
         if (error instanceof InconclusiveError && !this.#settings.signal.aborted) return error;
@@ -305,13 +313,13 @@ export class Sweep {
   #performLongRun(baseline: Baseline, index: number): Promise<void> {
     const { timeoutMs, quietMs, scenario } = this.#settings;
     const atEnd = async (run: Run, checkpoints: readonly Checkpoint[]): Promise<void> => {
-      const late = baseline.addLongRun(checkpoints, await waitForLateWrites(run, timeoutMs));
+      const lateChanges = baseline.addLongRun(checkpoints, await waitForLateWrites(run, timeoutMs));
       const step = scenario.steps[index];
-      if (late.length === 0 || step === undefined) return;
+      if (lateChanges.length === 0 || step === undefined) return;
       throw new InconclusiveError(
         `the controller went on with ${describeStep(step)} after a pause of more than ${seconds(quietMs)}`,
         [
-          ...late.map(({ message }) => message),
+          ...lateChanges.map(({ message }) => message),
           'Add a wait step for the final state, raise --quiet-period, or ignore these fields.',
         ],
       );

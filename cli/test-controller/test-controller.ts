@@ -42,10 +42,10 @@ export async function testController(argv: readonly string[]): Promise<number> {
 
 async function run(argv: readonly string[]): Promise<number> {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const [own, command] = [argv.slice(0, end), argv.slice(end + 1)];
+  const [ownArgs, command] = [argv.slice(0, end), argv.slice(end + 1)];
   if (command.length === 0 || command[0] === '')
     throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
-  const { flags, positionals } = parseArguments(testControllerFlags, own);
+  const { flags, positionals } = parseArguments(testControllerFlags, ownArgs);
   if (positionals[0] !== undefined)
     throw new UsageError(
       `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
@@ -56,7 +56,7 @@ async function run(argv: readonly string[]): Promise<number> {
     faults: requireFlag(flags, 'faults'),
     replay: flags.replay,
     parallel: chooseParallelism(flags, command, inputs.scenario),
-    replayCommand: (id) => formatReplayCommand(own, id, command),
+    replayCommand: (id) => formatReplayCommand(ownArgs, id, command),
     keepsFailedRun: keepMs > 0,
     onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
   };
@@ -158,15 +158,16 @@ function chooseParallelism(
 /** These flags select runs or the format. Every flag of this command takes a value. */
 const droppedFlag = /^(?:--(?:faults|replay|output|time-budget)(?:=|$)|-o)/;
 
-function formatReplayCommand(own: readonly string[], id: string, command: readonly string[]) {
-  const kept: string[] = [];
-  for (let at = 0; at < own.length;) {
-    const word = own[at] ?? '';
-    const length = /^(?:--[^=]+|-.)$/.test(word) ? 2 : 1;
-    const pair = /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1) ?? own.slice(at, at + length);
-    if (!droppedFlag.test(word)) kept.push(...pair);
-    at += length;
+function formatReplayCommand(ownArgs: readonly string[], id: string, command: readonly string[]) {
+  const keptArgs: string[] = [];
+  for (let index = 0; index < ownArgs.length;) {
+    const word = ownArgs[index] ?? '';
+    const wordCount = /^(?:--[^=]+|-.)$/.test(word) ? 2 : 1;
+    const pair =
+      /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1) ?? ownArgs.slice(index, index + wordCount);
+    if (!droppedFlag.test(word)) keptArgs.push(...pair);
+    index += wordCount;
   }
-  const words = ['frontdesk', 'test-controller', ...kept, '--replay', id, '--', ...command];
+  const words = ['frontdesk', 'test-controller', ...keptArgs, '--replay', id, '--', ...command];
   return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
 }

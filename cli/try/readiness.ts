@@ -23,26 +23,26 @@ export interface Readiness {
 type Progress = Pick<Readiness, 'ready' | 'status'>;
 type Event = Observed<ApiEvent>;
 
-function replicas(desired = 0, available = 0, outdated = 0): Progress {
+function replicaProgress(desired = 0, available = 0, outdated = 0): Progress {
   const status = `${available}/${desired} ready${outdated > 0 ? `, ${outdated} outdated` : ''}`;
   return { ready: available >= desired && outdated <= 0, status };
 }
 
 const progressByKind = {
   Deployment: ({ spec, status }: Objects['Deployment']) =>
-    replicas(
+    replicaProgress(
       spec.replicas,
       status.availableReplicas,
       (status.replicas ?? 0) - (status.updatedReplicas ?? 0),
     ),
   StatefulSet: ({ spec: { updateStrategy, ...spec }, status }: Objects['StatefulSet']) => {
-    const held =
+    const notUpdatable =
       updateStrategy?.type === 'OnDelete' ? Infinity : updateStrategy?.rollingUpdate?.partition;
-    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (held ?? 0);
-    return replicas(spec.replicas, status.availableReplicas, outdated);
+    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (notUpdatable ?? 0);
+    return replicaProgress(spec.replicas, status.availableReplicas, outdated);
   },
   DaemonSet: ({ spec, status }: Objects['DaemonSet']) =>
-    replicas(
+    replicaProgress(
       status.desiredNumberScheduled,
       status.numberAvailable,
       spec.updateStrategy?.type === 'OnDelete'
@@ -50,9 +50,9 @@ const progressByKind = {
         : status.currentNumberScheduled - (status.updatedNumberScheduled ?? 0),
     ),
   ReplicaSet: ({ spec, status }: Objects['ReplicaSet']) =>
-    replicas(spec.replicas, status.availableReplicas),
+    replicaProgress(spec.replicas, status.availableReplicas),
   ReplicationController: ({ spec, status }: Objects['ReplicationController']) =>
-    replicas(spec.replicas, status.availableReplicas),
+    replicaProgress(spec.replicas, status.availableReplicas),
   Job: ({ status: { conditions = [] } }: Objects['Job']) => {
     const state = ['Complete', 'Failed', 'Suspended'].find((name) =>
       conditions.some(({ type, status }) => type === name && status === 'True'),
@@ -98,8 +98,8 @@ export class Workloads {
     const entry = this.#history.get(uid);
     const progress = entry && progressOf(entry);
     if (entry === undefined || progress === undefined) return undefined;
-    const family = progress.ready ? [] : this.#withDependents(entry);
-    return { ...progress, reasons: [...new Set(family.flatMap((each) => this.#explain(each)))] };
+    const related = progress.ready ? [] : this.#withDependents(entry);
+    return { ...progress, reasons: [...new Set(related.flatMap((each) => this.#explain(each)))] };
   }
 
   #withDependents(entry: Entry): Entry[] {

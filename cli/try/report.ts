@@ -50,7 +50,8 @@ export const simulationNote = 'No container ran: the Pods were simulated.';
 /** The names of one kind are cut off at this length, except for the first. */
 const maxNamesLength = 60;
 
-const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const pluralize = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const pathOf = ({ namespace, name }: ObjectName): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
@@ -73,7 +74,7 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
     const more = names.splice(shown).length;
     return `  ${kind.padEnd(width)}  ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
   });
-  return [`Created ${plural(objects.length, 'object')}:`, ...lines.map(printable)];
+  return [`Created ${pluralize(objects.length, 'object')}:`, ...lines.map(printable)];
 }
 
 /** The table of workloads already shows these findings. */
@@ -122,28 +123,28 @@ function formatAwaited(command: CommandResult | undefined): string[] {
 
 function formatVerdict(report: Report, { failsOnWarning }: ReportOptions): string[] {
   const { ok, command, errors, workloads, findings } = report;
-  const open = findings.filter(({ ignored }) => !ignored);
-  const unready = open.filter(isReadiness).length;
-  const warningCount = open.filter(({ severity }) => severity === 'warning').length;
-  const errorCount = errors.length + open.length - warningCount - unready;
-  const ignoredCount = findings.length - open.length;
+  const active = findings.filter(({ ignored }) => !ignored);
+  const unready = active.filter(isReadiness).length;
+  const warningCount = active.filter(({ severity }) => severity === 'warning').length;
+  const errorCount = errors.length + active.length - warningCount - unready;
+  const ignoredCount = findings.length - active.length;
   const readyCount = workloads.filter(({ ready }) => ready).length;
   const problems = [
-    errorCount > 0 && plural(errorCount, 'error'),
+    errorCount > 0 && pluralize(errorCount, 'error'),
     command !== undefined && command.exitCode !== 0 && describeExit(command),
-    unready > 0 && `${unready} of ${plural(workloads.length, 'workload')} not ready`,
-    failsOnWarning && warningCount > 0 && plural(warningCount, 'warning'),
+    unready > 0 && `${unready} of ${pluralize(workloads.length, 'workload')} not ready`,
+    failsOnWarning && warningCount > 0 && pluralize(warningCount, 'warning'),
   ];
   const passed =
     workloads.length === 0
       ? 'Passed, with no workloads.'
-      : `Passed: ${plural(readyCount, 'workload')} ready.`;
+      : `Passed: ${pluralize(readyCount, 'workload')} ready.`;
   const verdict = ok ? passed : `Failed: ${problems.filter((it) => it !== false).join('; ')}.`;
   return [
-    ignoredCount > 0 && `Ignored ${plural(ignoredCount, 'finding')}.`,
+    ignoredCount > 0 && `Ignored ${pluralize(ignoredCount, 'finding')}.`,
     ok &&
       warningCount > 0 &&
-      `Found ${plural(warningCount, 'warning')}. With --fail-on-warning, this run would fail.`,
+      `Found ${pluralize(warningCount, 'warning')}. With --fail-on-warning, this run would fail.`,
     `${verdict} ${report.note}`,
   ].filter((line) => line !== false);
 }

@@ -156,7 +156,8 @@ async function run(context: TryContext): Promise<Report> {
   // The command may rely on the manifests, so it starts only once all of them have taken effect.
   const skipsCommand = args.length > 0 && errors.length > 0;
   if (skipsCommand) process.stderr.write('frontdesk: skipping the command\n');
-  const command = args.length === 0 || skipsCommand ? undefined : await execute(context, problems);
+  const command =
+    args.length === 0 || skipsCommand ? undefined : await runUserCommand(context, problems);
   const unsettled = await settle(context);
   await history.refresh(client);
   const waited = await waitForWorkloads(context, unsettled.length > 0 ? 0 : maxSimulatedMs);
@@ -193,7 +194,7 @@ async function run(context: TryContext): Promise<Report> {
 }
 
 /** Runs the command, and adds to `problems` if it had no effect. */
-async function execute(context: TryContext, problems: Problem[]): Promise<CommandResult> {
+async function runUserCommand(context: TryContext, problems: Problem[]): Promise<CommandResult> {
   const { flags, command: args, server, history, kubeconfigPath, interrupted } = context;
   if (history.requestCount > 0) await settle(context);
   const { requestCount } = history;

@@ -27,9 +27,13 @@ export function* checkManifests(
   const seen = new Map<string, SourceManifest>();
   for (const manifest of manifests) {
     const { apiVersion, kind, metadata } = manifest.object;
-    const custom = `${kind}.${parseApiVersion(apiVersion).group}`;
+    const customType = `${kind}.${parseApiVersion(apiVersion).group}`;
     const entry = history
-      .named(history.list(custom).length > 0 ? custom : kind, undefined, metadata.name ?? '')
+      .named(
+        history.list(customType).length > 0 ? customType : kind,
+        undefined,
+        metadata.name ?? '',
+      )
       .find(({ object }) =>
         [undefined, metadata.namespace || namespace].includes(object.metadata.namespace),
       );
@@ -54,14 +58,14 @@ export function* checkManifests(
 export async function checkSubdirectories(filename: string, history: History): Promise<Problem[]> {
   const patterns = existsSync(filename) ? [filename] : filename.split(',');
   const paths = (await Promise.all(patterns.map(expandGlob))).flat();
-  const read = new Set(
+  const readFiles = new Set(
     (await findManifestFiles(paths, { recursive: false })).map((file) => resolve(file)),
   );
   const directories = new Set<string>();
   let hasWorkloads = false;
   // A subdirectory that cannot be read is no reason to fail, because the user did not ask for it.
   for (const file of await findManifestFiles(paths, { recursive: true }).catch(() => [])) {
-    if (read.has(resolve(file))) continue;
+    if (readFiles.has(resolve(file))) continue;
     const manifests = await readFile(file)
       .then((bytes) => readManifests(bytes, file))
       .catch(() => []);
@@ -124,14 +128,14 @@ export function* checkBehaviorRules(rules: readonly Rule[], history: History): I
     )
       problem += `, because "${namespace}" is not a valid namespace name`;
     else {
-      const otherThan = (value: string, values: string[]) =>
+      const suggestIfAbsent = (value: string, values: string[]) =>
         values.includes(value) ? '' : suggest(value, values);
       problem +=
-        otherThan(
+        suggestIfAbsent(
           namespace ?? '',
           pods.map(({ metadata }) => metadata.namespace ?? ''),
         ) ||
-        otherThan(
+        suggestIfAbsent(
           image ?? '',
           containers.map(({ container }) => container.image ?? ''),
         );

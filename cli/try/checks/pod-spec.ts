@@ -36,16 +36,18 @@ import { suggest } from './suggest.js';
 function explainStartErrors(pod: Pod, container: Container): (string | undefined)[] {
   const { name, image = '', resources, command, workingDir } = container;
   const memory = resources?.limits?.['memory'] ?? '';
-  const unit = /^\d+m?$/.test(memory) ? `; did you mean ${parseInt(memory)}Mi?` : '';
-  const tag = /:\d\.\d+e\+\d+$/.test(image) ? '; quote the tag, which was read as a number' : '';
+  const unitHint = /^\d+m?$/.test(memory) ? `; did you mean ${parseInt(memory)}Mi?` : '';
+  const tagHint = /:\d\.\d+e\+\d+$/.test(image)
+    ? '; quote the tag, which was read as a number'
+    : '';
   return [
-    checkImage(container) && `"${image}" is not a valid image reference${tag}`,
+    checkImage(container) && `"${image}" is not a valid image reference${tagHint}`,
     checkConfig(pod, container, environmentOf(pod, container))?.replace(
       /^container's runAsUser .*/,
       'runAsUser is 0, but runAsNonRoot is true',
     ),
     checkStart({ name, resources }) &&
-      `the memory limit ${memory} is too small to start a process${unit}`,
+      `the memory limit ${memory} is too small to start a process${unitHint}`,
     checkStart({ name, workingDir }) && `workingDir "${workingDir ?? ''}" is not an absolute path`,
     explainCommand(command),
   ];
@@ -91,17 +93,17 @@ function filesOf(subject: Subject, volume: Volume): string[] | undefined {
   const files: string[] = [];
   for (const source of volume.projected?.sources ?? [volume]) {
     const kind = source.configMap ? 'ConfigMap' : 'Secret';
-    const from = source.configMap ?? source.secret ?? source.downwardAPI;
+    const reference = source.configMap ?? source.secret ?? source.downwardAPI;
     const token = getObject(source, 'serviceAccountToken');
-    const items = token ? [token] : getObjects(from, 'items');
+    const items = token ? [token] : getObjects(reference, 'items');
     if (items.length > 0) {
       files.push(...items.map((item) => getString(item, 'path')));
       continue;
     }
-    const name = getString(from, 'name') || getString(from, 'secretName');
+    const name = getString(reference, 'name') || getString(reference, 'secretName');
     const object = subject.find(kind, subject.namespace, name);
     const issued = source.secret ? certificateKeys(subject, subject.namespace, name) : [];
-    if ((object === undefined && issued.length === 0) || getBool(from, 'optional'))
+    if ((object === undefined && issued.length === 0) || getBool(reference, 'optional'))
       return undefined;
     files.push(...dataKeysOf(object), ...issued);
   }
@@ -139,17 +141,17 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   if (['nfs', 'hostPath'].some((type) => getObject(volume, 'spec', type))) return;
   if (getStrings(volume, 'spec', 'accessModes').join() !== 'ReadWriteOnce') return;
   // Safe because the list holds Pods.
-  const users = (subject.list('Pod', subject.namespace) as Pod[]).filter(
+  const mountingPods = (subject.list('Pod', subject.namespace) as Pod[]).filter(
     (pod) =>
       !isPodFinished(pod) &&
       pod.spec.volumes?.some(
         (each) => each.persistentVolumeClaim?.claimName === claim.metadata.name,
       ),
   );
-  const nodes = new Set(users.flatMap(({ spec }) => spec.nodeName ?? []));
+  const nodes = new Set(mountingPods.flatMap(({ spec }) => spec.nodeName ?? []));
   if (nodes.size < 2) return;
   const { history } = subject;
-  const owners = users
+  const owners = mountingPods
     .flatMap(({ metadata }) => history.rootOf(history.get(metadata.uid))?.object ?? [])
     .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   const message =

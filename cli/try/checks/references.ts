@@ -24,7 +24,7 @@ import type { Subject } from './subject.js';
 import { closestName, suggest } from './suggest.js';
 
 interface Reference {
-  readonly kind: keyof typeof targets;
+  readonly kind: keyof typeof targetKinds;
   /** An empty or undefined name refers to nothing. */
   readonly name: string | undefined;
   /** The default is the subject's namespace. */
@@ -38,7 +38,8 @@ interface Reference {
 const namespaced = (rule: RuleName) => ({ rule, isNamespaced: true });
 const clusterScoped = (rule: RuleName) => ({ rule, isNamespaced: false });
 
-const targets = {
+/** For each kind that can be referenced, the rule that reports a missing object, and its scope. */
+const targetKinds = {
   Secret: namespaced('missing-secret'),
   ConfigMap: namespaced('missing-configmap'),
   ServiceAccount: namespaced('missing-service-account'),
@@ -221,7 +222,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
   ];
   for (const { kind, name = '', from, keys = [], port, ...reference } of references) {
     if (name === '') continue;
-    const { rule, isNamespaced } = targets[kind];
+    const { rule, isNamespaced } = targetKinds[kind];
     const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
     const target = { kind, namespace, name };
     const found = subject.find(kind, namespace, name);
@@ -367,7 +368,7 @@ function explainAbsence(subject: Subject, target: Target): string {
     return `; it is in namespace ${inOtherNamespace.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
-  if (targets[kind].rule === 'missing-class') {
+  if (targetKinds[kind].rule === 'missing-class') {
     const advice = isTypo ? suggest(name, names) : '';
     return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
   }

@@ -205,13 +205,13 @@ export function* checkNodeSelector(subject: Subject): Iterable<Problem> {
     });
   if (nodes.some((node) => [{}, ...otherPlatforms].some((each) => matches(node, each)))) return;
   const nearMiss = closestByLabels(spec.nodeSelector ?? {}, nodes);
-  const keys = (
+  const affinityTerms = (
     spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
       ?.nodeSelectorTerms ?? []
   ).map(({ matchExpressions }) => labelSelectorFrom({ matchExpressions }).text);
   const message =
     nearMiss === undefined || nearMiss.distance === 0
-      ? `the required node affinity ${keys.join(' or ')} matches no Node`
+      ? `the required node affinity ${affinityTerms.join(' or ')} matches no Node`
       : `nodeSelector ${formatLabels(spec.nodeSelector ?? {})} matches no Node; ` +
         `${nearMiss.object.metadata.name} has ${describeMiss(nearMiss)}`;
   yield { rule: 'no-matching-node', message };

@@ -69,15 +69,15 @@ export class Subject {
     return this.entry.type === kind ? (this.object as Objects[K]) : undefined;
   }
 
-  /** Whether the subject could use the object. */
-  sees({ isGone, createdAtMs, deletedAtMs = Number.MAX_VALUE }: Entry): boolean {
+  /** Whether the object existed at a time when the subject could use it. */
+  canUse({ isGone, createdAtMs, deletedAtMs = Number.MAX_VALUE }: Entry): boolean {
     return createdAtMs <= this.#untilMs && (!isGone || deletedAtMs >= this.#fromMs);
   }
 
   list(type: string, namespace?: string): AnyObject[] {
     return this.history
       .list(type, namespace)
-      .filter((entry) => this.sees(entry))
+      .filter((entry) => this.canUse(entry))
       .map(({ object, versions }) =>
         versions.some(({ atMs }) => atMs > this.#untilMs)
           ? (versions.findLast(({ atMs }) => atMs <= this.#untilMs)?.object ?? object)
@@ -100,7 +100,7 @@ export class Subject {
   customResources(namespace: string | undefined): Entry[] {
     return this.history.customTypes
       .flatMap((type) => this.history.list(type))
-      .filter((entry) => this.sees(entry))
+      .filter((entry) => this.canUse(entry))
       .filter(({ object }) => (object.metadata.namespace ?? namespace) === namespace);
   }
 
@@ -113,7 +113,7 @@ export class Subject {
       .flatMap((type) => this.history.list(type, namespace))
       .filter((entry) => entry.isUserCreated || entry.type === 'Pod')
       // A NetworkPolicy, for example, may be meant for a hook that has already finished.
-      .filter((entry) => this.sees(entry) || entry.isHook || entry.type === 'Job');
+      .filter((entry) => this.canUse(entry) || entry.isHook || entry.type === 'Job');
     const custom = this.customResources(namespace)
       .filter(({ object }) => getObjects(object, 'spec', 'template', 'spec', 'containers').length)
       .map((entry) => ({ ...entry, type: 'Deployment' }));

@@ -24,7 +24,7 @@ export function findIntendedSpelling(value: string, names: readonly string[]): s
   const isClose = (others: string[]): boolean =>
     others.join('') === words.join('') ||
     (others.length === words.length &&
-      words.every((word, at) => closestTo(word, others.slice(at, at + 1)) !== undefined));
+      words.every((word, index) => closestTo(word, others.slice(index, index + 1)) !== undefined));
   return closestTo(
     value,
     names.filter((name) => isClose(wordsOf(name))),

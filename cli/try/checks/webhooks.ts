@@ -43,7 +43,7 @@ function serversOf(subject: Subject, webhook: JsonObject): Entry[] {
   const selector = labelSelectorFrom(service && selectorOf(service));
   return subject.history
     .list('Pod', namespace)
-    .filter((pod) => subject.sees(pod) && selector.matches(pod.object.metadata.labels));
+    .filter((pod) => subject.canUse(pod) && selector.matches(pod.object.metadata.labels));
 }
 
 export function* checkWebhooks(subject: Subject): Iterable<Problem> {

@@ -16,6 +16,6 @@ it('PermissionUse counts a WebSocket exec as a use of both get and create', asyn
   const use = new PermissionUse();
   await use.readGrants(cluster.client(), account);
   const target = { group: '', resource: 'pods', subresource: 'exec', namespace: 'default' };
-  use.note({ ...target, verb: 'get', code: 101 } as never);
+  use.recordUse({ ...target, verb: 'get', code: 101 } as never);
   expect(use.unused()).toEqual(['Role exec: list on pods/exec']);
 });
