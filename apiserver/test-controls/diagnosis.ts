@@ -26,11 +26,14 @@ export function summarizeByCount(
   textOf: (record: RequestRecord) => string,
   detailOf: (last: RequestRecord) => string = () => '',
 ): string[] {
-  const rows = new Map<string, { count: number; last: RequestRecord }>();
-  for (const last of records)
-    rows.set(textOf(last), { count: (rows.get(textOf(last))?.count ?? 0) + 1, last });
+  const groups = new Map<string, { count: number; last: RequestRecord }>();
+  for (const record of records)
+    groups.set(textOf(record), {
+      count: (groups.get(textOf(record))?.count ?? 0) + 1,
+      last: record,
+    });
   return limited(
-    [...rows]
+    [...groups]
       .sort(([, a], [, b]) => b.count - a.count)
       .map(([text, { count, last }]) => `${count} x ${text}${detailOf(last)}`),
   );
@@ -63,7 +66,7 @@ export async function describeUnreadyPods(
 
 function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | undefined {
   const { phase = '', conditions = [], initContainerStatuses = [] } = status;
-  const conditionOf = (type: string) => conditions.find((one) => one.type === type);
+  const conditionOf = (type: string) => conditions.find((condition) => condition.type === type);
   const explain = (cause: { reason?: string | undefined; message?: string | undefined } = {}) =>
     [cause.reason, cause.message].filter(Boolean).join(': ');
   if (phase === 'Succeeded' || conditionOf('Ready')?.status === 'True') return undefined;

@@ -73,7 +73,7 @@ export class ExecScripts implements ExecScriptSource {
 
   /** Returns false if there is no such script. */
   remove(id: number): boolean {
-    const script = [...this.#scripts].find((one) => one.id === id);
+    const script = [...this.#scripts].find((candidate) => candidate.id === id);
     return script !== undefined && this.#scripts.delete(script);
   }
 
@@ -87,7 +87,7 @@ export class ExecScripts implements ExecScriptSource {
 
   async find(target: ExecTarget): Promise<ScriptedCommand | undefined> {
     for (const script of [...this.#scripts, ...this.#fallbacks]) {
-      const command = await start(script.run, target);
+      const command = await offerCommand(script.run, target);
       if (command === undefined) continue;
       script.count += 1;
       return command;
@@ -100,16 +100,16 @@ const describeFailure = (error: unknown): string =>
   `the exec function failed: ${errorMessage(error)}`;
 
 /**
- * The client sends its input only after the upgrade. A function therefore takes the command by
- * returning a result, or by asking for the input.
+ * The client sends its input only after the upgrade. x returning a result, or by asking for the input.
  */
-function start(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand | undefined> {
+function offerCommand(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand | undefined> {
   return new Promise((resolve, reject) => {
+    // The first call of `stdin` accepts the command. The server then calls it with the input.
     let input: Promise<string> | undefined;
     const stdin = (): Promise<string> =>
-      (input ??= new Promise<Uint8Array>((provide) => {
+      (input ??= new Promise<Uint8Array>((provideInput) => {
         resolve((bytes) => {
-          provide(bytes);
+          provideInput(bytes);
           return output.then(
             (result) => result ?? { stdout: '', stderr: '', exitCode: 0 },
             (error: unknown) => ({

@@ -18,7 +18,7 @@ export class FaultSet {
   #faults: Fault[] = [];
   readonly #watches = new Set<FaultyWatch>();
   /** For each close or expiry rule, the clients whose watch it has ended, by `clientOf`. */
-  readonly #ended = new WeakMap<Fault, Map<string, { hasListed: boolean }>>();
+  readonly #endedClients = new WeakMap<Fault, Map<string, { hasListed: boolean }>>();
 
   get all(): readonly Fault[] {
     return this.#faults;
@@ -27,8 +27,9 @@ export class FaultSet {
   add(id: number, rule: FaultRule, revision: number): Fault {
     const fault = new Fault(id, rule, revision);
     this.#faults.push(fault);
-    if (endsWatches(fault)) this.#ended.set(fault, new Map());
-    if (isWatchFault(fault)) for (const watch of [...this.#watches]) this.#offer(fault, watch);
+    if (endsWatches(fault)) this.#endedClients.set(fault, new Map());
+    if (isWatchFault(fault))
+      for (const watch of [...this.#watches]) this.#applyIfMatching(fault, watch);
     return fault;
   }
 
@@ -51,11 +52,11 @@ export class FaultSet {
   readonly intercept = async (logged: LoggedRequest): Promise<RestReply> => {
     const { request, record, context } = logged;
     if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(logged);
-    const before = this.#find(record, (fault) => appliesBefore(fault.action, request));
-    if (before !== undefined) {
-      before.countRequest(record);
-      if (before.action.type === 'error') throw errorOf(before.action, logged);
-      if ((await hold(before, logged)) === 'abandon') throw timeoutError();
+    const faultBefore = this.#findFault(record, (fault) => appliesBefore(fault.action, request));
+    if (faultBefore !== undefined) {
+      faultBefore.countRequest(record);
+      if (faultBefore.action.type === 'error') throw errorOf(faultBefore.action, logged);
+      if ((await hold(faultBefore, logged)) === 'abandon') throw timeoutError();
       // A write whose client has gone, as after a crash, is never committed.
       context.signal.throwIfAborted();
     }
@@ -64,15 +65,19 @@ export class FaultSet {
       this.#noteList(record);
     if (reply.type === 'watch') return { ...reply, start: this.#wrapWatch(logged, reply.start) };
     const isCommitted = isStored(request) && !isDryRun(record);
-    const after = this.#find(record, ({ action }) => isCommitted && isAfterCommit(action));
-    if (after === undefined) return reply;
-    after.countRequest(record);
-    if (after.action.type === 'lost-response') return loseResponse(after.action.as, logged);
-    await hold(after, logged);
+    const faultAfter = this.#findFault(
+      record,
+      ({ action }) => isCommitted && isAfterCommit(action),
+    );
+    if (faultAfter === undefined) return reply;
+    faultAfter.countRequest(record);
+    if (faultAfter.action.type === 'lost-response')
+      return loseResponse(faultAfter.action.as, logged);
+    await hold(faultAfter, logged);
     return reply;
   };
 
-  #find(record: RequestRecord, isCandidate: (fault: Fault) => boolean): Fault | undefined {
+  #findFault(record: RequestRecord, isCandidate: (fault: Fault) => boolean): Fault | undefined {
     return this.#faults.find((fault) => isCandidate(fault) && fault.shouldAffect(record));
   }
 
@@ -82,7 +87,7 @@ export class FaultSet {
     const isWholeObject = request.subresource === undefined && isStored(request);
     if (record.resourceVersion !== '0' || !isWholeObject || request.query.get('continue'))
       return undefined;
-    const fault = this.#find(record, ({ action }) => action.type === 'stale-read');
+    const fault = this.#findFault(record, ({ action }) => action.type === 'stale-read');
     if (fault?.action.type !== 'stale-read') return undefined;
     const reply = await logged
       .run(asExactList(request, fault.action.revision ?? fault.revision))
@@ -101,7 +106,8 @@ export class FaultSet {
     return (sink) => {
       const watch = new FaultyWatch(sink, logged);
       this.#watches.add(watch);
-      for (const fault of this.#faults.filter(isWatchFault)) this.#offerNew(fault, watch, logged);
+      for (const fault of this.#faults.filter(isWatchFault))
+        this.#applyToNewWatch(fault, watch, logged);
       const stop = start(watch);
       return () => {
         this.#watches.delete(watch);
@@ -111,33 +117,34 @@ export class FaultSet {
     };
   }
 
-  #offerNew(fault: Fault, watch: FaultyWatch, logged: LoggedRequest): void {
+  #applyToNewWatch(fault: Fault, watch: FaultyWatch, logged: LoggedRequest): void {
     const { record } = logged;
-    const client = this.#ended.get(fault)?.get(clientOf(record));
+    const client = this.#endedClients.get(fault)?.get(clientOf(record));
     if (client === undefined) {
-      this.#offer(fault, watch);
+      this.#applyIfMatching(fault, watch);
       return;
     }
-    const from = resumedRevision(logged);
-    const isTooOld = from > 0 && (from < fault.revision || !client.hasListed);
+    const startRevision = resumedRevision(logged);
+    // After an expiry, the client must list again before it can resume a watch.
+    const isTooOld = startRevision > 0 && (startRevision < fault.revision || !client.hasListed);
     if (fault.action.type === 'watch-expiry' && !fault.isRemoved && isTooOld) {
       fault.mark(record);
       watch.affect(fault);
     }
     // Without a limit, ending each reconnection would keep the client from ever recovering.
-    else if (fault.rule.times !== undefined) this.#offer(fault, watch);
+    else if (fault.rule.times !== undefined) this.#applyIfMatching(fault, watch);
   }
 
-  #offer(fault: Fault, watch: FaultyWatch): void {
+  #applyIfMatching(fault: Fault, watch: FaultyWatch): void {
     if (!fault.shouldAffect(watch.record)) return;
     fault.countRequest(watch.record);
-    this.#ended.get(fault)?.set(clientOf(watch.record), { hasListed: false });
+    this.#endedClients.get(fault)?.set(clientOf(watch.record), { hasListed: false });
     watch.affect(fault);
   }
 
   #noteList(record: RequestRecord): void {
     for (const fault of this.#faults) {
-      const client = this.#ended.get(fault)?.get(clientOf(record));
+      const client = this.#endedClients.get(fault)?.get(clientOf(record));
       if (client !== undefined) client.hasListed = true;
     }
   }
@@ -165,11 +172,11 @@ function appliesBefore(action: FaultAction, request: RestRequest): boolean {
 /** Decodes the body ahead of the handler, because rules match on its name and preconditions. */
 async function readBodyEarly({ request, record }: LoggedRequest): Promise<void> {
   if (request.body.length === 0) return;
-  const silent = withRequestChanges(request, { auditRequestObject: undefined });
+  const unaudited = withRequestChanges(request, { auditRequestObject: undefined });
   try {
     const { value }: { value: Json } = await (request.verb === 'patch'
-      ? readPatch(silent, patchType(request, request.resource.isCustom !== true))
-      : decodeRequest(silent, request.resource.kind));
+      ? readPatch(unaudited, patchType(request, request.resource.isCustom !== true))
+      : decodeRequest(unaudited, request.resource.kind));
     recordBody(record, value);
   } catch (error) {
     // The handler reports an invalid body.

@@ -1,4 +1,4 @@
-// One injected rule: which requests it takes, how often it has applied, and what it now holds.
+// One injected rule: which requests it affects, how often it has applied, and which it now delays.
 import { sleep, systemClock } from '../../runtime/clock.js';
 import { keepProcessAlive } from '../server/keep-process-alive.js';
 import { isExempt, matchesRequest } from './match.js';
@@ -19,6 +19,7 @@ export class Fault {
   isRemoved = false;
   #skipped = 0;
   readonly #holders = new Set<(release: ReleaseMode) => void>();
+  /** The callbacks of `waitForCount`, which run when the count changes or the rule is removed. */
   readonly #waiters = new Set<() => void>();
 
   constructor(id: number, rule: FaultRule, revision: number) {
@@ -53,6 +54,7 @@ export class Fault {
     for (const check of this.#waiters) check();
   }
 
+  /** Notes in the request log that this rule affected the request, without counting it. */
   mark(record: MutableRecord): void {
     record.fault = { id: this.id, type: this.action.type };
   }

@@ -23,9 +23,11 @@ export class FaultyWatch implements WatchSink {
   readonly #sink: WatchSink;
   /** The faults that delay events, each with the function that ends its hold. */
   readonly #delays = new Map<Fault, () => void>();
-  readonly #onLate: LoggedRequest['onLateEvents'];
+  readonly #onLateEvents: LoggedRequest['onLateEvents'];
   #queue: Batch[] = [];
+  /** Set while the queue is being delivered. New events must then be queued, to keep their order. */
   #delivering: Promise<void> | undefined;
+  /** Interrupts the wait for the next batch, after a release or a stop. */
   #sleeping: AbortController | undefined;
   #isStopped = false;
   /** True until a streaming list has sent its initial events, during which it cannot expire. */
@@ -36,7 +38,7 @@ export class FaultyWatch implements WatchSink {
     sink: WatchSink,
     { request: { query }, record, context, onLateEvents }: LoggedRequest,
   ) {
-    this.#onLate = onLateEvents;
+    this.#onLateEvents = onLateEvents;
     this.id = context.auditId;
     this.record = record;
     this.#sink = sink;
@@ -71,8 +73,10 @@ export class FaultyWatch implements WatchSink {
   }
 
   #expire(oldestRevision: number): void {
-    const from = Number(this.record.resourceVersion ?? '') || oldestRevision;
-    const error = gone(`too old resource version: ${from} (${Math.max(from, oldestRevision) + 1})`);
+    const revision = Number(this.record.resourceVersion ?? '') || oldestRevision;
+    const error = gone(
+      `too old resource version: ${revision} (${Math.max(revision, oldestRevision) + 1})`,
+    );
     const bytes = Buffer.from(JSON.stringify(error.toStatus()));
     const close = (): void => {
       this.#close([createWatchEvent('ERROR', { bytes })]);
@@ -140,7 +144,7 @@ export class FaultyWatch implements WatchSink {
       this.#queue.shift();
       if (batch.events === undefined) this.#close([]);
       else {
-        this.#onLate(batch.events);
+        this.#onLateEvents(batch.events);
         if (!this.#forward(batch.events)) await this.#sink.drained?.();
       }
     }

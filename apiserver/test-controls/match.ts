@@ -23,7 +23,7 @@ export const writeVerbs: readonly string[] = [
 
 export const matchesAny = (pattern: Pattern | undefined, text: string): boolean =>
   typeof pattern === 'object'
-    ? pattern.some((one) => matchesPattern(one, text))
+    ? pattern.some((alternative) => matchesPattern(alternative, text))
     : matchesPattern(pattern, text);
 
 export const isRejected = ({ code = 0 }: RequestRecord): boolean => code >= 400;
@@ -45,7 +45,10 @@ export const matchesQuery = (query: RequestQuery, record: RequestRecord): boolea
   (query.rejected === undefined || query.rejected === isRejected(record)) &&
   matchesRequest(query, record);
 
-/** A failed Event or Lease write hides the fault under test, or ends the controller's process. */
+/**
+ * Events and Leases are exempt from a rule that does not name them. Their failure would hide the
+ * fault under test, or end the controller's process.
+ */
 export function isExempt(match: RequestMatch, { group, resource }: RequestRecord): boolean {
   const isBackground =
     (resource === 'events' && (group === '' || group === 'events.k8s.io')) ||

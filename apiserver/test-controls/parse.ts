@@ -20,11 +20,13 @@ export const count = (min: number): Field<number> => integer(min, Number.MAX_SAF
 const delayMs = integer(1, 24 * 3600_000);
 
 /** Accepts one value or a list that is not empty. The result shares nothing with the input. */
-const oneOrMore = <T>(expected: string, fits: (item: unknown) => item is T): Field<T | T[]> => [
+const oneOrMore = <T>(expected: string, isValid: (item: unknown) => item is T): Field<T | T[]> => [
   expected,
   (value) => {
-    if (fits(value)) return value;
-    return Array.isArray(value) && value.length > 0 && value.every(fits) ? [...value] : undefined;
+    if (isValid(value)) return value;
+    return Array.isArray(value) && value.length > 0 && value.every(isValid)
+      ? [...value]
+      : undefined;
   },
 ];
 
@@ -45,7 +47,9 @@ export const withoutUndefined = <T extends object>(object: T): T =>
 const allVerbs = ['get', 'list', 'watch', ...writeVerbs];
 
 const findImpossibleVerb = (match: RequestMatch | undefined, possible: readonly string[]) =>
-  [match?.verb ?? []].flat().find((verb) => !possible.some((one) => matchesAny(verb, one)));
+  [match?.verb ?? []]
+    .flat()
+    .find((verb) => !possible.some((candidate) => matchesAny(verb, candidate)));
 
 const matchKeys = [...patternFields, 'hasPrecondition'];
 
@@ -94,9 +98,9 @@ function parseAction(input: unknown): FaultAction | undefined {
   const type = required(fieldsOf(input, 'action', Object.keys(input), 'action.'), 'type', types);
   const fields = actionFields[type];
   const field = fieldsOf(input, `${type} action`, ['type', ...Object.keys(fields)], 'action.');
-  const values = Object.entries(fields).map(([key, form]): [string, unknown] => [
+  const values = Object.entries(fields).map(([key, fieldType]): [string, unknown] => [
     key,
-    requiredActionFields.includes(key) ? required(field, key, form) : field(key, form),
+    requiredActionFields.includes(key) ? required(field, key, fieldType) : field(key, fieldType),
   ]);
   // Safe because `actionFields` mirrors the type.
   return withoutUndefined({ type, ...Object.fromEntries(values) }) as FaultAction;

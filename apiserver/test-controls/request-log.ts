@@ -104,7 +104,7 @@ export class RequestLog {
     context.onSettled(finish);
     context.intercept = (original, rest) => {
       this.#refresh(record, context);
-      const request = observed(original, record);
+      const request = observeRequest(original, record);
       const run = (changed: RestRequest) => this.#run(rest, changed, record);
       const onLateEvents = (events: readonly WatchFrameEvent[]): void => {
         if (context.isTraced) this.#traceLateEvents(context.auditId, events);
@@ -222,7 +222,7 @@ const dryRuns = new WeakSet<RequestRecord>();
 export const isDryRun = (record: RequestRecord): boolean => dryRuns.has(record);
 
 /** Records the parameters, and returns a request that also reports its decoded body. */
-function observed(request: RestRequest, record: MutableRecord): RestRequest {
+function observeRequest(request: RestRequest, record: MutableRecord): RestRequest {
   const { query } = request;
   if (request.subresource === 'exec') record.command = query.getAll('command');
   if (!writeVerbs.includes(request.verb)) {

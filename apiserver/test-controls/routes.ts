@@ -40,17 +40,17 @@ const number: Field<number> = [
 ];
 const anything: Field<unknown> = ['a value', (value) => value];
 const readerOf = (body: JsonObject) => fieldsOf(body, 'request', Object.keys(body));
-const nameIn = (body: JsonObject): string => required(readerOf(body), 'name', string);
+const readName = (body: JsonObject): string => required(readerOf(body), 'name', string);
 
-const podIn = (body: JsonObject): ObjectRef => ({
+const readPodRef = (body: JsonObject): ObjectRef => ({
   apiVersion: 'v1',
   kind: 'Pod',
   namespace: readerOf(body)('namespace', string) ?? 'default',
-  name: nameIn(body),
+  name: readName(body),
 });
 
-function faultIn({ controls, id }: RouteInput): FaultHandle {
-  const fault = controls.faults().find((one) => String(one.id) === id);
+function findFault({ controls, id }: RouteInput): FaultHandle {
+  const fault = controls.faults().find((candidate) => String(candidate.id) === id);
   if (fault === undefined) throw new ApiError(404, 'NotFound', `fault ${id} not found`);
   return fault;
 }
@@ -58,7 +58,7 @@ function faultIn({ controls, id }: RouteInput): FaultHandle {
 const faultRoute = (fields: string[], act: (fault: FaultHandle, body: JsonObject) => unknown) => ({
   fields,
   run: async (input: RouteInput): Promise<FaultHandle> => {
-    const fault = faultIn(input);
+    const fault = findFault(input);
     await act(fault, input.body);
     return fault;
   },
@@ -66,12 +66,14 @@ const faultRoute = (fields: string[], act: (fault: FaultHandle, body: JsonObject
 
 /** Converts the parameters that are not strings. Other text is left for `requests` to reject. */
 function queryOf(parameters: URLSearchParams): Record<string, unknown> {
-  const typed = ['code', 'rejected', 'afterId', 'hasPrecondition'];
+  const nonStringKeys = ['code', 'rejected', 'afterId', 'hasPrecondition'];
   const entries = [...new Set(parameters.keys())].map((key): [string, unknown] => {
     const values = parameters
       .getAll(key)
       .map((text): unknown =>
-        typed.includes(key) && /^(?:true|false|0|[1-9]\d*)$/.test(text) ? JSON.parse(text) : text,
+        nonStringKeys.includes(key) && /^(?:true|false|0|[1-9]\d*)$/.test(text)
+          ? JSON.parse(text)
+          : text,
       );
     return [key, values.length === 1 ? values[0] : values];
   });
@@ -96,7 +98,7 @@ const routes: Readonly<Record<string, Route>> = {
     run: ({ controls, body }) =>
       // Safe because setPodBehavior validates the behavior.
       controls.setPodBehavior(
-        podIn(body),
+        readPodRef(body),
         required(readerOf(body), 'behavior', anything) as PodBehavior,
       ),
   },
@@ -104,7 +106,7 @@ const routes: Readonly<Record<string, Route>> = {
     fields: ['namespace', 'name', 'exitCode', 'reason', 'message'],
     run: ({ controls, body }) => {
       const field = readerOf(body);
-      return controls.failPod(podIn(body), {
+      return controls.failPod(readPodRef(body), {
         exitCode: field('exitCode', number),
         reason: field('reason', string),
         message: field('message', string),
@@ -113,11 +115,11 @@ const routes: Readonly<Record<string, Route>> = {
   },
   'POST stop-node': {
     fields: ['name'],
-    run: ({ controls, body }) => controls.stopNode(nameIn(body)),
+    run: ({ controls, body }) => controls.stopNode(readName(body)),
   },
   'POST start-node': {
     fields: ['name'],
-    run: ({ controls, body }) => controls.startNode(nameIn(body)),
+    run: ({ controls, body }) => controls.startNode(readName(body)),
   },
   'POST console-link': {
     fields: [],
@@ -131,7 +133,7 @@ const routes: Readonly<Record<string, Route>> = {
         apiVersion: required(field, 'apiVersion', string),
         kind: required(field, 'kind', string),
         namespace: field('namespace', string),
-        name: nameIn(body),
+        name: readName(body),
       });
       return { object };
     },
@@ -148,7 +150,7 @@ const routes: Readonly<Record<string, Route>> = {
     },
   },
   'GET faults': { run: ({ controls }) => ({ items: controls.faults() }) },
-  'GET faults/ID': { run: faultIn },
+  'GET faults/ID': { run: findFault },
   'POST faults/ID/applied': faultRoute(['count', 'timeoutMs'], (fault, body) =>
     fault.applied(body),
   ),
@@ -158,7 +160,7 @@ const routes: Readonly<Record<string, Route>> = {
   'DELETE faults/ID': {
     // kubectl sends DeleteOptions as the body.
     run: (input) => {
-      const fault = faultIn(input);
+      const fault = findFault(input);
       fault.remove();
       return fault;
     },
@@ -188,7 +190,7 @@ export const createTestControlRoutes =
 
 function findRoute({ method, info }: RequestContext): { route: Route; id: string } {
   const [version, ...segments] = info.path.slice(testControlsPrefix.length).split('/');
-  const path = segments.map((segment, at) => (at === 1 ? 'ID' : segment)).join('/');
+  const path = segments.map((segment, index) => (index === 1 ? 'ID' : segment)).join('/');
   const names = Object.keys(routes);
   if (version !== 'v1' || !names.some((name) => name.endsWith(` ${path}`))) {
     const message = `no such test control; ${testControlsPrefix}v1/ has ${names.join(', ')}`;

@@ -52,7 +52,7 @@ export interface TestControlsDeps {
   readonly simulation: Simulation | undefined;
   /** Undefined unless the store is in memory. */
   readonly resetPoint: ResetPoint | undefined;
-  /** The rules of flags. They are part of the initial state, which a reset restores. */
+  /** The rules that flags define. They are part of the initial state, which a reset restores. */
   readonly initialRules: Rules;
   readonly onWarning: (text: string) => void;
   /** Is called at a reset and at the end, for each rule that has affected nothing. */
@@ -147,7 +147,9 @@ export class TestControls {
 
   /** Returns the rules that have not been removed. */
   faults(): FaultHandle[] {
-    return this.#faults.all.filter(({ isRemoved }) => !isRemoved).map((one) => this.#handleOf(one));
+    return this.#faults.all
+      .filter(({ isRemoved }) => !isRemoved)
+      .map((fault) => this.#handleOf(fault));
   }
 
   #handleOf(fault: Fault): FaultHandle {
@@ -157,7 +159,7 @@ export class TestControls {
       get count() {
         return fault.count;
       },
-      applied: (options = {}) => this.#applied(fault, options),
+      applied: (options = {}) => this.#waitUntilApplied(fault, options),
       release: () => {
         fault.release();
       },
@@ -167,7 +169,7 @@ export class TestControls {
     };
   }
 
-  async #applied(fault: Fault, options: unknown): Promise<void> {
+  async #waitUntilApplied(fault: Fault, options: unknown): Promise<void> {
     const { timeoutMs } = readDurations('applied', options, { timeoutMs: defaultTimeoutMs });
     const expected = validate(
       () => fieldsOf(options, 'set of options', ['count', 'timeoutMs'])('count', count(1)) ?? 1,
@@ -271,13 +273,13 @@ export class TestControls {
   }
 
   async advanceTime(ms: number, options: unknown = {}): Promise<void> {
-    const simulation = this.#simulation('advanceTime');
+    const simulation = this.#requireSimulation('advanceTime');
     if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
       throw new ClusterError(
         `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
       );
     const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
-    await simulation.advanceTime(ms, () => this.#idle(simulation, timeoutMs));
+    await simulation.advanceTime(ms, () => this.#waitUntilIdle(simulation, timeoutMs));
   }
 
   /** Reads an object without passing the faults and the request log. Undefined if it is missing. */
@@ -292,23 +294,23 @@ export class TestControls {
   }
 
   async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
-    await this.#controls('setPodBehavior').setPodBehavior(pod, behavior);
+    await this.#simulationControls('setPodBehavior').setPodBehavior(pod, behavior);
   }
 
   async failPod(pod: ObjectRef | string, failure: PodFailure = {}): Promise<void> {
-    await this.#controls('failPod').failPod(pod, failure);
+    await this.#simulationControls('failPod').failPod(pod, failure);
   }
 
   async stopNode(name: string): Promise<void> {
-    await this.#controls('stopNode').setNodeStopped(name, true);
+    await this.#simulationControls('stopNode').setNodeStopped(name, true);
   }
 
   async startNode(name: string): Promise<void> {
-    await this.#controls('startNode').setNodeStopped(name, false);
+    await this.#simulationControls('startNode').setNodeStopped(name, false);
   }
 
   scriptExec(source: ExecRule | ExecFunction): ExecScriptHandle {
-    this.#simulation('scriptExec');
+    this.#requireSimulation('scriptExec');
     const script = typeof source === 'function' ? source : validate(() => parseExecRule(source));
     return this.#execScripts.add(++this.#lastRuleId, script);
   }
@@ -331,16 +333,16 @@ export class TestControls {
     return runCommand(program, args, options, cluster);
   }
 
-  #idle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
+  #waitUntilIdle(simulation: Simulation, timeoutMs = idleTimeoutMs): Promise<void> {
     return waitUntilIdle(this.#deps.api, simulation, { timeoutMs, signal: this.#stopped.signal });
   }
 
-  #controls(method: string): Controls {
-    const simulation = this.#simulation(method);
-    return simulation.controls(this.#deps.client, () => this.#idle(simulation));
+  #simulationControls(method: string): Controls {
+    const simulation = this.#requireSimulation(method);
+    return simulation.controls(this.#deps.client, () => this.#waitUntilIdle(simulation));
   }
 
-  #simulation(method: string): Simulation {
+  #requireSimulation(method: string): Simulation {
     this.checkRunning();
     const { simulation } = this.#deps;
     if (simulation !== undefined) return simulation;
@@ -367,11 +369,11 @@ const unmatchedOf = (faults: readonly Fault[]): UnmatchedRule[] =>
     .filter(({ count, rule }) => count === 0 && rule.optional !== true)
     .map(({ id, rule }) => ({ id, rule, count: 0 }));
 
-/** A candidate that keeps failing to acquire a Lease is at rest. */
+/** Leases are excluded, because a standby controller keeps failing to acquire one. */
 const isRejectedWrite = (record: RequestRecord): boolean =>
   isRejected(record) && writeVerbs.includes(record.verb) && record.resource !== 'leases';
 
-/** Is equal for the attempts of one write. */
+/** Returns a key that is the same for all attempts of one write. */
 const attemptOf = (record: RequestRecord): string =>
   JSON.stringify([describeRequest(record), record.namespace, record.generateName ?? record.name]);
 
