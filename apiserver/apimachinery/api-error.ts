@@ -79,24 +79,24 @@ const truncate = (text: string): string =>
 
 function boundedDetails(details: StatusDetails): StatusDetails {
   const { causes, name } = details;
-  const named = name === undefined ? details : { ...details, name: truncate(name) };
-  if (causes === undefined) return named;
-  let left = maxErrorCharacters;
+  const withName = name === undefined ? details : { ...details, name: truncate(name) };
+  if (causes === undefined) return withName;
+  let remaining = maxErrorCharacters;
   const kept: StatusCause[] = [];
   for (const cause of causes) {
-    if (left < 0) break;
+    if (remaining < 0) break;
     const { message, field } = cause;
-    left -= message.length + (field?.length ?? 0);
+    remaining -= message.length + (field?.length ?? 0);
     const truncated = { ...cause, message: truncate(message) };
     kept.push(field === undefined ? truncated : { ...truncated, field: truncate(field) });
   }
-  return { ...named, causes: kept };
+  return { ...withName, causes: kept };
 }
 
 export const qualifiedName = (resource: QualifiedResource): string =>
   resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
 
-const named = (resource: QualifiedResource, name: string): StatusDetails => ({
+const detailsOf = (resource: QualifiedResource, name: string): StatusDetails => ({
   ...(name === '' ? {} : { name }),
   ...(resource.group === '' ? {} : { group: resource.group }),
   kind: resource.plural,
@@ -104,7 +104,7 @@ const named = (resource: QualifiedResource, name: string): StatusDetails => ({
 
 export function notFound(resource: QualifiedResource, name: string): ApiError {
   return new ApiError(404, 'NotFound', `${qualifiedName(resource)} ${quote(name)} not found`, {
-    details: named(resource, name),
+    details: detailsOf(resource, name),
   });
 }
 
@@ -119,7 +119,7 @@ export function alreadyExists(resource: QualifiedResource, name: string): ApiErr
     409,
     'AlreadyExists',
     `${qualifiedName(resource)} ${quote(name)} already exists`,
-    { details: named(resource, name) },
+    { details: detailsOf(resource, name) },
   );
 }
 
@@ -128,7 +128,7 @@ export function conflict(resource: QualifiedResource, name: string, explanation:
     409,
     'Conflict',
     `Operation cannot be fulfilled on ${qualifiedName(resource)} ${quote(name)}: ${explanation}`,
-    { details: named(resource, name) },
+    { details: detailsOf(resource, name) },
   );
 }
 
@@ -153,7 +153,7 @@ export function forbidden(
   const subject =
     name === '' ? qualifiedName(resource) : `${qualifiedName(resource)} ${quote(name)}`;
   return new ApiError(403, 'Forbidden', `${subject} is forbidden: ${explanation}`, {
-    details: { ...named(resource, name), ...(causes === undefined ? {} : { causes }) },
+    details: { ...detailsOf(resource, name), ...(causes === undefined ? {} : { causes }) },
   });
 }
 
@@ -162,7 +162,7 @@ export function methodNotSupported(resource: QualifiedResource, verb: string): A
     405,
     'MethodNotAllowed',
     `${verb} is not supported on resources of kind ${quote(qualifiedName(resource))}`,
-    { details: named(resource, '') },
+    { details: detailsOf(resource, '') },
   );
 }
 
@@ -216,8 +216,8 @@ export function quote(text: string): string {
   return quoted
     .replaceAll('\x7f', '\\x7f')
     .replaceAll(/\\(\\|u00([01][0-9a-f]))/g, (whole, _code, hex: string | undefined) =>
-      hex === undefined ? whole : (goShort[hex] ?? `\\x${hex}`),
+      hex === undefined ? whole : (goShortEscapes[hex] ?? `\\x${hex}`),
     );
 }
 
-const goShort: Readonly<Record<string, string>> = { '07': '\\a', '0b': '\\v' };
+const goShortEscapes: Readonly<Record<string, string>> = { '07': '\\a', '0b': '\\v' };

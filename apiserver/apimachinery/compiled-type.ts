@@ -99,7 +99,7 @@ export interface Field {
   readonly retainsKeys?: boolean;
 }
 
-const free = {
+const schemalessMap = {
   isStruct: false,
   fields: new Map(),
   keepsUnknown: true,
@@ -115,7 +115,7 @@ export const opaque: Type = {
   leaf: 'raw',
   scalar: 'untyped',
   map: {
-    ...free,
+    ...schemalessMap,
     isAtomic: true,
     get others() {
       return opaque;
@@ -135,7 +135,7 @@ export const anything: Type = {
   leaf: 'any',
   scalar: 'untyped',
   map: {
-    ...free,
+    ...schemalessMap,
     isAtomic: false,
     get others() {
       return anything;

@@ -48,8 +48,8 @@ export function readConfigFile(text: string, expected: ConfigKind): JsonObject {
   });
   if (!isJsonObject(document)) throw new Error(`expected ${expected.shape.struct}`);
   checkKind(document, expected);
-  const lines = `yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`;
-  checkFields(document, expected.shape, duplicates.length === 0 ? [] : [lines]);
+  const duplicatesError = `yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`;
+  checkFields(document, expected.shape, duplicates.length === 0 ? [] : [duplicatesError]);
   return document;
 }
 
@@ -59,8 +59,8 @@ export function checkFields(
   shape: Struct,
   earlierErrors: readonly string[] = [],
 ): void {
-  const found = [...earlierErrors, ...unknownFields(document, shape)];
-  if (found.length > 0) throw new Error(`strict decoding error: ${found.join(', ')}`);
+  const errors = [...earlierErrors, ...unknownFields(document, shape)];
+  if (errors.length > 0) throw new Error(`strict decoding error: ${errors.join(', ')}`);
 }
 
 /** Returns a message for each unknown field. Throws an Error for a value of the wrong type. */
@@ -77,7 +77,9 @@ function checkKind({ apiVersion, kind }: JsonObject, { kinds }: ConfigKind): voi
   if (apiVersion === undefined) throw new Error("Object 'apiVersion' is missing");
   const versions = typeof kind === 'string' ? ownValue(kinds, kind) : undefined;
   if (versions?.some((version) => version === apiVersion) === true) return;
-  const known = Object.entries(kinds).map(([name, all]) => `${name} of ${all.join(', ')}`);
+  const known = Object.entries(kinds).map(
+    ([name, kindVersions]) => `${name} of ${kindVersions.join(', ')}`,
+  );
   throw new Error(
     `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}: there is ${known.join('; ')}`,
   );
@@ -110,9 +112,9 @@ function checkShape(value: Json | undefined, shape: Shape, path: string, unknown
   }
   for (const [name, inner] of Object.entries(value)) {
     const fieldPath = path === '' ? name : `${path}.${name}`;
-    const known = Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
-    if (known === undefined) unknown.push(fieldPath);
-    else checkShape(inner, known, fieldPath, unknown);
+    const fieldShape = Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
+    if (fieldShape === undefined) unknown.push(fieldPath);
+    else checkShape(inner, fieldShape, fieldPath, unknown);
   }
 }
 

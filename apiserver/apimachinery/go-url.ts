@@ -14,37 +14,37 @@ type ErrorMessage = string;
 
 /** Returns the parsed URL, or an error message. */
 export function readUrl(text: string): UrlParts | ErrorMessage {
-  const [plain = ''] = text.split('#', 1);
+  const [withoutFragment = ''] = text.split('#', 1);
   const asRequest = splitUrl(text, true);
-  const parts = typeof asRequest === 'string' ? asRequest : splitUrl(plain, false);
+  const parts = typeof asRequest === 'string' ? asRequest : splitUrl(withoutFragment, false);
   return typeof parts === 'string' ? `parse ${JSON.stringify(text)}: ${parts}` : parts;
 }
 
 /** Applies only the first pass, like Go's url.ParseRequestURI. */
 export const isRequestUri = (text: string): boolean => typeof splitUrl(text, true) !== 'string';
 
-const control = /[\0-\x1f\x7f]/;
-const shape = /^(?:([a-z][a-z0-9+.-]*):)?([^?]*)\??([^]*)$/i;
+const controlCharacter = /[\0-\x1f\x7f]/;
+const urlPattern = /^(?:([a-z][a-z0-9+.-]*):)?([^?]*)\??([^]*)$/i;
 
 function splitUrl(text: string, isRequest: boolean): UrlParts | ErrorMessage {
-  if (control.test(text)) return 'net/url: invalid control character in URL';
+  if (controlCharacter.test(text)) return 'net/url: invalid control character in URL';
   if (text === '') return 'empty url';
   if (text.startsWith(':')) return 'missing protocol scheme';
-  const [, rawScheme = '', rest = '', query = ''] = shape.exec(text) ?? [];
+  const [, rawScheme = '', hierPart = '', query = ''] = urlPattern.exec(text) ?? [];
   const scheme = rawScheme.toLowerCase();
   if (text === '*') return { scheme, host: '', path: text, query };
-  if (!rest.startsWith('/'))
+  if (!hierPart.startsWith('/'))
     return scheme === '' ? 'invalid URI for request' : { scheme, host: '', path: '', query };
   const hasHost =
-    rest.startsWith('//') && (scheme !== '' || !(isRequest || rest.startsWith('///')));
-  const end = hasHost ? (rest + '/').indexOf('/', 2) : 0;
-  const authority = hasHost ? rest.slice(2, end) : '';
-  const path = rest.slice(end);
-  const at = authority.lastIndexOf('@');
-  const host = authority.slice(at + 1);
+    hierPart.startsWith('//') && (scheme !== '' || !(isRequest || hierPart.startsWith('///')));
+  const end = hasHost ? (hierPart + '/').indexOf('/', 2) : 0;
+  const authority = hasHost ? hierPart.slice(2, end) : '';
+  const path = hierPart.slice(end);
+  const atSign = authority.lastIndexOf('@');
+  const host = authority.slice(atSign + 1);
   const problem =
     hostError(scheme, host) ??
-    userinfoError(authority.slice(0, Math.max(0, at))) ??
+    userinfoError(authority.slice(0, Math.max(0, atSign))) ??
     escapeError(path);
   return problem ?? { scheme, host, path, query };
 }
@@ -60,16 +60,17 @@ const userinfoError = (user: string): ErrorMessage | undefined =>
   /^[\w.:~!$&'()*+,;=%@-]*$/.test(user) ? escapeError(user) : 'net/url: invalid userinfo';
 
 function hostError(scheme: string, host: string): ErrorMessage | undefined {
-  const bracket = host.lastIndexOf('[');
-  if (bracket > 0) return 'invalid IP-literal';
-  const close = host.lastIndexOf(']');
-  if (bracket === 0 && close < 0) return "missing ']' in host";
+  const openBracket = host.lastIndexOf('[');
+  if (openBracket > 0) return 'invalid IP-literal';
+  const closeBracket = host.lastIndexOf(']');
+  if (openBracket === 0 && closeBracket < 0) return "missing ']' in host";
   // Database URLs may list several hosts with ports; only the last port is checked.
   const isStrict = scheme === 'http' || scheme === 'https';
   const colon = isStrict ? host.indexOf(':') : host.lastIndexOf(':');
-  const port = bracket === 0 ? host.slice(close + 1) : colon < 0 ? '' : host.slice(colon);
+  const port =
+    openBracket === 0 ? host.slice(closeBracket + 1) : colon < 0 ? '' : host.slice(colon);
   if (!/^(:\d*)?$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
-  if (bracket === 0) return addressError(host.slice(1, close));
+  if (openBracket === 0) return addressError(host.slice(1, closeBracket));
   const escape = /%(?!25|[89a-f][0-9a-f]).{0,2}/i.exec(host)?.[0];
   if (escape !== undefined) return `invalid URL escape ${JSON.stringify(escape)}`;
   const character = /[ #/?@\\^`{|}]/.exec(host)?.[0];

@@ -15,10 +15,10 @@ export function parseIp(text: string): IpAddress | undefined {
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
 }
 
-const dotted = /^(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})$/;
+const ipv4Pattern = /^(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})$/;
 
 function parseIpv4(text: string): IpAddress | undefined {
-  const [, ...parts] = dotted.exec(text) ?? [];
+  const [, ...parts] = ipv4Pattern.exec(text) ?? [];
   if (parts.length !== 4) return undefined;
   let value = 0;
   for (const part of parts) {
@@ -41,8 +41,8 @@ function parseIpv6(text: string): IpAddress | undefined {
   if (head === undefined || tail === undefined) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
-  const all = [...head, ...new Array<bigint>(missing).fill(0n), ...tail];
-  return { family: 6, value: all.reduce((sum, group) => (sum << 16n) | group, 0n) };
+  const groups = [...head, ...new Array<bigint>(missing).fill(0n), ...tail];
+  return { family: 6, value: groups.reduce((sum, group) => (sum << 16n) | group, 0n) };
 }
 
 /** The 16-bit groups of a part of an IPv6 address; its last may be dotted IPv4 when `mayEndDotted`. */
@@ -68,15 +68,15 @@ export function formatIp({ family, value }: IpAddress): string {
   const parts = Array.from({ length: 8 }, (_, index) =>
     ((value >> BigInt(112 - 16 * index)) & 0xffffn).toString(16),
   );
-  let best = { start: -1, length: 1 };
+  let longestZeros = { start: -1, length: 1 };
   for (let start = 0; start < 8; start++) {
     let length = 0;
     while (start + length < 8 && parts[start + length] === '0') length++;
-    if (length > best.length) best = { start, length };
+    if (length > longestZeros.length) longestZeros = { start, length };
   }
-  if (best.start < 0) return parts.join(':');
-  const head = parts.slice(0, best.start).join(':');
-  const tail = parts.slice(best.start + best.length).join(':');
+  if (longestZeros.start < 0) return parts.join(':');
+  const head = parts.slice(0, longestZeros.start).join(':');
+  const tail = parts.slice(longestZeros.start + longestZeros.length).join(':');
   return `${head}::${tail}`;
 }
 
@@ -106,7 +106,8 @@ export function validateIp(text: string): string[] {
   if (address !== undefined)
     return isMapped(text, address) ? ['must not be an IPv4-mapped IPv6 address'] : [];
   // Some parsers read leading zeros as octal.
-  const isOctal = /^\d+(?:\.\d+){3}$/.test(text) && parseIp(withoutZeros(text)) !== undefined;
+  const isOctal =
+    /^\d+(?:\.\d+){3}$/.test(text) && parseIp(withoutLeadingZeros(text)) !== undefined;
   return [
     isOctal
       ? 'must not have leading 0s'
@@ -114,7 +115,7 @@ export function validateIp(text: string): string[] {
   ];
 }
 
-const withoutZeros = (text: string): string => text.replace(/\b0+(?=\d)/g, '');
+const withoutLeadingZeros = (text: string): string => text.replace(/\b0+(?=\d)/g, '');
 
 /** Detects `::ffff:1.2.3.4`, which some software treats as IPv4 and some as IPv6. */
 const isMapped = (text: string, { family, value }: IpAddress): boolean =>
@@ -129,7 +130,7 @@ export const validateIpv6 = (text: string): string[] =>
 export function validateCidr(text: string): string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) {
-    const isOctal = parseCidr(withoutZeros(text)) !== undefined;
+    const isOctal = parseCidr(withoutLeadingZeros(text)) !== undefined;
     return [
       isOctal
         ? 'must not have leading 0s in IP or prefix length'
@@ -152,7 +153,7 @@ export function validateCanonicalIp(text: string): string[] {
 
 /** Validates an address with a prefix length, in canonical form. */
 export function validateInterfaceAddress(text: string): string[] {
-  const cidr = parseCidr(withoutZeros(text));
+  const cidr = parseCidr(withoutLeadingZeros(text));
   if (cidr === undefined)
     return ['must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)'];
   const canonical = `${formatIp(cidr.address)}/${cidr.bits}`;

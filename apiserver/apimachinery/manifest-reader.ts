@@ -109,18 +109,18 @@ function* parseStream(text: string): Generator<ParsedValue> {
 }
 
 function skipJsonWhitespace(text: string, from: number): number {
-  let at = from;
-  while (at < text.length && ' \t\r\n'.includes(text.charAt(at))) at++;
-  return at;
+  let offset = from;
+  while (offset < text.length && ' \t\r\n'.includes(text.charAt(offset))) offset++;
+  return offset;
 }
 
 function endOfJsonValue(text: string, start: number): number {
   let depth = 0;
-  for (let at = start; at < text.length; at++) {
-    const character = text[at];
-    if (character === '"') at = endOfString(text, at);
+  for (let offset = start; offset < text.length; offset++) {
+    const character = text[offset];
+    if (character === '"') offset = endOfString(text, offset);
     else if (character === '{' || character === '[') depth++;
-    else if ((character === '}' || character === ']') && --depth === 0) return at + 1;
+    else if ((character === '}' || character === ']') && --depth === 0) return offset + 1;
   }
   return text.length;
 }
@@ -135,11 +135,11 @@ function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValu
   const lines = text.split(/\r{0,2}\n|\r/);
   if (lines.at(-1) === '') lines.pop();
   const parse = (start: number, end: number): ParsedValue => {
-    const own = lines.slice(start, end);
-    const source = `${own.join('\n')}\n`;
+    const documentLines = lines.slice(start, end);
+    const source = `${documentLines.join('\n')}\n`;
     const value = parseYamlDocument(source, { firstLine: firstLine + start });
     requireOneDocument(source, firstLine + start);
-    const contentStart = own.findIndex((line) => /^\s*[^\s#]/.test(line));
+    const contentStart = documentLines.findIndex((line) => /^\s*[^\s#]/.test(line));
     return { value, line: firstLine + start + contentStart };
   };
   let start = 0;

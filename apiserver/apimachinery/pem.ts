@@ -33,19 +33,20 @@ export function* pemBlocks(text: string): Generator<PemBlock> {
 }
 
 function blockAt(text: string, start: number, end: number): PemBlock | undefined {
-  const first = lineAt(text, start);
-  const label = trimmed(first).slice(beginMark.length, -dashes.length);
-  const close = `${endMark.slice(1)}${label}${dashes}`;
-  if (trimmed(first) !== `${beginMark}${label}${dashes}`) return undefined;
-  if (trimmed(lineAt(text, end + 1)) !== close) return undefined;
-  const headersAt = start + first.length;
-  let at = headersAt;
-  while (at <= end && lineAt(text, at).includes(':')) at += lineAt(text, at).length;
-  const hasHeaders = at > headersAt;
-  if (hasHeaders && at > end) return undefined;
-  const content = text.slice(at, end).replace(/[ \t\r\n]/g, '');
+  const beginLine = lineAt(text, start);
+  const label = trimLineEnd(beginLine).slice(beginMark.length, -dashes.length);
+  const endLine = `${endMark.slice(1)}${label}${dashes}`;
+  if (trimLineEnd(beginLine) !== `${beginMark}${label}${dashes}`) return undefined;
+  if (trimLineEnd(lineAt(text, end + 1)) !== endLine) return undefined;
+  const headersStart = start + beginLine.length;
+  let contentStart = headersStart;
+  while (contentStart <= end && lineAt(text, contentStart).includes(':'))
+    contentStart += lineAt(text, contentStart).length;
+  const hasHeaders = contentStart > headersStart;
+  if (hasHeaders && contentStart > end) return undefined;
+  const content = text.slice(contentStart, end).replace(/[ \t\r\n]/g, '');
   if (content.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(content)) return undefined;
-  return { label, content, hasHeaders, text: text.slice(start, end + 1 + close.length) };
+  return { label, content, hasHeaders, text: text.slice(start, end + 1 + endLine.length) };
 }
 
 /** Returns the line that starts at `from`, including its line break. */
@@ -54,7 +55,7 @@ function lineAt(text: string, from: number): string {
   return text.slice(from, end < 0 ? text.length : end + 1);
 }
 
-function trimmed(line: string): string {
+function trimLineEnd(line: string): string {
   let end = line.length;
   if (line.endsWith('\n')) end -= line.endsWith('\r\n') ? 2 : 1;
   while (line[end - 1] === ' ' || line[end - 1] === '\t') end--;

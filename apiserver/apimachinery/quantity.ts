@@ -54,18 +54,18 @@ export const trimQuantity = (value: Json): Json =>
 /** Returns an error message, or undefined for a valid quantity. Numbers are parsed as strings. */
 export function quantityError(value: Json): string | undefined {
   if (typeof value === 'string' && commonQuantity.test(value)) return undefined;
-  const result = read(value);
+  const result = readQuantity(value);
   return typeof result === 'string' ? result : undefined;
 }
 
 /** Undefined when it is not a quantity. */
 export function parseQuantity(value: Json | undefined): Quantity | undefined {
   if (value === undefined) return undefined;
-  const result = read(value);
+  const result = readQuantity(value);
   return typeof result === 'string' ? undefined : result;
 }
 
-function read(value: Json): Quantity | string {
+function readQuantity(value: Json): Quantity | string {
   if (typeof value === 'number' || typeof value === 'bigint') return readText(String(value));
   return typeof value === 'string' ? readText(value) : wrongFormat;
 }
@@ -80,7 +80,7 @@ function readText(text: string): Quantity | string {
   const scale = scaleOf(suffix);
   if (scale === undefined) return wrongSuffix;
   const digits = BigInt(whole + fraction);
-  const nano = scaled(digits, scale, fraction.length);
+  const nano = toNano(digits, scale, fraction.length);
   const capped = nano > maxNano ? maxNano : nano;
   return { nano: sign === '-' ? -capped : capped, format: scale.format };
 }
@@ -104,7 +104,7 @@ function scaleOf(suffix: string): Scale | undefined {
 }
 
 /** digits * 2^base2 * 10^(base10 - fractionDigits) in nano-units, rounded up. */
-function scaled(digits: bigint, { base2, base10 }: Scale, fractionDigits: number): bigint {
+function toNano(digits: bigint, { base2, base10 }: Scale, fractionDigits: number): bigint {
   const power = base10 - fractionDigits + nanoDigits;
   const shifted = digits << BigInt(base2);
   if (power >= 0) return shifted * 10n ** BigInt(power);
@@ -128,8 +128,8 @@ export const subtractQuantities = (a: Quantity, b: Quantity): Quantity => ({
 const perUnit = 10n ** 9n;
 const perThousandth = 10n ** 6n;
 const kibi = 1024n * perUnit;
-const ceilDivide = (value: bigint, by: bigint): bigint =>
-  value >= 0n ? (value + by - 1n) / by : value / by;
+const ceilDivide = (value: bigint, divisor: bigint): bigint =>
+  value >= 0n ? (value + divisor - 1n) / divisor : value / divisor;
 
 /** Whole units, rounded up, as Quantity.Value(). */
 export const quantityValue = (quantity: Quantity): bigint => ceilDivide(quantity.nano, perUnit);
@@ -141,9 +141,9 @@ export const isIntegerQuantity = (quantity: Quantity): boolean => quantity.nano 
 /** Rounds to thousandths, away from zero. */
 export function roundToMilli(quantity: Quantity): Quantity {
   const { nano, format } = quantity;
-  const rest = nano % perThousandth;
-  if (rest === 0n) return quantity;
-  return { nano: nano - rest + (nano < 0n ? -perThousandth : perThousandth), format };
+  const remainder = nano % perThousandth;
+  if (remainder === 0n) return quantity;
+  return { nano: nano - remainder + (nano < 0n ? -perThousandth : perThousandth), format };
 }
 
 const wholeBinary = /^\d{1,19}(?:[KMGTPE]i)?$/;
@@ -153,18 +153,18 @@ const decimalQuantity = /^\d{1,30}[numkMGTPE]?$/;
  * Returns true if two strings differ only by a change in rounding between versions. An earlier
  * version kept fractions below a thousandth (`333300u`) and rounded `0.6Gi` to whole bytes.
  */
-export function differsOnlyByRounding(one: string, other: string): boolean {
-  return wasRounded(one, other) || wasRounded(other, one);
+export function differsOnlyByRounding(a: string, b: string): boolean {
+  return wasRounded(a, b) || wasRounded(b, a);
 }
 
-function wasRounded(before: string, now: string): boolean {
-  if (!decimalQuantity.test(now)) return false;
+function wasRounded(before: string, after: string): boolean {
+  if (!decimalQuantity.test(after)) return false;
   if (/^\d{1,30}[nu]$/.test(before)) {
-    const [original, rounded] = [parseQuantity(before), parseQuantity(now)];
+    const [original, rounded] = [parseQuantity(before), parseQuantity(after)];
     return original !== undefined && roundToMilli(original).nano === rounded?.nano;
   }
-  if (!now.endsWith('m') || !wholeBinary.test(before)) return false;
-  const [whole, exact] = [parseQuantity(before), parseQuantity(now)];
+  if (!after.endsWith('m') || !wholeBinary.test(before)) return false;
+  const [whole, exact] = [parseQuantity(before), parseQuantity(after)];
   if (whole === undefined || exact === undefined || exact.nano < kibi) return false;
   return quantityValue(exact) * perUnit === whole.nano;
 }
@@ -181,26 +181,26 @@ export function formatQuantity({ nano, format }: Quantity): string {
 
 function binaryText(units: bigint): string {
   const names = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
-  let rest = units;
+  let mantissa = units;
   let step = 0;
-  while (step < names.length - 1 && rest % 1024n === 0n) {
-    rest /= 1024n;
+  while (step < names.length - 1 && mantissa % 1024n === 0n) {
+    mantissa /= 1024n;
     step++;
   }
-  return `${rest}${names[step] ?? ''}`;
+  return `${mantissa}${names[step] ?? ''}`;
 }
 
 function decimalText(nano: bigint, asExponent: boolean): string {
   const names = ['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'];
-  let rest = nano;
+  let mantissa = nano;
   let step = 0;
-  while (step < names.length - 1 && rest % 1000n === 0n) {
-    rest /= 1000n;
+  while (step < names.length - 1 && mantissa % 1000n === 0n) {
+    mantissa /= 1000n;
     step++;
   }
-  if (!asExponent) return `${rest}${names[step] ?? ''}`;
+  if (!asExponent) return `${mantissa}${names[step] ?? ''}`;
   const exponent = (step - 3) * 3;
-  return exponent === 0 ? String(rest) : `${rest}e${exponent}`;
+  return exponent === 0 ? String(mantissa) : `${mantissa}e${exponent}`;
 }
 
 /** The canonical text of a valid quantity; anything else is returned as it is. */

@@ -24,7 +24,7 @@ export function findEncodingError(
   if (!text.includes('\ufffd') || isUtf16Le(bytes) || isUtf16Be(bytes)) return undefined;
   const encoded = Buffer.from(hasUtf8Bom(bytes) ? `\ufeff${text}` : text);
   if (encoded.equals(bytes)) return undefined;
-  const offset = encoded.findIndex((byte, at) => byte !== bytes[at]);
+  const offset = encoded.findIndex((byte, index) => byte !== bytes[index]);
   const line = encoded.toString('latin1', 0, offset).split('\n').length;
   return {
     line,

@@ -69,14 +69,14 @@ export function timeError(text: string, layout: keyof typeof layouts = 'time'): 
   const head = `parsing time ${JSON.stringify(text)} as ${JSON.stringify(layouts[layout])}: `;
   const range = findOutOfRange(text);
   if (range !== undefined) return `parsing time ${JSON.stringify(text)}: ${range} out of range`;
-  let rest = text;
+  let unparsed = text;
   for (const [pattern, element] of layoutElements(layout)) {
-    const match = pattern.exec(rest);
+    const match = pattern.exec(unparsed);
     if (match === null)
-      return `${head}cannot parse ${JSON.stringify(rest)} as ${JSON.stringify(element)}`;
-    rest = rest.slice(match[0].length);
+      return `${head}cannot parse ${JSON.stringify(unparsed)} as ${JSON.stringify(element)}`;
+    unparsed = unparsed.slice(match[0].length);
   }
-  return `parsing time ${JSON.stringify(text)}: extra text: ${JSON.stringify(rest)}`;
+  return `parsing time ${JSON.stringify(text)}: extra text: ${JSON.stringify(unparsed)}`;
 }
 
 /** A zone offset can move the last day of 9999 into a year that cannot be parsed again. */

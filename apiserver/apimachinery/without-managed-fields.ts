@@ -8,10 +8,10 @@ export function withoutManagedFields<T>(value: T): T {
   const metadata = (value as JsonObject | null | undefined)?.['metadata'];
   if (!isJsonObject(metadata) || metadata['managedFields'] === undefined) return value;
   // Deleting a field from a copy would make V8 store the copy as a hash table.
-  const others: JsonObject = {};
+  const trimmed: JsonObject = {};
   for (const name in metadata) {
     const field = metadata[name];
-    if (name !== 'managedFields' && field !== undefined) setKey(others, name, field);
+    if (name !== 'managedFields' && field !== undefined) setKey(trimmed, name, field);
   }
-  return { ...value, metadata: others };
+  return { ...value, metadata: trimmed };
 }

@@ -24,8 +24,8 @@ export function changedFields(before: unknown, after: unknown, max: number): Cha
     }
     const names = new Set([...members.values.keys(), ...oldMembers.values.keys()]);
     for (const name of names) {
-      const below = members.isList ? `${path}[${name}]` : joinPath(path, name);
-      compare(below, oldMembers.values.get(name), members.values.get(name));
+      const memberPath = members.isList ? `${path}[${name}]` : joinPath(path, name);
+      compare(memberPath, oldMembers.values.get(name), members.values.get(name));
     }
   }
 }

@@ -81,11 +81,11 @@ const space = 0x20;
  */
 function maxKeysIn(text: string): number {
   let count = 0;
-  for (let at = text.indexOf(':'); at >= 0; at = text.indexOf(':', at + 1)) {
-    const before = text.charCodeAt(at - 1);
+  for (let colon = text.indexOf(':'); colon >= 0; colon = text.indexOf(':', colon + 1)) {
+    const before = text.charCodeAt(colon - 1);
     if (before <= space) count++;
     else if (before !== quote) continue;
-    else if (text.charCodeAt(at - 2) !== backslash || text.charCodeAt(at - 3) === backslash)
+    else if (text.charCodeAt(colon - 2) !== backslash || text.charCodeAt(colon - 3) === backslash)
       count++;
   }
   return count;

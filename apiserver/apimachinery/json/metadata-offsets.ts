@@ -25,11 +25,11 @@ export interface MetadataSpans {
 
 /** Scans once and stops at the end of the metadata. */
 export function metadataSpans(json: Uint8Array): MetadataSpans {
-  let at = 1;
-  while (json[at] === quoteMark) {
-    const keyEnd = skipString(json, at);
-    if (isKey(json, at, keyEnd, metadataKey)) return spansIn(json, keyEnd + 1);
-    at = skipValue(json, keyEnd + 1) + 1;
+  let offset = 1;
+  while (json[offset] === quoteMark) {
+    const keyEnd = skipString(json, offset);
+    if (isKey(json, offset, keyEnd, metadataKey)) return spansIn(json, keyEnd + 1);
+    offset = skipValue(json, keyEnd + 1) + 1;
   }
   throw new Error('object without metadata');
 }
@@ -37,15 +37,15 @@ export function metadataSpans(json: Uint8Array): MetadataSpans {
 /** `start` is the offset of the metadata's opening brace. */
 function spansIn(json: Uint8Array, start: number): MetadataSpans {
   let managedFields: Span | undefined;
-  let at = start + 1;
-  while (json[at] === quoteMark) {
-    const keyEnd = skipString(json, at);
+  let offset = start + 1;
+  while (json[offset] === quoteMark) {
+    const keyEnd = skipString(json, offset);
     const valueEnd = skipValue(json, keyEnd + 1);
-    if (isKey(json, at, keyEnd, managedFieldsKey)) managedFields = [keyEnd + 1, valueEnd];
+    if (isKey(json, offset, keyEnd, managedFieldsKey)) managedFields = [keyEnd + 1, valueEnd];
     if (json[valueEnd] !== comma) return { metadata: [start, valueEnd + 1], managedFields };
-    at = valueEnd + 1;
+    offset = valueEnd + 1;
   }
-  return { metadata: [start, at + 1], managedFields };
+  return { metadata: [start, offset + 1], managedFields };
 }
 
 /**
@@ -75,30 +75,31 @@ function isKey(json: Uint8Array, start: number, end: number, key: Uint8Array): b
 }
 
 function skipString(json: Uint8Array, start: number): number {
-  let at = start + 1;
+  let offset = start + 1;
   // The length check ends the loop on truncated input.
-  while (at < json.length && json[at] !== quoteMark) at += json[at] === backslash ? 2 : 1;
-  return at + 1;
+  while (offset < json.length && json[offset] !== quoteMark)
+    offset += json[offset] === backslash ? 2 : 1;
+  return offset + 1;
 }
 
-/** Where the value that begins at `start` ends. */
+/** Returns the offset just after the value that begins at `start`. */
 export function skipValue(json: Uint8Array, start: number): number {
   let depth = 0;
-  let at = start;
+  let offset = start;
   for (;;) {
-    const byte = json[at];
-    if (byte === undefined) return at;
+    const byte = json[offset];
+    if (byte === undefined) return offset;
     if (byte === quoteMark) {
-      at = skipString(json, at);
-      if (depth === 0) return at;
+      offset = skipString(json, offset);
+      if (depth === 0) return offset;
       continue;
     }
     if (byte === openBrace || byte === openBracket) depth++;
     else if (byte === closeBrace || byte === closeBracket) {
-      if (depth === 0) return at;
+      if (depth === 0) return offset;
       depth--;
-      if (depth === 0) return at + 1;
-    } else if (byte === comma && depth === 0) return at;
-    at++;
+      if (depth === 0) return offset + 1;
+    } else if (byte === comma && depth === 0) return offset;
+    offset++;
   }
 }

@@ -26,6 +26,13 @@ const shortWhitespaceRun = 100;
 
 const quote = 0x22;
 const backslash = 0x5c;
+const openBrace = 0x7b;
+const closeBrace = 0x7d;
+const openBracket = 0x5b;
+const closeBracket = 0x5d;
+const comma = 0x2c;
+const colon = 0x3a;
+const minus = 0x2d;
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 /** A whole number that was written with a fraction or an exponent, such as `45.0` or `8e1`. */
@@ -41,8 +48,9 @@ export class JsonParser {
   readonly #maxDepth: number;
   readonly #onDuplicate: ((path: string) => void) | undefined;
   readonly #wholeFloats: WholeFloat[] | undefined;
+  /** The key or index at each depth. Only the first `#depth` entries are current. */
   readonly #path: (string | number)[] = [];
-  #at = 0;
+  #offset = 0;
   #depth = 0;
   #duplicates = 0;
   #reportedLength = 0;
@@ -62,19 +70,19 @@ export class JsonParser {
   parse(): Json {
     const value = this.#value();
     this.#skipWhitespace();
-    if (this.#at < this.#text.length) throw this.#unexpected('after top-level value');
+    if (this.#offset < this.#text.length) throw this.#unexpected('after top-level value');
     return value;
   }
 
   #value(): Json {
     this.#skipWhitespace();
-    const code = this.#text.charCodeAt(this.#at);
+    const code = this.#text.charCodeAt(this.#offset);
     switch (code) {
       case quote:
         return this.#string();
-      case 0x7b:
+      case openBrace:
         return this.#object();
-      case 0x5b:
+      case openBracket:
         return this.#array();
       case 0x74:
         return this.#literal('true', true);
@@ -83,7 +91,7 @@ export class JsonParser {
       case 0x6e:
         return this.#literal('null', null);
       default:
-        if (code === 0x2d || isDigit(code)) return this.#number();
+        if (code === minus || isDigit(code)) return this.#number();
         throw this.#unexpected('looking for beginning of value');
     }
   }
@@ -91,70 +99,71 @@ export class JsonParser {
   #object(): JsonObject {
     this.#enter();
     const object: JsonObject = {};
-    this.#at++;
+    this.#offset++;
     this.#skipWhitespace();
-    if (this.#text.charCodeAt(this.#at) === 0x7d) return this.#leave(object);
+    if (this.#text.charCodeAt(this.#offset) === closeBrace) return this.#leave(object);
     for (;;) {
-      if (this.#text.charCodeAt(this.#at) !== quote)
+      if (this.#text.charCodeAt(this.#offset) !== quote)
         throw this.#unexpected('looking for beginning of object key string');
       const key = this.#string();
       this.#skipWhitespace();
-      if (this.#text.charCodeAt(this.#at) !== 0x3a) throw this.#unexpected('after object key');
-      this.#at++;
+      if (this.#text.charCodeAt(this.#offset) !== colon) throw this.#unexpected('after object key');
+      this.#offset++;
       this.#path[this.#depth - 1] = key;
       if (Object.hasOwn(object, key)) this.#reportDuplicate();
       setKey(object, key, this.#value());
       this.#skipWhitespace();
-      const code = this.#text.charCodeAt(this.#at);
-      if (code === 0x7d) return this.#leave(object);
-      if (code !== 0x2c) throw this.#unexpected('after object key:value pair');
-      this.#at++;
+      const code = this.#text.charCodeAt(this.#offset);
+      if (code === closeBrace) return this.#leave(object);
+      if (code !== comma) throw this.#unexpected('after object key:value pair');
+      this.#offset++;
       this.#skipWhitespace();
     }
   }
 
   #array(): Json[] {
     this.#enter();
-    this.#at++;
+    this.#offset++;
     this.#skipWhitespace();
-    if (this.#text.charCodeAt(this.#at) === 0x5d) return this.#leave([]);
+    if (this.#text.charCodeAt(this.#offset) === closeBracket) return this.#leave([]);
     this.#path[this.#depth - 1] = 0;
     // A first push() allocates 17 slots, which is much garbage for 400,000 one-element arrays.
     const array: Json[] = [this.#value()];
     for (;;) {
       this.#skipWhitespace();
-      const code = this.#text.charCodeAt(this.#at);
-      if (code === 0x5d) return this.#leave(array);
-      if (code !== 0x2c) throw this.#unexpected('after array element');
-      this.#at++;
+      const code = this.#text.charCodeAt(this.#offset);
+      if (code === closeBracket) return this.#leave(array);
+      if (code !== comma) throw this.#unexpected('after array element');
+      this.#offset++;
       this.#path[this.#depth - 1] = array.length;
       array.push(this.#value());
     }
   }
 
   #enter(): void {
-    if (++this.#depth > this.#maxDepth) throw new JsonSyntaxError('exceeded max depth', this.#at);
+    if (++this.#depth > this.#maxDepth)
+      throw new JsonSyntaxError('exceeded max depth', this.#offset);
   }
 
   #leave<T>(value: T): T {
     this.#depth--;
-    this.#at++;
+    this.#offset++;
     return value;
   }
 
   #string(): string {
     const text = this.#text;
-    const start = ++this.#at;
-    for (let at = start; at < text.length; at++) {
-      const code = text.charCodeAt(at);
+    const start = ++this.#offset;
+    for (let offset = start; offset < text.length; offset++) {
+      const code = text.charCodeAt(offset);
       if (code === quote) {
-        this.#at = at + 1;
-        return text.slice(start, at);
+        this.#offset = offset + 1;
+        return text.slice(start, offset);
       }
       if (code === backslash || code < 0x20) {
         const end = endOfString(text, start - 1);
         const value = decodeStringLiteral(text.slice(start - 1, end + 1));
-        this.#at = value === undefined ? at : end + 1;
+        this.#offset = value === undefined ? offset : end + 1;
         return value ?? this.#throwStringError();
       }
     }
@@ -166,13 +175,13 @@ export class JsonParser {
    */
   #throwStringError(): never {
     const text = this.#text;
-    for (; this.#at < text.length; this.#at++) {
-      const code = text.charCodeAt(this.#at);
+    for (; this.#offset < text.length; this.#offset++) {
+      const code = text.charCodeAt(this.#offset);
       if (code < 0x20) throw this.#unexpected('in string literal');
       if (code !== backslash) continue;
-      this.#at++;
-      if (text[this.#at] === 'u') this.#at = endOfHexDigits(text, this.#at + 1) - 1;
-      else if (!shortEscapes.includes(text.charAt(this.#at)) || this.#at === text.length)
+      this.#offset++;
+      if (text[this.#offset] === 'u') this.#offset = endOfHexDigits(text, this.#offset + 1) - 1;
+      else if (!shortEscapes.includes(text.charAt(this.#offset)) || this.#offset === text.length)
         throw this.#unexpected('in string escape code');
     }
     throw unexpectedEnd(text);
@@ -180,24 +189,25 @@ export class JsonParser {
 
   #number(): number | bigint {
     const text = this.#text;
-    const start = this.#at;
-    if (text.charCodeAt(this.#at) === 0x2d) this.#at++;
-    if (text.charCodeAt(this.#at) === 0x30) this.#at++;
+    const start = this.#offset;
+    if (text.charCodeAt(this.#offset) === minus) this.#offset++;
+    if (text.charCodeAt(this.#offset) === 0x30) this.#offset++;
     else this.#digits('in numeric literal');
     let isInteger = true;
-    if (text.charCodeAt(this.#at) === 0x2e) {
+    if (text.charCodeAt(this.#offset) === 0x2e) {
       isInteger = false;
-      this.#at++;
+      this.#offset++;
       this.#digits('after decimal point in numeric literal');
     }
-    if ((text.charCodeAt(this.#at) | 0x20) === 0x65) {
+    // Setting bit 0x20 matches both `e` and `E`.
+    if ((text.charCodeAt(this.#offset) | 0x20) === 0x65) {
       isInteger = false;
-      this.#at++;
-      const sign = text.charCodeAt(this.#at);
-      if (sign === 0x2b || sign === 0x2d) this.#at++;
+      this.#offset++;
+      const sign = text.charCodeAt(this.#offset);
+      if (sign === 0x2b || sign === minus) this.#offset++;
       this.#digits('in exponent of numeric literal');
     }
-    const literal = text.slice(start, this.#at);
+    const literal = text.slice(start, this.#offset);
     const value = isInteger ? integerFromText(literal) : Number(literal);
     const floats = isInteger ? undefined : this.#wholeFloats;
     if (floats !== undefined && floats.length < maxWholeFloats && Number.isInteger(value))
@@ -209,36 +219,36 @@ export class JsonParser {
     );
   }
 
-  #digits(where: string): void {
+  #digits(context: string): void {
     const text = this.#text;
-    let at = this.#at;
-    if (!isDigit(text.charCodeAt(at))) throw this.#unexpected(where);
-    do at++;
-    while (isDigit(text.charCodeAt(at)));
-    this.#at = at;
+    let offset = this.#offset;
+    if (!isDigit(text.charCodeAt(offset))) throw this.#unexpected(context);
+    do offset++;
+    while (isDigit(text.charCodeAt(offset)));
+    this.#offset = offset;
   }
 
   #literal<T extends Json>(word: string, value: T): T {
     for (let index = 1; index < word.length; index++) {
       const expected = word.charAt(index);
-      if (this.#text[++this.#at] !== expected)
+      if (this.#text[++this.#offset] !== expected)
         throw this.#unexpected(`in literal ${word} (expecting '${expected}')`);
     }
-    this.#at++;
+    this.#offset++;
     return value;
   }
 
   #skipWhitespace(): void {
-    const end = this.#at + shortWhitespaceRun;
-    let code = this.#text.charCodeAt(this.#at);
+    const end = this.#offset + shortWhitespaceRun;
+    let code = this.#text.charCodeAt(this.#offset);
     while (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09) {
-      if (this.#at === end) {
+      if (this.#offset === end) {
         whitespace.lastIndex = end;
         whitespace.test(this.#text);
-        this.#at = whitespace.lastIndex;
+        this.#offset = whitespace.lastIndex;
         return;
       }
-      code = this.#text.charCodeAt(++this.#at);
+      code = this.#text.charCodeAt(++this.#offset);
     }
   }
 
@@ -250,7 +260,7 @@ export class JsonParser {
     this.#onDuplicate(path);
   }
 
-  #unexpected(where: string): JsonSyntaxError {
-    return unexpectedCharacter(this.#text, this.#at, where);
+  #unexpected(context: string): JsonSyntaxError {
+    return unexpectedCharacter(this.#text, this.#offset, context);
   }
 }

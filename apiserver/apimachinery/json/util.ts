@@ -41,11 +41,15 @@ export class JsonSyntaxError extends Error {
 export const unexpectedEnd = (text: string): JsonSyntaxError =>
   new JsonSyntaxError('unexpected end of JSON input', text.length);
 
-/** Returns the error for the character at `at`, or for an unexpected end of input. */
-export function unexpectedCharacter(text: string, at: number, where: string): JsonSyntaxError {
-  const code = text.codePointAt(at);
+/** Returns the error for the character at `offset`, or for an unexpected end of input. */
+export function unexpectedCharacter(
+  text: string,
+  offset: number,
+  context: string,
+): JsonSyntaxError {
+  const code = text.codePointAt(offset);
   if (code === undefined) return unexpectedEnd(text);
-  return new JsonSyntaxError(`invalid character ${showCharacter(code)} ${where}`, at);
+  return new JsonSyntaxError(`invalid character ${showCharacter(code)} ${context}`, offset);
 }
 
 /** A character as Go quotes it inside single quotes. */
@@ -118,9 +122,9 @@ export function decodeStringLiteral(literal: string): string | undefined {
 
 /** Checks the four hex digits after `\u` and returns the index after them. */
 export function endOfHexDigits(text: string, from: number): number {
-  for (let at = from; at < from + 4; at++)
-    if (!/[\da-fA-F]/.test(text.charAt(at)))
-      throw unexpectedCharacter(text, at, 'in \\u hexadecimal character escape');
+  for (let offset = from; offset < from + 4; offset++)
+    if (!/[\da-fA-F]/.test(text.charAt(offset)))
+      throw unexpectedCharacter(text, offset, 'in \\u hexadecimal character escape');
   return from + 4;
 }
 

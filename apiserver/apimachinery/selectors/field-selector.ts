@@ -32,7 +32,7 @@ export function parseFieldSelector(text: string): FieldSelector {
     // A lone `=` is ignored, like an empty term.
     .filter(({ path, value }) => path !== '' || value !== '');
   const paths = [...new Set(requirements.map(({ path }) => path))];
-  const absent = Object.fromEntries(paths.map((path) => [path, '']));
+  const emptyFields = Object.fromEntries(paths.map((path) => [path, '']));
   const matches = createLabelMatcher(
     requirements.map(({ path, operator, value }) => ({ key: path, operator, values: [value] })),
   );
@@ -40,29 +40,29 @@ export function parseFieldSelector(text: string): FieldSelector {
     requirements,
     matches: (fields) =>
       matches(
-        paths.every((path) => Object.hasOwn(fields, path)) ? fields : { ...absent, ...fields },
+        paths.every((path) => Object.hasOwn(fields, path)) ? fields : { ...emptyFields, ...fields },
       ),
     empty: requirements.length === 0,
   };
 }
 
 function readTerm(term: string, selector: string): FieldRequirement {
-  const sign = term.indexOf('=');
-  if (sign < 0) throw badRequest(`invalid selector: '${selector}'; can't understand '${term}'`);
-  if (term[sign - 1] === '!')
+  const equals = term.indexOf('=');
+  if (equals < 0) throw badRequest(`invalid selector: '${selector}'; can't understand '${term}'`);
+  if (term[equals - 1] === '!')
     return {
-      path: term.slice(0, sign - 1),
+      path: term.slice(0, equals - 1),
       operator: '!=',
-      value: unescaped(term.slice(sign + 1)),
+      value: unescaped(term.slice(equals + 1)),
     };
-  const value = term.slice(term[sign + 1] === '=' ? sign + 2 : sign + 1);
-  return { path: term.slice(0, sign), operator: '=', value: unescaped(value) };
+  const value = term.slice(term[equals + 1] === '=' ? equals + 2 : equals + 1);
+  return { path: term.slice(0, equals), operator: '=', value: unescaped(value) };
 }
 
 const unescaped = (value: string): string =>
-  value.replaceAll(/\\([^]?)|=/g, (found, escaped: string | undefined) => {
+  value.replaceAll(/\\([^]?)|=/g, (match, escaped: string | undefined) => {
     if (escaped === undefined)
       throw badRequest('invalid field selector: unescaped character in value: 61');
     if (escaped !== '' && '\\,='.includes(escaped)) return escaped;
-    throw badRequest(`invalid field selector: invalid escape sequence: ${found}`);
+    throw badRequest(`invalid field selector: invalid escape sequence: ${match}`);
   });

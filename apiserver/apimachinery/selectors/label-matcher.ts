@@ -10,8 +10,8 @@ interface Rule {
   /** Undefined if any value is accepted. */
   accepted: ReadonlySet<string> | undefined;
   readonly rejected: Set<string>;
-  above: bigint | undefined;
-  below: bigint | undefined;
+  greaterThan: bigint | undefined;
+  lessThan: bigint | undefined;
 }
 
 /** Up to this many rules, the matcher iterates over the rules; beyond it, over the labels. */
@@ -21,7 +21,7 @@ export function createLabelMatcher(
   requirements: readonly LabelRequirement[],
 ): (labels: StringMap) => boolean {
   const rules = compileRules(requirements);
-  const required = [...rules.values()].filter(({ isRequired }) => isRequired).length;
+  const requiredCount = [...rules.values()].filter(({ isRequired }) => isRequired).length;
   if (rules.size <= fewRules) {
     const list = [...rules];
     return (labels) =>
@@ -30,14 +30,14 @@ export function createLabelMatcher(
       );
   }
   return (labels) => {
-    let found = 0;
+    let foundCount = 0;
     for (const key of Object.keys(labels)) {
       const rule = rules.get(key);
       if (rule === undefined) continue;
       if (!satisfies(rule, labels[key])) return false;
-      if (rule.isRequired) found += 1;
+      if (rule.isRequired) foundCount += 1;
     }
-    return found === required;
+    return foundCount === requiredCount;
   };
 }
 
@@ -47,7 +47,7 @@ function compileRules(requirements: readonly LabelRequirement[]): ReadonlyMap<st
     const { key } = requirement;
     let rule = rules.get(key);
     if (rule === undefined) rules.set(key, (rule = newRule()));
-    tighten(rule, requirement);
+    addRequirement(rule, requirement);
   }
   return rules;
 }
@@ -57,11 +57,11 @@ const newRule = (): Rule => ({
   isForbidden: false,
   accepted: undefined,
   rejected: new Set(),
-  above: undefined,
-  below: undefined,
+  greaterThan: undefined,
+  lessThan: undefined,
 });
 
-function tighten(rule: Rule, { operator, values }: LabelRequirement): void {
+function addRequirement(rule: Rule, { operator, values }: LabelRequirement): void {
   const [first = ''] = values;
   switch (operator) {
     case '!':
@@ -80,10 +80,12 @@ function tighten(rule: Rule, { operator, values }: LabelRequirement): void {
       rule.accepted = intersect(rule.accepted, values);
       break;
     case 'gt':
-      if (rule.above === undefined || numberOf(first) > rule.above) rule.above = numberOf(first);
+      if (rule.greaterThan === undefined || numberOf(first) > rule.greaterThan)
+        rule.greaterThan = numberOf(first);
       break;
     case 'lt':
-      if (rule.below === undefined || numberOf(first) < rule.below) rule.below = numberOf(first);
+      if (rule.lessThan === undefined || numberOf(first) < rule.lessThan)
+        rule.lessThan = numberOf(first);
       break;
     case 'exists':
   }
@@ -104,9 +106,12 @@ function satisfies(rule: Rule, value: string | undefined): boolean {
   return rule.accepted?.has(value) !== false && isBetween(value, rule);
 }
 
-function isBetween(value: string, { above, below }: Rule): boolean {
-  if (above === undefined && below === undefined) return true;
+function isBetween(value: string, { greaterThan, lessThan }: Rule): boolean {
+  if (greaterThan === undefined && lessThan === undefined) return true;
   if (!/^[+-]?\d+$/.test(value)) return false;
   const number = numberOf(value);
-  return (above === undefined || number > above) && (below === undefined || number < below);
+  return (
+    (greaterThan === undefined || number > greaterThan) &&
+    (lessThan === undefined || number < lessThan)
+  );
 }

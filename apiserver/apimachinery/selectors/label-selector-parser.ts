@@ -38,27 +38,27 @@ interface State {
   readonly isValue?: boolean;
 }
 
-const unparsed = "unable to parse requirement: found '$',";
+const errorPrefix = "unable to parse requirement: found '$',";
 const states = {
   start: {
-    next: { word: 'key', '!': 'absentKey', end: 'read' },
+    next: { word: 'key', '!': 'absentKey', end: 'complete' },
     expected: "found '$', expected: !, identifier, or 'end of string'",
   },
-  another: {
+  nextRequirement: {
     next: { word: 'key', '!': 'absentKey' },
     expected: "found '$', expected: identifier after ','",
   },
-  absentKey: { next: { word: 'read' }, expected: `${unparsed} expected: identifier` },
+  absentKey: { next: { word: 'complete' }, expected: `${errorPrefix} expected: identifier` },
   key: {
     next: {
       ...({ '=': 'value', '==': 'value', '!=': 'value', '>': 'value', '<': 'value' } as const),
-      ...({ in: 'list', notin: 'list', ',': 'another', end: 'read' } as const),
+      ...({ in: 'list', notin: 'list', ',': 'nextRequirement', end: 'complete' } as const),
     },
-    expected: `${unparsed} expected: in, notin, =, ==, !=, gt, lt`,
+    expected: `${errorPrefix} expected: in, notin, =, ==, !=, gt, lt`,
   },
   value: {
-    next: { word: 'read', ',': 'another', end: 'read' },
-    expected: `${unparsed} expected: identifier`,
+    next: { word: 'complete', ',': 'nextRequirement', end: 'complete' },
+    expected: `${errorPrefix} expected: identifier`,
     isValue: true,
   },
   list: {
@@ -66,24 +66,27 @@ const states = {
     expected: "unable to parse requirement: found '$' expected: '('",
   },
   firstItem: {
-    next: { word: 'item', ',': 'nextItem', ')': 'read' },
-    expected: `${unparsed} expected: ',', ')' or identifier`,
+    next: { word: 'item', ',': 'nextItem', ')': 'complete' },
+    expected: `${errorPrefix} expected: ',', ')' or identifier`,
     isValue: true,
   },
-  item: { next: { ',': 'nextItem', ')': 'read' }, expected: `${unparsed} expected: ',' or ')'` },
+  item: {
+    next: { ',': 'nextItem', ')': 'complete' },
+    expected: `${errorPrefix} expected: ',' or ')'`,
+  },
   nextItem: {
-    next: { word: 'item', ',': 'secondComma', ')': 'read' },
-    expected: `${unparsed} expected: ',', or identifier`,
+    next: { word: 'item', ',': 'secondComma', ')': 'complete' },
+    expected: `${errorPrefix} expected: ',', or identifier`,
     isValue: true,
   },
   // `(x,)` and `(x,,,)` are valid, but `(x,,)` is not.
   secondComma: {
     next: { word: 'item', ',': 'nextItem' },
-    expected: `${unparsed} expected: ',', or identifier`,
+    expected: `${errorPrefix} expected: ',', or identifier`,
     isValue: true,
   },
-  read: {
-    next: { ',': 'another', end: 'read' },
+  complete: {
+    next: { ',': 'nextRequirement', end: 'complete' },
     expected: "found '$', expected: ',' or 'end of string'",
   },
 } as const;
@@ -102,21 +105,22 @@ export function parseRequirements(text: string): LabelRequirement[] {
   if (text.length > maxSelectorLength)
     throw badRequest(`label selector is longer than ${maxSelectorLength} characters`);
   const requirements: LabelRequirement[] = [];
-  let at: StateName = 'start';
+  let stateName: StateName = 'start';
   let draft: Draft | undefined;
-  for (const found of [...(text.match(tokens) ?? []), '']) {
-    const state: State = states[at];
-    const tokenType = classifyToken(found, at === 'key');
+  for (const token of [...(text.match(tokens) ?? []), '']) {
+    const state: State = states[stateName];
+    const tokenType = classifyToken(token, stateName === 'key');
     const nextState = state.next[tokenType];
-    if (nextState === undefined) throw badRequest(state.expected.replace('$', () => found));
-    if (state.isValue) draft?.values.add(tokenType === 'word' ? found : '');
-    else if (tokenType === 'word') draft = newDraft(found, at === 'absentKey' ? '!' : 'exists');
+    if (nextState === undefined) throw badRequest(state.expected.replace('$', () => token));
+    if (state.isValue) draft?.values.add(tokenType === 'word' ? token : '');
+    else if (tokenType === 'word')
+      draft = newDraft(token, stateName === 'absentKey' ? '!' : 'exists');
     else if (draft !== undefined && isOperator(tokenType)) draft.operator = operators[tokenType];
-    if (draft !== undefined && (nextState === 'read' || nextState === 'another')) {
+    if (draft !== undefined && (nextState === 'complete' || nextState === 'nextRequirement')) {
       requirements.push(toRequirement(draft));
       draft = undefined;
     }
-    at = nextState;
+    stateName = nextState;
   }
   return requirements;
 }
@@ -124,11 +128,11 @@ export function parseRequirements(text: string): LabelRequirement[] {
 const isOperator = (text: string): text is keyof typeof operators => Object.hasOwn(operators, text);
 const marks = ['!', '(', ')', ','] as const;
 
-function classifyToken(found: string, isOperatorDue: boolean): TokenType {
-  if (found === '') return 'end';
+function classifyToken(token: string, expectsOperator: boolean): TokenType {
+  if (token === '') return 'end';
   // `in` and `notin` are ordinary identifiers where no operator is expected.
-  if (isOperator(found) && (isOperatorDue || !found.endsWith('in'))) return found;
-  return marks.find((mark) => mark === found) ?? 'word';
+  if (isOperator(token) && (expectsOperator || !token.endsWith('in'))) return token;
+  return marks.find((mark) => mark === token) ?? 'word';
 }
 
 function newDraft(key: string, operator: LabelOperator): Draft {
@@ -139,25 +143,25 @@ function newDraft(key: string, operator: LabelOperator): Draft {
 
 function toRequirement({ key, operator, values }: Draft): LabelRequirement {
   const sorted = [...values].sort();
-  const found: string[] = [];
+  const errors: string[] = [];
   for (const [index, value] of sorted.entries()) {
     if ((operator === 'gt' || operator === 'lt') && !isInt64(value))
-      found.push(
+      errors.push(
         formatInvalidValue('values[0]', value, [
           "for 'Gt', 'Lt' operators, the value must be an integer",
         ]),
       );
     const problems = validateLabelValue(value);
     if (problems.length > 0)
-      found.push(formatInvalidValue(`values[${index}][${key}]`, value, problems));
-    if (found.length >= maxFieldErrors) break;
+      errors.push(formatInvalidValue(`values[${index}][${key}]`, value, problems));
+    if (errors.length >= maxFieldErrors) break;
   }
-  if (found.length > 0) throw requirementError(found);
+  if (errors.length > 0) throw requirementError(errors);
   return { key, operator, values: sorted };
 }
 
-const formatInvalidValue = (where: string, value: string, details: readonly string[]): string =>
-  `${where}: Invalid value: ${quote(value)}: ${details.join('; ')}`;
+const formatInvalidValue = (field: string, value: string, details: readonly string[]): string =>
+  `${field}: Invalid value: ${quote(value)}: ${details.join('; ')}`;
 
 const requirementError = (problems: readonly string[]): Error =>
   badRequest(

@@ -23,11 +23,11 @@ export interface LabelSelector {
   readonly text: string;
 }
 
-const everything: LabelSelector = { matches: () => true, empty: true, text: '' };
+const matchEverything: LabelSelector = { matches: () => true, empty: true, text: '' };
 const matchNothing: LabelSelector = { matches: () => false, empty: false, text: '' };
 
 export function parseLabelSelector(text: string): LabelSelector {
-  if (text.trim() === '') return everything;
+  if (text.trim() === '') return matchEverything;
   return createSelector(parseRequirements(text));
 }
 
@@ -54,9 +54,10 @@ export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
     for (const expression of matchExpressions) {
       if (!isJsonObject(expression)) return matchNothing;
       const { key, operator, values } = expression;
-      const known = typeof operator === 'string' ? ownValue(jsonOperators, operator) : undefined;
-      if (typeof key !== 'string' || known === undefined) return matchNothing;
-      requirements.push({ key, operator: known, values: toStrings(values) });
+      const labelOperator =
+        typeof operator === 'string' ? ownValue(jsonOperators, operator) : undefined;
+      if (typeof key !== 'string' || labelOperator === undefined) return matchNothing;
+      requirements.push({ key, operator: labelOperator, values: toStrings(values) });
     }
   }
   return createSelector(requirements);
@@ -125,7 +126,7 @@ export function validateRequirement(expression: Json, field: string): FieldError
 }
 
 function createSelector(requirements: readonly LabelRequirement[]): LabelSelector {
-  if (requirements.length === 0) return everything;
+  if (requirements.length === 0) return matchEverything;
   const matches = createLabelMatcher(requirements);
   return {
     matches: (labels) => matches(labels ?? noLabels),

@@ -203,7 +203,7 @@ function truncateErrors(errors: readonly FieldError[]): readonly FieldError[] {
   return end < 0 ? errors : [...errors.slice(0, end), tooManyErrors];
 }
 
-/** `field: why`, or `[field: why, field: why]`. */
+/** Returns `field: message`, or `[field: message, field: message]` for several errors. */
 export function formatFieldErrors(errors: readonly FieldError[]): string {
   const lines = errors.map((error) => `${error.field}: ${error.message}`);
   const [first = ''] = lines;

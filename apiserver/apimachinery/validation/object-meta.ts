@@ -179,7 +179,7 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [index, entry] of (meta.managedFields ?? []).entries()) {
     if (errors.length >= maxFieldErrors) break;
-    const at = `${field}[${index}]`;
+    const entryPath = `${field}[${index}]`;
     // Safe because these fields are strings, although not necessarily the declared literals.
     const {
       operation = '',
@@ -188,12 +188,12 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
       subresource = '',
     } = entry as Record<string, string | undefined>;
     if (operation !== 'Apply' && operation !== 'Update')
-      errors.push(invalid(`${at}.operation`, operation, 'must be `Apply` or `Update`'));
+      errors.push(invalid(`${entryPath}.operation`, operation, 'must be `Apply` or `Update`'));
     if (fieldsType !== '' && fieldsType !== 'FieldsV1')
-      errors.push(invalid(`${at}.fieldsType`, fieldsType, 'must be `FieldsV1`'));
-    errors.push(...validateFieldManager(manager, `${at}.manager`));
+      errors.push(invalid(`${entryPath}.fieldsType`, fieldsType, 'must be `FieldsV1`'));
+    errors.push(...validateFieldManager(manager, `${entryPath}.manager`));
     if (Buffer.byteLength(subresource) > maxSubresourceBytes)
-      errors.push(tooLong(`${at}.subresource`, maxSubresourceBytes));
+      errors.push(tooLong(`${entryPath}.subresource`, maxSubresourceBytes));
   }
   return errors;
 }

@@ -38,7 +38,8 @@ export class YamlBuilder {
   /** The entry of a collection is undefined until the collection is complete. */
   readonly #anchors = new Map<string, Anchor | undefined>();
   /** The index of the next event. The first event only opens the document. */
-  #at = 1;
+  #eventIndex = 1;
+  /** The size of the document so far, with aliases expanded. It gives each anchor its size. */
   #builtValues = 0;
   #aliasedValues = 0;
   #duplicates = 0;
@@ -53,17 +54,18 @@ export class YamlBuilder {
 
   build(): Json {
     const value = this.#isAtEnd() ? null : this.#value();
-    if (this.#at + 1 < this.#events.length) throw this.#error('unexpected end of the document');
+    if (this.#eventIndex + 1 < this.#events.length)
+      throw this.#error('unexpected end of the document');
     return value;
   }
 
   #isAtEnd(): boolean {
-    const event = this.#events[this.#at];
+    const event = this.#events[this.#eventIndex];
     return event === undefined || event.type === this.#yaml.EVENT_ID.POP;
   }
 
   #value(): Json {
-    const event = this.#events[this.#at++];
+    const event = this.#events[this.#eventIndex++];
     const id = this.#yaml.EVENT_ID;
     this.#builtValues++;
     if (event?.type === id.SCALAR) return this.#scalar(event);
@@ -78,7 +80,7 @@ export class YamlBuilder {
     const name = event.anchorStart < 0 ? undefined : this.#anchorName(event);
     if (name !== undefined) this.#anchors.set(name, undefined);
     const value = event.type === this.#yaml.EVENT_ID.SEQUENCE ? this.#sequence() : this.#mapping();
-    this.#at++;
+    this.#eventIndex++;
     // An anchor of the same name inside the collection comes later in the text, so it stays.
     if (name !== undefined && this.#anchors.get(name) === undefined)
       this.#anchors.set(name, { value, size: this.#builtValues - before + 1 });
@@ -96,7 +98,7 @@ export class YamlBuilder {
     const object: JsonObject = {};
     while (!this.#isAtEnd()) {
       const key = this.#key();
-      const valueIndex = this.#at;
+      const valueIndex = this.#eventIndex;
       if (key !== undefined) this.#set(object, key, this.#value(), valueIndex);
       else {
         for (const merged of this.#mergedMappings())
@@ -117,9 +119,9 @@ export class YamlBuilder {
 
   /** Returns undefined for the merge key. */
   #key(): string | undefined {
-    const event = this.#events[this.#at];
+    const event = this.#events[this.#eventIndex];
     if (event?.type !== this.#yaml.EVENT_ID.SCALAR) return this.#keyString(this.#value());
-    this.#at++;
+    this.#eventIndex++;
     this.#builtValues++;
     const value = this.#scalar(event);
     if (value === '<<') {
@@ -138,7 +140,7 @@ export class YamlBuilder {
 
   /** Returns the mappings of a merge key in the order to apply them: the first of a list wins. */
   #mergedMappings(): JsonObject[] {
-    const isList = this.#events[this.#at]?.type === this.#yaml.EVENT_ID.SEQUENCE;
+    const isList = this.#events[this.#eventIndex]?.type === this.#yaml.EVENT_ID.SEQUENCE;
     const value = this.#value();
     const mappings = isList && Array.isArray(value) ? value.toReversed() : [value];
     if (mappings.every(isJsonObject)) return mappings;
@@ -187,15 +189,15 @@ export class YamlBuilder {
 
   /** An event without a position, such as an empty value, takes that of the event before it. */
   #lineOfEvent(index: number): number {
-    for (let at = index; at >= 0; at--) {
-      const offset = offsetOf(this.#events[at]);
+    for (let current = index; current >= 0; current--) {
+      const offset = offsetOf(this.#events[current]);
       if (offset >= 0) return this.#lines.lineAt(offset);
     }
     return this.#lines.lineAt(0);
   }
 
   #error(reason: string): YamlSyntaxError {
-    return new YamlSyntaxError(this.#lineOfEvent(this.#at - 1), reason);
+    return new YamlSyntaxError(this.#lineOfEvent(this.#eventIndex - 1), reason);
   }
 }
 

@@ -37,7 +37,7 @@ class DialectRewriter {
   #output = '';
   #copiedUntil = 0;
   #insertedSpaces = 0;
-  #at = 0;
+  #offset = 0;
   #lineStart = 0;
   #flowDepth = 0;
   /** The offset of the outermost open bracket. */
@@ -62,18 +62,18 @@ class DialectRewriter {
   rewrite(): string {
     const text = this.#text;
     let hasStarted = false;
-    while (this.#at < text.length) {
-      const character = text.charAt(this.#at);
-      if (character === ' ') this.#at++;
+    while (this.#offset < text.length) {
+      const character = text.charAt(this.#offset);
+      if (character === ' ') this.#offset++;
       else if (character === '\n') this.#lineBreak();
       else if (character === '\t') this.#tab();
       else if (character === '#') this.#comment();
       else if (character === '%' && !hasStarted) this.#directive();
       else {
-        if (!this.#isDocumentMarker(this.#at)) this.#token(character);
+        if (!this.#isDocumentMarker(this.#offset)) this.#token(character);
         else if (hasStarted || character === '.') break;
         else {
-          this.#at += '---'.length;
+          this.#offset += '---'.length;
           this.#canStartKey = false;
         }
         hasStarted = true;
@@ -83,7 +83,7 @@ class DialectRewriter {
     this.#rejectMissingColon();
     if (this.#flowDepth > 0)
       throw this.#error(this.#flowStart, `${text.charAt(this.#flowStart)} is never closed`);
-    return this.#output + text.slice(this.#copiedUntil, this.#at);
+    return this.#output + text.slice(this.#copiedUntil, this.#offset);
   }
 
   get #indent(): number {
@@ -91,42 +91,43 @@ class DialectRewriter {
   }
 
   #lineBreak(): void {
-    this.#lineStart = ++this.#at;
+    this.#lineStart = ++this.#offset;
     if (this.#flowDepth === 0) this.#canStartKey = true;
-    else if (!this.#isDocumentMarker(this.#at)) this.#replace(this.#at, this.#at, this.#padding());
+    else if (!this.#isDocumentMarker(this.#offset))
+      this.#replace(this.#offset, this.#offset, this.#padding());
   }
 
   #tab(): void {
-    if (this.#flowDepth === 0 && this.#canStartKey) throw this.#tabError(this.#at);
-    this.#replace(this.#at, ++this.#at, ' ');
+    if (this.#flowDepth === 0 && this.#canStartKey) throw this.#tabError(this.#offset);
+    this.#replace(this.#offset, ++this.#offset, ' ');
   }
 
   #comment(): void {
-    if (!isBlank(this.#text[this.#at - 1])) this.#replace(this.#at, this.#at, ' ');
-    this.#at = this.#skip(restOfLine, this.#at);
+    if (!isBlank(this.#text[this.#offset - 1])) this.#replace(this.#offset, this.#offset, ' ');
+    this.#offset = this.#skip(restOfLine, this.#offset);
   }
 
   #directive(): void {
-    const start = this.#at;
-    this.#at = this.#skip(restOfLine, start);
-    if (!/^%(?:YAML[ \t]+1\.1\b|TAG[ \t])/.test(this.#text.slice(start, this.#at)))
+    const start = this.#offset;
+    this.#offset = this.#skip(restOfLine, start);
+    if (!/^%(?:YAML[ \t]+1\.1\b|TAG[ \t])/.test(this.#text.slice(start, this.#offset)))
       throw this.#error(start, 'only the directives %YAML 1.1 and %TAG are supported');
   }
 
   #token(character: string): void {
     if (this.#keyStart < this.#lineStart) this.#rejectMissingColon();
     const isInFlow = this.#flowDepth > 0;
-    if (!isInFlow) while (this.#indent > this.#at - this.#lineStart) this.#indents.pop();
-    const isAlone = isBlank(this.#text[this.#at + 1]);
+    if (!isInFlow) while (this.#indent > this.#offset - this.#lineStart) this.#indents.pop();
+    const isAlone = isBlank(this.#text[this.#offset + 1]);
     if (isInFlow && (character === ':' || character === '?')) {
-      this.#at++;
-      if (!isAlone) this.#replace(this.#at, this.#at, ' ');
+      this.#offset++;
+      if (!isAlone) this.#replace(this.#offset, this.#offset, ' ');
     } else if (!isInFlow && isAlone && '-?:'.includes(character)) this.#blockIndicator(character);
     else {
       if (!isInFlow && this.#canStartKey) {
-        this.#keyStart = this.#at;
+        this.#keyStart = this.#offset;
         this.#isKeyRequired =
-          this.#at - this.#lineStart === this.#indent && !'|>'.includes(character);
+          this.#offset - this.#lineStart === this.#indent && !'|>'.includes(character);
       }
       this.#canStartKey = false;
       this.#node(character);
@@ -136,81 +137,81 @@ class DialectRewriter {
 
   #blockIndicator(character: string): void {
     const endsKey = character === ':' && this.#keyStart >= this.#lineStart;
-    if (endsKey && this.#at - this.#keyStart > maxImplicitKeyLength)
-      throw this.#error(this.#at, `a key is longer than ${maxImplicitKeyLength} characters`);
+    if (endsKey && this.#offset - this.#keyStart > maxImplicitKeyLength)
+      throw this.#error(this.#offset, `a key is longer than ${maxImplicitKeyLength} characters`);
     if (!endsKey && !this.#canStartKey) {
       const construct = character === ':' ? 'mapping values' : 'block collection entries';
       throw this.#error(
-        this.#at,
+        this.#offset,
         `${construct} are not allowed in this context${this.#nonBreakingSpaceHint()}`,
       );
     }
-    const column = (endsKey ? this.#keyStart : this.#at) - this.#lineStart;
+    const column = (endsKey ? this.#keyStart : this.#offset) - this.#lineStart;
     if (column > this.#indent) this.#indents.push(column);
     this.#keyStart = -1;
     this.#isKeyRequired = false;
     this.#expectsNode = true;
     this.#canStartKey = !endsKey;
-    this.#at++;
+    this.#offset++;
   }
 
   #node(character: string): void {
     if (character === '[' || character === '{') {
-      if (this.#flowDepth++ === 0) this.#flowStart = this.#at;
-      this.#at++;
+      if (this.#flowDepth++ === 0) this.#flowStart = this.#offset;
+      this.#offset++;
     } else if (character === ']' || character === '}') {
       if (this.#flowDepth > 0) this.#flowDepth--;
-      this.#at++;
-    } else if (character === ',') this.#at++;
+      this.#offset++;
+    } else if (character === ',') this.#offset++;
     else if (character === '&' || character === '*') this.#anchor();
     else if (character === '!') this.#tag();
     else if (character === '"' || character === "'") this.#quotedScalar(character);
     else if ((character === '|' || character === '>') && this.#flowDepth === 0) this.#blockScalar();
     else if ('|>%@`'.includes(character))
-      throw this.#error(this.#at, `a value that starts with ${character} must be quoted`);
+      throw this.#error(this.#offset, `a value that starts with ${character} must be quoted`);
     else if (
       character === '\ufeff' &&
-      /^(?:---|#)/.test(this.#text.slice(this.#at + 1, this.#at + 4))
+      /^(?:---|#)/.test(this.#text.slice(this.#offset + 1, this.#offset + 4))
     )
-      throw this.#error(this.#at, 'found a byte order mark (BOM) inside a document');
+      throw this.#error(this.#offset, 'found a byte order mark (BOM) inside a document');
     else this.#plainScalar();
   }
 
   /** The name of an anchor or alias ends before a colon, so `*a: b` is a mapping entry. */
   #anchor(): void {
-    const start = this.#at + 1;
-    this.#at = this.#skip(anchorName, start);
-    if (this.#at === start || !/^[ \t\n?:,\]}%@`]?$/.test(this.#text.charAt(this.#at))) {
+    const start = this.#offset + 1;
+    this.#offset = this.#skip(anchorName, start);
+    if (this.#offset === start || !/^[ \t\n?:,\]}%@`]?$/.test(this.#text.charAt(this.#offset))) {
       const reason = 'the name after & or * may contain only letters, digits, "-" and "_"';
       throw this.#error(start, `${reason}; quote the value if it is a string`);
     }
-    if (!isBlank(this.#text[this.#at])) this.#replace(this.#at, this.#at, ' ');
+    if (!isBlank(this.#text[this.#offset])) this.#replace(this.#offset, this.#offset, ' ');
   }
 
   /** A tag may contain commas and brackets. Such a tag has no meaning, so any other will do. */
   #tag(): void {
-    const start = this.#at;
-    this.#at = this.#skip(nonBlanks, start);
-    const tag = this.#text.slice(start, this.#at);
+    const start = this.#offset;
+    this.#offset = this.#skip(nonBlanks, start);
+    const tag = this.#text.slice(start, this.#offset);
     if (tag.startsWith('!<') || /^!(?:[\w-]*![\w/:.-]+|[\w/:.-]*)$/.test(tag)) return;
     if (tag === '!!' || /[^\w;/?:@&=+$,.!~*'()[\]%-]/.test(tag))
       throw this.#error(start, 'invalid tag; a string that starts with ! must be quoted');
-    this.#replace(start, this.#at, '!custom');
+    this.#replace(start, this.#offset, '!custom');
   }
 
   #plainScalar(): void {
     const text = this.#text;
-    const start = this.#at;
+    const start = this.#offset;
     const isInFlow = this.#flowDepth > 0;
     const terminator = isInFlow ? plainEndInFlow : plainEndInBlock;
     let end: number;
     do {
-      terminator.lastIndex = this.#at;
+      terminator.lastIndex = this.#offset;
       end = terminator.exec(text)?.index ?? text.length;
-      this.#at = end;
+      this.#offset = end;
     } while (text[end] === '\n' && this.#continuesOnLaterLine());
     if (isInFlow) {
-      if (text[this.#at] === '?')
+      if (text[this.#offset] === '?')
         throw this.#error(end, 'a value that contains ? must be quoted inside [] or {}');
       const scalar = text.slice(start, end);
       // YAML 1.2 takes the last character of `[cat, -]` and `[a:]` for an indicator.
@@ -218,10 +219,10 @@ class DialectRewriter {
       const rewritten = needsQuotes ? `'${scalar.replaceAll("'", "''")}'` : scalar;
       if (needsQuotes || this.#lineStart > start) this.#replace(start, end, this.#pad(rewritten));
     }
-    if (this.#at > end) {
+    if (this.#offset > end) {
       // The blank lines after a plain scalar may contain tabs.
-      const gap = text.slice(end, this.#at).replaceAll('\t', ' ');
-      this.#replace(end, this.#at, isInFlow ? this.#pad(gap) : gap);
+      const gap = text.slice(end, this.#offset).replaceAll('\t', ' ');
+      this.#replace(end, this.#offset, isInFlow ? this.#pad(gap) : gap);
       if (!isInFlow) this.#canStartKey = true;
     }
   }
@@ -230,39 +231,39 @@ class DialectRewriter {
   #continuesOnLaterLine(): boolean {
     const text = this.#text;
     const indent = this.#indent;
-    for (const end = this.#skip(blanks, this.#at); this.#at < end; this.#at++) {
-      if (text[this.#at] === '\n') this.#lineStart = this.#at + 1;
-      else if (text[this.#at] === '\t' && this.#at - this.#lineStart <= indent)
-        throw this.#tabError(this.#at);
+    for (const end = this.#skip(blanks, this.#offset); this.#offset < end; this.#offset++) {
+      if (text[this.#offset] === '\n') this.#lineStart = this.#offset + 1;
+      else if (text[this.#offset] === '\t' && this.#offset - this.#lineStart <= indent)
+        throw this.#tabError(this.#offset);
     }
-    const next = text[this.#at];
-    if (next === undefined || next === '#' || this.#isDocumentMarker(this.#at)) return false;
-    return this.#flowDepth > 0 || this.#at - this.#lineStart > indent;
+    const next = text[this.#offset];
+    if (next === undefined || next === '#' || this.#isDocumentMarker(this.#offset)) return false;
+    return this.#flowDepth > 0 || this.#offset - this.#lineStart > indent;
   }
 
   #quotedScalar(quote: string): void {
     const text = this.#text;
-    const start = this.#at;
+    const start = this.#offset;
     let isSimple = true;
-    let at = start + 1;
-    for (let isEscaped = false; ; at++) {
-      const character = text[at];
-      if (character === undefined || (character === '\n' && this.#isDocumentMarker(at + 1)))
+    let offset = start + 1;
+    for (let isEscaped = false; ; offset++) {
+      const character = text[offset];
+      if (character === undefined || (character === '\n' && this.#isDocumentMarker(offset + 1)))
         throw this.#error(start, `the closing ${quote} of a string is missing`);
-      if (character === '\n') this.#lineStart = at + 1;
+      if (character === '\n') this.#lineStart = offset + 1;
       if (isEscaped) isEscaped = false;
       else if (quote === '"' && character === '\\') [isEscaped, isSimple] = [true, false];
       else if (character === quote) {
-        if (quote === '"' || text[at + 1] !== "'") break;
+        if (quote === '"' || text[offset + 1] !== "'") break;
         isEscaped = true;
       }
     }
-    this.#at = at + 1;
+    this.#offset = offset + 1;
     if (isSimple && this.#lineStart <= start) return;
-    let scalar = this.#original.slice(start, this.#at);
+    let scalar = this.#original.slice(start, this.#offset);
     if (!isSimple) scalar = this.#rewriteEscapes(scalar, start);
     scalar = scalar.replaceAll(/(?:(?<![ \t\\])[ \t]+)?([\u2028\u2029])[ \t]*/g, '$1');
-    this.#replace(start, this.#at, this.#pad(scalar));
+    this.#replace(start, this.#offset, this.#pad(scalar));
   }
 
   #rewriteEscapes(scalar: string, start: number): string {
@@ -281,36 +282,36 @@ class DialectRewriter {
 
   #blockScalar(): void {
     const text = this.#text;
-    const start = this.#at;
+    const start = this.#offset;
     const headerEnd = this.#skip(blockHeader, start);
     const bodyStart = Math.min(this.#skip(restOfLine, headerEnd) + 1, text.length);
     let header = text.slice(start, headerEnd);
     const digit = /\d/.exec(header)?.[0];
     let indent = digit === undefined ? undefined : Math.max(this.#indent, 0) + Number(digit);
     let lacksFinalBreak = false;
-    for (this.#at = bodyStart; this.#at < text.length;) {
-      const first = this.#skip(spaces, this.#at);
-      const column = first - this.#at;
+    for (this.#offset = bodyStart; this.#offset < text.length;) {
+      const first = this.#skip(spaces, this.#offset);
+      const column = first - this.#offset;
       if (text[first] === '\t' && column < (indent ?? Infinity)) throw this.#tabError(first);
       if (first < text.length && text[first] !== '\n') {
         indent ??= Math.max(column, this.#indent + 1, 1);
         if (column < indent) break;
       }
       const end = this.#skip(restOfLine, first);
-      lacksFinalBreak = end === text.length && end - this.#at > (indent ?? Infinity);
-      this.#at = Math.min(end + 1, text.length);
+      lacksFinalBreak = end === text.length && end - this.#offset > (indent ?? Infinity);
+      this.#offset = Math.min(end + 1, text.length);
     }
     // js-yaml supplies a final line break that the input lacks.
     if (lacksFinalBreak) header = `${header.replace(/[-+]/, '')}-`;
     // Kubernetes allows the header on a line of its own at the indentation of its key.
     if (this.#expectsNode && start - this.#lineStart === this.#indent) header = ` ${header}`;
     this.#replace(start, headerEnd, `${header} `);
-    if (this.#original.slice(bodyStart, this.#at) !== text.slice(bodyStart, this.#at)) {
+    if (this.#original.slice(bodyStart, this.#offset) !== text.slice(bodyStart, this.#offset)) {
       const continuation = new RegExp(`([\u2028\u2029]) {${indent ?? 0}}`, 'g');
-      const body = this.#original.slice(bodyStart, this.#at).replaceAll(continuation, '$1');
-      this.#replace(bodyStart, this.#at, body);
+      const body = this.#original.slice(bodyStart, this.#offset).replaceAll(continuation, '$1');
+      this.#replace(bodyStart, this.#offset, body);
     }
-    this.#lineStart = this.#at;
+    this.#lineStart = this.#offset;
     this.#canStartKey = true;
   }
 
@@ -318,7 +319,7 @@ class DialectRewriter {
   #padding(): string {
     this.#insertedSpaces += this.#indent + 1;
     if (this.#insertedSpaces > maxInsertedSpaces)
-      throw this.#error(this.#at, 'too many lines inside deeply indented brackets or quotes');
+      throw this.#error(this.#offset, 'too many lines inside deeply indented brackets or quotes');
     return ' '.repeat(this.#indent + 1);
   }
 
@@ -334,23 +335,23 @@ class DialectRewriter {
 
   /** Text from a web page can have U+00A0 after a colon, which only fails on a later line. */
   #nonBreakingSpaceHint(): string {
-    const at = this.#text.lastIndexOf(':\xa0', this.#at);
-    return at < 0
+    const colon = this.#text.lastIndexOf(':\xa0', this.#offset);
+    return colon < 0
       ? ''
-      : `; line ${this.#lineAt(at)} has a non-breaking space (U+00A0) after a colon`;
+      : `; line ${this.#lineAt(colon)} has a non-breaking space (U+00A0) after a colon`;
   }
 
   #rejectControlCharacters(): void {
-    const found = controlCharacter.exec(this.#text.slice(0, this.#at));
+    const found = controlCharacter.exec(this.#text.slice(0, this.#offset));
     if (found === null) return;
     const code = found[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
     const hint = found[0] === '\0' ? '; if the file is UTF-16, it needs a byte order mark' : '';
     throw this.#error(found.index, `control characters are not allowed (U+${code})${hint}`);
   }
 
-  #isDocumentMarker(at: number): boolean {
-    if (at > 0 && this.#text[at - 1] !== '\n') return false;
-    documentMarker.lastIndex = at;
+  #isDocumentMarker(offset: number): boolean {
+    if (offset > 0 && this.#text[offset - 1] !== '\n') return false;
+    documentMarker.lastIndex = offset;
     return documentMarker.test(this.#text);
   }
 
@@ -366,15 +367,15 @@ class DialectRewriter {
     this.#copiedUntil = end;
   }
 
-  #tabError(at: number): YamlSyntaxError {
-    return this.#error(at, 'found a tab character where an indentation space is expected');
+  #tabError(offset: number): YamlSyntaxError {
+    return this.#error(offset, 'found a tab character where an indentation space is expected');
   }
 
-  #error(at: number, reason: string): YamlSyntaxError {
-    return new YamlSyntaxError(this.#lineAt(at), reason);
+  #error(offset: number, reason: string): YamlSyntaxError {
+    return new YamlSyntaxError(this.#lineAt(offset), reason);
   }
 
-  #lineAt(at: number): number {
-    return new LineCounter(this.#text, this.#firstLine).lineAt(at);
+  #lineAt(offset: number): number {
+    return new LineCounter(this.#text, this.#firstLine).lineAt(offset);
   }
 }

@@ -12,14 +12,14 @@ export interface YamlWriterOptions {
 export function stringifyYaml(value: Json, { sortKeys = true }: YamlWriterOptions = {}): string {
   const lines: string[] = [];
 
-  /** `lead` replaces the indentation of the first line, which may hold the dash of a list item. */
-  function write(node: Json, indent: string, lead: string): void {
-    let start = lead;
-    if (isInline(node)) lines.push(lead + formatInline(node, indent));
+  /** `firstPrefix` replaces the indentation of the first line, which may hold the dash of a list item. */
+  function write(node: Json, indent: string, firstPrefix: string): void {
+    let prefix = firstPrefix;
+    if (isInline(node)) lines.push(firstPrefix + formatInline(node, indent));
     else if (Array.isArray(node)) {
       for (const item of node) {
-        write(item, `${indent}  `, `${start}- `);
-        start = indent;
+        write(item, `${indent}  `, `${prefix}- `);
+        prefix = indent;
       }
     } else if (typeof node === 'object' && node !== null) {
       const keys = Object.keys(node);
@@ -29,12 +29,12 @@ export function stringifyYaml(value: Json, { sortKeys = true }: YamlWriterOption
         let name = formatString(key);
         if (name.length > maxImplicitKeyLength) name = `? ${name}\n${indent}`;
         const inner = Array.isArray(field) ? indent : `${indent}  `;
-        if (isInline(field)) lines.push(`${start}${name}: ${formatInline(field, inner)}`);
+        if (isInline(field)) lines.push(`${prefix}${name}: ${formatInline(field, inner)}`);
         else {
-          lines.push(`${start}${name}:`);
+          lines.push(`${prefix}${name}:`);
           write(field, inner, inner);
         }
-        start = indent;
+        prefix = indent;
       }
     }
   }
