@@ -9,13 +9,16 @@ const lineEnd = Buffer.from('\r\n');
 /** The watchers of an event are written to one after another, so one entry is enough. */
 let lastChunk: { readonly parts: readonly Uint8Array[]; readonly bytes: Buffer } | undefined;
 
+export const isChunked = (response: HttpResponse): boolean =>
+  response instanceof ServerResponse && response.chunkedEncoding;
+
 /**
  * Writes the parts, which must never change, as one chunk. The headers must have been flushed.
  * Returns false without writing unless the response is chunked and has nothing buffered, so that
  * ordering and backpressure stay with Node.js.
  */
 export function tryWriteChunk(response: HttpResponse, parts: readonly Uint8Array[]): boolean {
-  if (!(response instanceof ServerResponse) || !response.chunkedEncoding) return false;
+  if (!isChunked(response)) return false;
   const { socket } = response;
   if (socket?.writable !== true || response.writableLength > 0) return false;
   if (lastChunk === undefined || !areSameParts(lastChunk.parts, parts)) {

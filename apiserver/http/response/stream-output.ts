@@ -1,9 +1,10 @@
 // The body of a streaming response, such as a watch or a followed log. It combines small writes,
 // reports backpressure, and disconnects a client that stops reading.
+import { setImmediate } from 'node:timers';
 import type { Stop } from '../../storage/cache/watch-cache-types.js';
 import type { RequestContext, Output } from '../request-context.js';
 import type { HttpResponse } from '../transport/types.js';
-import { tryWriteChunk } from './http1-chunk.js';
+import { isChunked, tryWriteChunk } from './http1-chunk.js';
 import { waitForDrain } from './util.js';
 
 export interface OutputLimits {
@@ -25,10 +26,7 @@ export class StreamOutput implements Output {
   readonly #limits: OutputLimits;
   /** Data that is queued until the client has read the previous pieces. */
   #queue: Uint8Array[] = [];
-  /**
-   * Consecutive small writes, which a microtask sends as one chunk or HTTP/2 frame. A later
-   * task would be too late: see "Events before the response" in docs/architecture.md.
-   */
+  /** Consecutive small writes, which are sent as one chunk or HTTP/2 frame. */
   #batch: Uint8Array[] = [];
   #batchBytes = 0;
   #isEnding = false;
@@ -44,12 +42,22 @@ export class StreamOutput implements Output {
     if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
     if (bytes.length > pieceBytes) this.#send(bytes);
     else {
-      if (this.#batch.push(bytes) === 1) void Promise.resolve().then(this.#flushBatch);
+      if (this.#batch.push(bytes) === 1) this.#scheduleFlush();
       this.#batchBytes += bytes.length;
     }
     return (
       this.#queue.length === 0 && this.#response.writableLength < this.#limits.maxWatchQueueBytes
     );
+  }
+
+  /**
+   * A chunk goes straight to the socket, so it waits for the other events of this event-loop
+   * iteration. Node.js already does that for HTTP/2 frames. See "Events before the response" in
+   * docs/architecture.md before delaying either.
+   */
+  #scheduleFlush(): void {
+    if (isChunked(this.#response)) setImmediate(this.#flushBatch);
+    else void Promise.resolve().then(this.#flushBatch);
   }
 
   readonly #flushBatch = (): void => {

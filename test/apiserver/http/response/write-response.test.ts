@@ -69,7 +69,7 @@ async function streamToClients(version: string, batches: readonly string[][]): P
 
 const batches = [['one', 'two'], [''], ['three'], ['0123456789abcdef']];
 
-it('sends the writes of one task to each HTTP/1.1 stream as one chunk, and no empty chunk', async () => {
+it('sends the writes of one iteration to each HTTP/1.1 stream as one chunk, and no empty chunk', async () => {
   const body = '6\r\nonetwo\r\n5\r\nthree\r\n10\r\n0123456789abcdef\r\n0\r\n\r\n';
   expect(await streamToClients('1.1', batches)).toEqual([body, body]);
 });
