@@ -100,11 +100,12 @@ const describeFailure = (error: unknown): string =>
   `the exec function failed: ${errorMessage(error)}`;
 
 /**
- * The client sends its input only after the upgrade. x returning a result, or by asking for the input.
+ * Resolves to undefined if `run` declines the command. The client sends its input only after the
+ * upgrade, so `run` accepts the command either by returning a result or by asking for the input.
  */
 function offerCommand(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand | undefined> {
   return new Promise((resolve, reject) => {
-    // The first call of `stdin` accepts the command. The server then calls it with the input.
+    // The first call of `stdin` accepts the command, and waits until the server runs the command.
     let input: Promise<string> | undefined;
     const stdin = (): Promise<string> =>
       (input ??= new Promise<Uint8Array>((provideInput) => {
