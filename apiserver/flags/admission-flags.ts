@@ -51,10 +51,10 @@ export interface AdmissionConfig {
 export function admissionConfig(values: FlagValues<typeof admissionFlags>): AdmissionConfig {
   const enabled = values['enable-admission-plugins'] ?? [];
   const disabled = values['disable-admission-plugins'] ?? [];
-  const [both] = enabled.filter((name) => disabled.includes(name));
-  if (both !== undefined) {
+  const [contradictory] = enabled.filter((name) => disabled.includes(name));
+  if (contradictory !== undefined) {
     throw new UsageError(
-      `${both} is in --enable-admission-plugins and in --disable-admission-plugins`,
+      `${contradictory} is in --enable-admission-plugins and in --disable-admission-plugins`,
     );
   }
   return {

@@ -226,8 +226,8 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     authorization: authorizationConfig(values),
     anonymous: anonymousMode(values['anonymous-auth'], values['authorization-mode'] ?? []),
     authentication: authenticationConfig(values),
-    accountTokens: accountTokens(values),
-    frontProxy: frontProxy(values),
+    accountTokens: accountTokenConfig(values),
+    frontProxy: frontProxyConfig(values),
     bootstrapTokens: requireFlag(values, 'enable-bootstrap-token-auth'),
     encryption: {
       path: values['encryption-provider-config'],
@@ -251,8 +251,8 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
     allowPrivileged: requireFlag(values, 'allow-privileged'),
     controllers: requireFlag(values, 'controllers'),
-    simulation: simulation(values),
-    testControls: testControls(values),
+    simulation: simulationConfig(values),
+    testControls: testControlsConfig(values),
     keyRoot: requireFlag(values, 'etcd-prefix'),
     compactEveryMs: requireFlag(values, 'etcd-compaction-interval'),
     eventTtlMs: requireFlag(values, 'event-ttl'),
@@ -263,20 +263,20 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
 
 type Values = FlagValues<typeof flags>;
 
-const simulation = (values: Values): SimulationConfig => ({
+const simulationConfig = (values: Values): SimulationConfig => ({
   nodeCount: requireFlag(values, 'simulated-nodes'),
   isStrict: requireFlag(values, 'simulation-strict'),
   timing: requireFlag(values, 'simulation-timing'),
   behaviorFile: values['pod-behavior-file'],
 });
 
-const testControls = (values: Values): Config['testControls'] => ({
+const testControlsConfig = (values: Values): Config['testControls'] => ({
   servesRoutes: requireFlag(values, 'enable-test-controls'),
   watchLagMs: Math.ceil(requireFlag(values, 'watch-lag')),
   rulesFile: values['test-rules-file'],
 });
 
-const accountTokens = (values: Values): ServiceAccountTokenConfig => ({
+const accountTokenConfig = (values: Values): ServiceAccountTokenConfig => ({
   issuers: requireFlag(values, 'service-account-issuer'),
   audiences: values['api-audiences'] ?? requireFlag(values, 'service-account-issuer'),
   keyFiles: values['service-account-key-file'] ?? [],
@@ -286,7 +286,7 @@ const accountTokens = (values: Values): ServiceAccountTokenConfig => ({
   jwksUrl: values['service-account-jwks-uri'],
 });
 
-const frontProxy = (values: Values): FrontProxyConfig => ({
+const frontProxyConfig = (values: Values): FrontProxyConfig => ({
   caFile: values['requestheader-client-ca-file'],
   allowedNames: values['requestheader-allowed-names'] ?? [],
   userHeaders: requireFlag(values, 'requestheader-username-headers'),

@@ -25,10 +25,10 @@ type IsOption<Name extends keyof Flags> = Name extends keyof typeof processFlags
  * Numbers, booleans, lists and enums keep their types. A duration is a string such as `1m30s` or a
  * number of milliseconds. Other values use their command-line syntax.
  */
-type OptionValue<Row extends Flag<unknown>> = Row['value'] extends 'DURATION'
+type OptionValue<Definition extends Flag<unknown>> = Definition['value'] extends 'DURATION'
   ? string | number
-  : ReturnType<Row['parse']> extends number | boolean | string | readonly string[]
-    ? ReturnType<Row['parse']>
+  : ReturnType<Definition['parse']> extends number | boolean | string | readonly string[]
+    ? ReturnType<Definition['parse']>
     : string;
 
 /**
@@ -44,7 +44,7 @@ export type FlagOptions = {
 const toOptionName = (flag: string): string =>
   flag.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-export interface OptionRow extends Flag<unknown> {
+export interface OptionFlag extends Flag<unknown> {
   readonly flag: string;
 }
 
@@ -68,13 +68,15 @@ const nonFlagOptions = [
 ];
 
 /** The flag definitions, indexed by option name. */
-export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
+export const optionRows: ReadonlyMap<string, OptionFlag> = new Map(
   Object.entries<Flag<unknown>>(flags)
     .filter(([name]) => !Object.hasOwn(processFlags, name))
     .filter(([, { help }]) => !help.startsWith('Accepted and not used'))
-    .map(([flag, row]) => {
-      const value = Object.hasOwn(libraryDefaults, flag) ? libraryDefaults[flag] : row.default;
-      return [toOptionName(flag), { ...row, flag, default: value }];
+    .map(([flag, definition]) => {
+      const value = Object.hasOwn(libraryDefaults, flag)
+        ? libraryDefaults[flag]
+        : definition.default;
+      return [toOptionName(flag), { ...definition, flag, default: value }];
     }),
 );
 
@@ -83,9 +85,9 @@ export const replaceFlagsWithOptions = (
   text: string,
   onOption: (option: string) => void = () => undefined,
 ): string =>
-  text.replace(/--([a-z][a-z0-9-]*)/g, (written, flag: string) => {
+  text.replace(/--([a-z][a-z0-9-]*)/g, (match, flag: string) => {
     const option = toOptionName(flag);
-    if (!optionRows.has(option)) return written;
+    if (!optionRows.has(option)) return match;
     onOption(option);
     return option;
   });
@@ -93,21 +95,21 @@ export const replaceFlagsWithOptions = (
 /** @throws UsageError for an unknown, invalid or conflicting option. */
 export function configFromOptions(options: FlagOptions): Config {
   const rawValues = new Map<string, string>();
-  for (const row of optionRows.values()) {
-    if (row.default !== undefined) rawValues.set(row.flag, row.default);
+  for (const definition of optionRows.values()) {
+    if (definition.default !== undefined) rawValues.set(definition.flag, definition.default);
   }
   const inMemory = options.dataDir === undefined && options.etcdServers === undefined;
   rawValues.set('in-memory', String(inMemory));
   for (const [option, value] of Object.entries(options)) {
-    const row = optionRows.get(option);
-    if (row === undefined) {
+    const definition = optionRows.get(option);
+    if (definition === undefined) {
       const suggestion = didYouMean(option, [...optionRows.keys(), ...nonFlagOptions]);
       throw new UsageError(`unknown option: ${option}${suggestion}`, option);
     }
     if (value === undefined) continue;
-    const text = toFlagValue(value, row);
-    checkType(value, text, row);
-    rawValues.set(row.flag, text);
+    const text = toFlagValue(value, definition);
+    checkType(value, text, definition);
+    rawValues.set(definition.flag, text);
   }
   if (options.inMemory === false && inMemory)
     throw new UsageError('--data-dir is required when --in-memory is false');
@@ -127,7 +129,7 @@ const typeNameOf = (value: unknown): string => (Array.isArray(value) ? 'list' : 
  * Checks that the value has the type that the flag's parser returns. Otherwise stringification
  * would turn `dataDir: 5` into a valid path.
  */
-function checkType(value: unknown, text: string, { flag, parse }: OptionRow): void {
+function checkType(value: unknown, text: string, { flag, parse }: OptionFlag): void {
   if (typeof value === 'string') return;
   let typeName: string;
   try {
@@ -142,7 +144,7 @@ function checkType(value: unknown, text: string, { flag, parse }: OptionRow): vo
     );
 }
 
-function toFlagValue(value: unknown, { value: form }: Flag<unknown>): string {
+function toFlagValue(value: unknown, { value: placeholder }: Flag<unknown>): string {
   if (Array.isArray(value)) return value.map(String).join(',');
-  return typeof value === 'number' && form === 'DURATION' ? `${value}ms` : String(value);
+  return typeof value === 'number' && placeholder === 'DURATION' ? `${value}ms` : String(value);
 }

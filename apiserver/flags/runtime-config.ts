@@ -18,14 +18,14 @@ export const stableVersions: ReadonlySet<string> = new Set(
 );
 
 /** Keys for whole stability levels. `api/all` is in neither list, because it is partly served. */
-const levelsServed = ['api/ga', 'api/legacy'];
-const levelsOff = ['api/beta', 'api/alpha'];
+const servedLevels = ['api/ga', 'api/legacy'];
+const disabledLevels = ['api/beta', 'api/alpha'];
 
 /**
  * Parses comma-separated `VERSION=BOOL` pairs, where a bare `VERSION` means true. A key may name a
  * single resource, such as `apps/v1/deployments`.
  */
-function versions(text: string): readonly string[] {
+function parseRuntimeConfig(text: string): readonly string[] {
   const items = list(text);
   for (const item of items) {
     const [name = '', value = 'true'] = item.split('=');
@@ -37,13 +37,13 @@ function versions(text: string): readonly string[] {
 function checkVersion(name: string, isEnabled: boolean): void {
   if (name === migrationVersion) return;
   const version = /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(name)?.[0] ?? name;
-  const isServed = stableVersions.has(version) || levelsServed.includes(name);
-  const isOff = /\/v\d+(alpha|beta)\d+$/.test(version) || levelsOff.includes(name);
+  const isServed = stableVersions.has(version) || servedLevels.includes(name);
+  const isDisabled = /\/v\d+(alpha|beta)\d+$/.test(version) || disabledLevels.includes(name);
   if (isEnabled && !isServed)
     throw new Error(
       `${name} is not served; of the versions that are disabled by default, only ${migrationVersion} can be enabled`,
     );
-  if (!isEnabled && !isOff) throw new Error(`${name} cannot be disabled`);
+  if (!isEnabled && !isDisabled) throw new Error(`${name} cannot be disabled`);
 }
 
 export const runtimeConfigFlags = {
@@ -52,7 +52,7 @@ export const runtimeConfigFlags = {
     default: undefined,
     isRepeated: true,
     help: `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
-    parse: versions,
+    parse: parseRuntimeConfig,
   },
   'feature-gates': {
     value: 'LIST',

@@ -3,7 +3,7 @@ import type { Flag, FlagTable } from './parse.js';
 import { flagGroups } from './help-groups.js';
 
 /** The help of a flag that is wider than this starts on the next line. */
-const leftColumn = 34;
+const helpColumn = 34;
 const minWidth = 60;
 /** Tables with at most this many flags are printed without headings. */
 const maxUngroupedFlags = 12;
@@ -22,12 +22,12 @@ export function describeFlags(table: FlagTable, width: number): string {
 export function describeGroups(table: FlagTable, width: number): string {
   if (Object.keys(table).length <= maxUngroupedFlags) return describeFlags(table, width);
   const sections = groupsOf(table).map(
-    ({ title, rows }) => `${title}:\n${describeFlags(rows, width)}`,
+    ({ title, flags }) => `${title}:\n${describeFlags(flags, width)}`,
   );
   const listNames = (title: string, predicate: (flag: Flag<unknown>) => boolean): string[] => {
-    const rows = Object.entries(table).filter(([, flag]) => predicate(flag));
-    const names = rows.map(([name]) => `--${name}`).join(', ');
-    return rows.length === 0 ? [] : [`${title}:\n  ${wrap(names, width - 2).join('\n  ')}`];
+    const flags = Object.entries(table).filter(([, flag]) => predicate(flag));
+    const names = flags.map(([name]) => `--${name}`).join(', ');
+    return flags.length === 0 ? [] : [`${title}:\n  ${wrap(names, width - 2).join('\n  ')}`];
   };
   return [
     ...sections,
@@ -38,16 +38,16 @@ export function describeGroups(table: FlagTable, width: number): string {
 
 interface HelpSection {
   readonly title: string;
-  readonly rows: FlagTable;
+  readonly flags: FlagTable;
 }
 
 /** Groups the flags, leaving out those that are ignored or unsupported. */
 export function groupsOf(table: FlagTable): readonly HelpSection[] {
-  const left = new Map(Object.entries(table).filter(([, flag]) => !hasNoEffect(flag)));
+  const ungrouped = new Map(Object.entries(table).filter(([, flag]) => !hasNoEffect(flag)));
   const takeSection = (title: string, predicate: (name: string) => boolean): HelpSection => {
-    const rows = [...left].filter(([name]) => predicate(name));
-    for (const [name] of rows) left.delete(name);
-    return { title, rows: Object.fromEntries(rows) };
+    const flags = [...ungrouped].filter(([name]) => predicate(name));
+    for (const [name] of flags) ungrouped.delete(name);
+    return { title, flags: Object.fromEntries(flags) };
   };
   const groups = flagGroups.map(({ title, names }) => {
     const group = takeSection(title, (name) =>
@@ -55,11 +55,11 @@ export function groupsOf(table: FlagTable): readonly HelpSection[] {
     );
     const rank = (name: string): number =>
       names.findIndex((pattern) => matchesPattern(name, pattern));
-    const rows = Object.entries(group.rows).sort(([a], [b]) => rank(a) - rank(b));
-    return { title, rows: Object.fromEntries(rows) };
+    const flags = Object.entries(group.flags).sort(([a], [b]) => rank(a) - rank(b));
+    return { title, flags: Object.fromEntries(flags) };
   });
   return [...groups, takeSection('Other', () => true)].filter(
-    ({ rows }) => Object.keys(rows).length > 0,
+    ({ flags }) => Object.keys(flags).length > 0,
   );
 }
 
@@ -70,17 +70,17 @@ const matchesPattern = (name: string, pattern: string): boolean =>
 function describeFlag(name: string, flag: Flag<unknown>, width: number): string {
   const { shorthand, value, default: defaultValue = '', help } = flag;
   const short = shorthand === undefined ? '' : `-${shorthand}, `;
-  const left = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
+  const synopsis = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
   // A flag that takes no value is assumed to be off, unless its help says otherwise.
   const hasDefault = value === '' ? defaultValue === 'true' : defaultValue !== '';
   const text = hasDefault ? `${help} (default ${defaultValue})` : help;
-  const lines = wrap(text, Math.max(width, minWidth) - leftColumn);
-  const [first = '', ...rest] = lines.map((line) => `${' '.repeat(leftColumn)}${line}`);
+  const lines = wrap(text, Math.max(width, minWidth) - helpColumn);
+  const [first = '', ...otherLines] = lines.map((line) => `${' '.repeat(helpColumn)}${line}`);
   const firstLines =
-    left.length + 2 <= leftColumn
-      ? [`${left.padEnd(leftColumn)}${first.trimStart()}`]
-      : [left, first];
-  return [...firstLines, ...rest].join('\n');
+    synopsis.length + 2 <= helpColumn
+      ? [`${synopsis.padEnd(helpColumn)}${first.trimStart()}`]
+      : [synopsis, first];
+  return [...firstLines, ...otherLines].join('\n');
 }
 
 export function wrap(text: string, width: number): string[] {

@@ -78,10 +78,10 @@ function readArguments(
 ): string[] {
   const positionals: string[] = [];
   const seen = new Set<string>();
-  const take = (name: string, text: string): void => {
-    const before =
+  const setValue = (name: string, text: string): void => {
+    const earlier =
       table[name]?.isRepeated === true && seen.has(name) ? rawValues.get(name) : undefined;
-    rawValues.set(name, before === undefined ? text : `${before},${text}`);
+    rawValues.set(name, earlier === undefined ? text : `${earlier},${text}`);
     seen.add(name);
   };
   for (let i = 0; i < argv.length; i++) {
@@ -97,13 +97,14 @@ function readArguments(
       const suggestion = didYouMean(name, Object.keys(table), '--');
       throw new UsageError(`unknown flag: ${argument.split('=')[0] ?? argument}${suggestion}`);
     }
-    if (text !== undefined) take(name, text);
-    else if (flag.value === '') take(name, 'true');
-    else if (flag.value === 'BOOL' && !booleanLiteral.test(argv[i + 1] ?? '')) take(name, 'true');
+    if (text !== undefined) setValue(name, text);
+    else if (flag.value === '') setValue(name, 'true');
+    else if (flag.value === 'BOOL' && !booleanLiteral.test(argv[i + 1] ?? ''))
+      setValue(name, 'true');
     else {
       const next = argv[++i];
       if (next === undefined) throw new UsageError(`flag needs a value: --${name}`);
-      take(name, next);
+      setValue(name, next);
     }
   }
   return positionals;
@@ -122,8 +123,8 @@ function splitFlag(argument: string, table: FlagTable): { name: string; text: st
   }
   const found = Object.entries(table).find(([, flag]) => flag.shorthand === argument.charAt(1));
   const name = found?.[0] ?? argument.slice(1);
-  const rest = argument.slice(2);
-  return { name, text: rest === '' ? undefined : rest.replace(/^=/, '') };
+  const attachedValue = argument.slice(2);
+  return { name, text: attachedValue === '' ? undefined : attachedValue.replace(/^=/, '') };
 }
 
 function parseValue(name: string, flag: Flag<unknown>, text: string): unknown {

@@ -23,24 +23,24 @@ export function didYouMean(word: string, names: readonly string[], prefix = ''):
 
 /** Counts insertions, deletions, substitutions and adjacent swaps (optimal string alignment). */
 function editDistance(from: string, to: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: to.length + 1 }, (_, index) => index);
+  let rowBeforePrevious: number[] = [];
+  let previousRow = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let i = 1; i <= from.length; i++) {
     const row = [i];
     for (let j = 1; j <= to.length; j++) {
       const isSame = from[i - 1] === to[j - 1];
       const isSwap = from[i - 1] === to[j - 2] && from[i - 2] === to[j - 1];
       row[j] = Math.min(
-        at(last, j) + 1,
-        at(row, j - 1) + 1,
-        at(last, j - 1) + (isSame ? 0 : 1),
-        isSwap ? at(beforeLast, j - 2) + 1 : Infinity,
+        cellAt(previousRow, j) + 1,
+        cellAt(row, j - 1) + 1,
+        cellAt(previousRow, j - 1) + (isSame ? 0 : 1),
+        isSwap ? cellAt(rowBeforePrevious, j - 2) + 1 : Infinity,
       );
     }
-    beforeLast = last;
-    last = row;
+    rowBeforePrevious = previousRow;
+    previousRow = row;
   }
-  return at(last, to.length);
+  return cellAt(previousRow, to.length);
 }
 
-const at = (row: readonly number[], index: number): number => row[index] ?? Infinity;
+const cellAt = (row: readonly number[], index: number): number => row[index] ?? Infinity;

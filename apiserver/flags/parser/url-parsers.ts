@@ -16,22 +16,22 @@ export function urls(value: string): readonly string[] {
 
 /** Like `urls`, but requires at least one URL. */
 export function nonEmptyUrls(value: string): readonly string[] {
-  const found = urls(value);
-  if (found.length === 0) throw new Error('expected a URL such as http://127.0.0.1:2379');
-  return found;
+  const parsed = urls(value);
+  if (parsed.length === 0) throw new Error('expected a URL such as http://127.0.0.1:2379');
+  return parsed;
 }
 
 /** Like `urls`, but for listening, so each host must be an IP address or localhost. */
 export function bindUrls(value: string): readonly string[] {
-  const found = urls(value);
-  for (const url of found) {
+  const parsed = urls(value);
+  for (const url of parsed) {
     if (isSocketFile(url)) continue;
     const { host } = hostAndPort(url);
     if (host !== 'localhost' && isIP(host) === 0) {
       throw new Error(`expected IP in URL for binding (${url})`);
     }
   }
-  return found;
+  return parsed;
 }
 
 export function nonEmptyBindUrls(value: string): readonly string[] {
@@ -49,10 +49,10 @@ export function initialCluster(value: string): readonly NamedPeer[] {
     peers.set(name, [...(peers.get(name) ?? []), parseUrl(item.slice(equals + 1).trim())]);
   }
   if (peers.size === 0) throw new Error('expected name=http://host:port,…');
-  const all = [...peers.values()].flat();
-  const duplicate = all.find((url, index) => all.indexOf(url) < index);
+  const allUrls = [...peers.values()].flat();
+  const duplicate = allUrls.find((url, index) => allUrls.indexOf(url) < index);
   if (duplicate !== undefined) throw new Error(`duplicate URL ${duplicate} in the cluster`);
-  return [...peers].map(([name, found]) => ({ name, peerUrls: [...found].sort() }));
+  return [...peers].map(([name, peerUrls]) => ({ name, peerUrls: [...peerUrls].sort() }));
 }
 
 /** Splits a URL returned by `urls`. An IPv6 host loses its brackets. */
@@ -72,15 +72,15 @@ export const isSocketFile = (url: string): boolean => /^unixs?:/.test(url);
 /** Avoids the URL class, which drops the scheme's default port. */
 function parseUrl(text: string): string {
   const match = /^([a-z]+):\/\/([^/?#]*)(.*)$/.exec(text);
-  const [, scheme = '', address = '', rest = ''] = match ?? [];
+  const [, scheme = '', address = '', path = ''] = match ?? [];
   if (match === null) throw new Error(schemeError(text));
-  if (isSocketFile(text) && address + rest !== '') return text;
+  if (isSocketFile(text) && address + path !== '') return text;
   if (scheme !== 'http' && scheme !== 'https') throw new Error(schemeError(text));
   const [, port = ''] = /^(?:\[[0-9a-fA-F:.%]+\]|[^:[\]]+):(\d+)$/.exec(address) ?? [];
   if (port === '' || Number(port) > 65_535) {
     throw new Error(`URL address does not have the form "host:port": ${text}`);
   }
-  if (rest !== '' && rest !== '/') throw new Error(`URL must not contain a path: ${text}`);
+  if (path !== '' && path !== '/') throw new Error(`URL must not contain a path: ${text}`);
   return `${scheme}://${address}`;
 }
 
