@@ -61,14 +61,14 @@ export class CachedDocument {
 
   replyTagged(request: DocumentRequest, headers: Headers = {}): DocumentReply {
     const tag = `"${this.hash}"`;
-    const all = { Vary: 'Accept', ETag: tag, ...headers };
-    if (!matchesTag(request.ifNoneMatch, tag)) return this.reply(request, all);
+    const allHeaders = { Vary: 'Accept', ETag: tag, ...headers };
+    if (!matchesTag(request.ifNoneMatch, tag)) return this.reply(request, allHeaders);
     return {
       type: 'bytes',
       code: 304,
       contentType: this.contentType,
       body: emptyBody,
-      headers: all,
+      headers: allHeaders,
     };
   }
 

@@ -34,13 +34,14 @@ export class ChunkBuilder {
     this.#used += bytes.length;
   }
 
-  /** Appends a length-delimited protobuf field. `number` must be below 16. */
+  /** Appends a protobuf field: tag, varint length and content. `number` must be below 16. */
   field(number: number, content: Uint8Array): void {
     this.#reserve(maxLengthBytes + 1 + content.length);
     this.#chunk[this.#used++] = number * 8 + 2;
-    let rest = content.length;
-    for (; rest >= 0x80; rest >>>= 7) this.#chunk[this.#used++] = (rest & 0x7f) | 0x80;
-    this.#chunk[this.#used++] = rest;
+    let remaining = content.length;
+    for (; remaining >= 0x80; remaining >>>= 7)
+      this.#chunk[this.#used++] = (remaining & 0x7f) | 0x80;
+    this.#chunk[this.#used++] = remaining;
     this.#chunk.set(content, this.#used);
     this.#used += content.length;
   }

@@ -76,7 +76,7 @@ const tokensPerPart = 20_000;
 /** Indents one JSON document, which may be supplied in several parts. */
 class Indenter {
   #depth = 0;
-  #opened = false;
+  #isAfterOpeningBracket = false;
 
   indent(json: string): string {
     return [...this.parts(json)].join('');
@@ -88,15 +88,15 @@ class Indenter {
       out.push('\n', '  '.repeat(this.#depth));
     };
     for (const [token] of json.matchAll(tokenPattern)) {
-      const closes = token === '}' || token === ']';
-      if (closes) this.#depth--;
+      const isClosing = token === '}' || token === ']';
+      if (isClosing) this.#depth--;
       // Empty objects and arrays stay on one line.
-      if (closes ? !this.#opened : this.#opened) breakLine();
-      this.#opened = false;
+      if (isClosing ? !this.#isAfterOpeningBracket : this.#isAfterOpeningBracket) breakLine();
+      this.#isAfterOpeningBracket = false;
       out.push(token === ':' ? ': ' : token);
       if (token === '{' || token === '[') {
         this.#depth++;
-        this.#opened = true;
+        this.#isAfterOpeningBracket = true;
       } else if (token === ',') breakLine();
       if (out.length < tokensPerPart) continue;
       yield out.join('');

@@ -35,7 +35,7 @@ interface Clause {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const servable = ['application/json', 'application/yaml', protobufMediaType];
+const supportedMediaTypes = ['application/json', 'application/yaml', protobufMediaType];
 const plainJson: MediaChoice = { format: 'json', as: undefined, version: 'v1', pretty: false };
 const maxCachedAcceptBytes = 4096;
 
@@ -55,7 +55,7 @@ export class Negotiator {
       if (this.#choices.size >= maxCachedChoices) this.#choices.clear();
       if (accept.length <= maxCachedAcceptBytes) this.#choices.set(key, choice);
     }
-    if (choice === undefined) throw notAcceptable(servable);
+    if (choice === undefined) throw notAcceptable(supportedMediaTypes);
     return choice;
   }
 }
@@ -97,12 +97,12 @@ export function parseAccept(accept: string): Clause[] {
 }
 
 function parseClause(raw: string): Clause | undefined {
-  const [range = '', ...rest] = raw.split(';').map((part) => part.trim());
+  const [range = '', ...parameterTexts] = raw.split(';').map((part) => part.trim());
   const [type = '', subtype = ''] = range.toLowerCase().split('/');
   if (type === '') return undefined;
   const parameters: Record<string, string> = {};
   let q = 1;
-  for (const part of rest) {
+  for (const part of parameterTexts) {
     const equals = part.indexOf('=');
     const name = (equals < 0 ? part : part.slice(0, equals)).trim().toLowerCase();
     const value =

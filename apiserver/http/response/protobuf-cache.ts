@@ -97,19 +97,23 @@ const fieldsV1Key = '"fieldsV1":';
  * objects and are embedded in protobuf as JSON, so they are sliced out instead of being parsed and
  * serialized again.
  */
-function read(json: Buffer, [start, end]: Span, managed: Span): JsonObject {
+function parseSpan(json: Buffer, [start, end]: Span, managedSpan: Span): JsonObject {
+  // In the text that is parsed, a 0 takes the place of each fieldsV1 value.
   const rawFields: string[] = [];
-  let rest = '';
-  let from = start;
-  for (let at = json.indexOf(fieldsV1Key, managed[0]); at >= 0 && at < managed[1];) {
-    const valueStart = at + fieldsV1Key.length;
+  let skeleton = '';
+  let copiedUntil = start;
+  for (
+    let keyStart = json.indexOf(fieldsV1Key, managedSpan[0]);
+    keyStart >= 0 && keyStart < managedSpan[1];
+  ) {
+    const valueStart = keyStart + fieldsV1Key.length;
     const valueEnd = skipValue(json, valueStart);
-    rest += `${json.toString('utf8', from, valueStart)}0`;
+    skeleton += `${json.toString('utf8', copiedUntil, valueStart)}0`;
     rawFields.push(json.toString('utf8', valueStart, valueEnd));
-    from = valueEnd;
-    at = json.indexOf(fieldsV1Key, from);
+    copiedUntil = valueEnd;
+    keyStart = json.indexOf(fieldsV1Key, copiedUntil);
   }
-  const object = parse(rest + json.toString('utf8', from, end));
+  const object = parse(skeleton + json.toString('utf8', copiedUntil, end));
   const metadata = isJsonObject(object['metadata']) ? object['metadata'] : object;
   const entries = metadata['managedFields'];
   for (const entry of Array.isArray(entries) ? entries : [])
@@ -124,7 +128,7 @@ function readObject(json: Uint8Array): JsonObject {
   const { managedFields } = metadataSpans(json);
   return managedFields === undefined
     ? parse(decodeUtf8(json))
-    : read(viewOf(json), [0, json.length], managedFields);
+    : parseSpan(viewOf(json), [0, json.length], managedFields);
 }
 
 function writeObject(object: JsonObject): Encoded {
@@ -143,7 +147,7 @@ export const fullObjectEncoder: EntryEncoder = {
 export const metadataEncoder = (version: 'v1' | 'v1beta1'): EntryEncoder => ({
   read: (json) => {
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
-    return read(viewOf(json), metadata, managedFields);
+    return parseSpan(viewOf(json), metadata, managedFields);
   },
   select: ({ metadata }) => metadata,
   write: (metadata) => ({

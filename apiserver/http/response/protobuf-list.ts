@@ -78,6 +78,7 @@ function* encodeChunks(
 /** Returns the encoded size of a field: its tag, its length prefix and `length` bytes. */
 function sizeOfField(length: number): number {
   let size = 2 + length;
-  for (let rest = length; rest >= 0x80; rest = Math.floor(rest / 0x80)) size += 1;
+  for (let remaining = length; remaining >= 0x80; remaining = Math.floor(remaining / 0x80))
+    size += 1;
   return size;
 }

@@ -62,7 +62,9 @@ const loadExec = loadOnDemand(() => import('../exec/exec-reply.js'));
 const noContent: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
 
 /** YAML has no framing for watch events. */
-const watchable = ['application/json', protobufMediaType].map((type) => `${type};stream=watch`);
+const watchMediaTypes = ['application/json', protobufMediaType].map(
+  (type) => `${type};stream=watch`,
+);
 
 /** Longer lists that need conversion are generated as the client reads them. */
 const maxBufferedItems = 100;
@@ -115,10 +117,10 @@ function scheduleObjectReply(
   bytes: Uint8Array,
   target: RenderTarget,
 ): Reply | Promise<Reply> {
-  const isReady =
+  const isCheap =
     bytes.length <= largeObjectBytes ||
     (target.media.as === undefined && isCompactJson(context, target.media));
-  if (isReady) return objectReply(context, code, bytes, target);
+  if (isCheap) return objectReply(context, code, bytes, target);
   return yieldToEventLoop().then(() => objectReply(context, code, bytes, target));
 }
 
@@ -212,7 +214,7 @@ function watchReply(
   { metrics, protobuf }: RenderDeps,
 ): Reply {
   const { media, resource } = target;
-  if (media.format === 'yaml') throw notAcceptable(watchable);
+  if (media.format === 'yaml') throw notAcceptable(watchMediaTypes);
   const isProtobuf = media.format === 'protobuf';
   const encoder = isProtobuf ? protobuf.watchEncoder(media) : jsonWatchEncoder(context, target);
   const series = `${resource.group}/${resource.version}/${resource.kind}`;

@@ -98,8 +98,8 @@ function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readon
   const sortKeyOf = (entry: ListedEntry): number =>
     rowOrder(parseForCells(resource, entry, metadataSpans(entry.bytes)));
   return entries
-    .map((entry) => ({ entry, place: sortKeyOf(entry) }))
-    .sort((a, b) => a.place - b.place)
+    .map((entry) => ({ entry, sortKey: sortKeyOf(entry) }))
+    .sort((a, b) => a.sortKey - b.sortKey)
     .map(({ entry }) => entry);
 }
 

@@ -46,7 +46,7 @@ export async function writeReply(
       if (!allowsBody) return;
       if (reply.body.length > maxSingleWriteBytes)
         return writeChunks(context, splitBody(reply.body));
-      end(context, reply.body);
+      endResponse(context, reply.body);
       return;
     case 'chunks':
       if (shouldCompress(context, reply.length ?? Infinity)) {
@@ -116,19 +116,19 @@ function writeHead(
   const { request, response } = context;
   const isTooLong =
     !request.complete && !request.reset && declaredBytes(context) > maxDiscardedBytes;
-  const all: Record<string, string | string[]> = {
+  const allHeaders: Record<string, string | string[]> = {
     'Audit-Id': context.auditId,
     'Cache-Control': 'no-cache, private',
   };
   const { ticket, warnings } = context;
   // A deleted mandatory APF object stays in effect, without a UID, until it is recreated.
   if (ticket !== undefined && (ticket.flow.schema.uid ?? ticket.level.uid) !== undefined) {
-    all['X-Kubernetes-Pf-Flowschema-Uid'] = ticket.flow.schema.uid ?? '';
-    all['X-Kubernetes-Pf-Prioritylevel-Uid'] = ticket.level.uid ?? '';
+    allHeaders['X-Kubernetes-Pf-Flowschema-Uid'] = ticket.flow.schema.uid ?? '';
+    allHeaders['X-Kubernetes-Pf-Prioritylevel-Uid'] = ticket.level.uid ?? '';
   }
-  if (warnings.length > 0) all['Warning'] = warnings;
-  if (isTooLong) all['Connection'] = 'close';
-  response.writeHead(code, Object.assign(all, headers));
+  if (warnings.length > 0) allHeaders['Warning'] = warnings;
+  if (isTooLong) allHeaders['Connection'] = 'close';
+  response.writeHead(code, Object.assign(allHeaders, headers));
   return !response.writableEnded;
 }
 
@@ -136,8 +136,8 @@ function bodyHeaders({ code, contentType, body, headers }: Reply & { type: 'byte
   // A 204 has no body, and the Content-Length of a 304 would describe a body that is not sent.
   if (code === 204) return headers ?? {};
   if (code === 304) return { 'Content-Type': contentType, ...headers };
-  const own = { 'Content-Type': contentType, 'Content-Length': String(body.length) };
-  return headers === undefined ? own : Object.assign(own, headers);
+  const contentHeaders = { 'Content-Type': contentType, 'Content-Length': String(body.length) };
+  return headers === undefined ? contentHeaders : Object.assign(contentHeaders, headers);
 }
 
 const declaredBytes = ({ request }: RequestContext): number =>
@@ -154,7 +154,7 @@ async function writeChunks(
     if (response.write(chunk)) await yieldToEventLoop();
     else await waitForClient(context, waitForDrain(response));
   }
-  end(context);
+  endResponse(context);
 }
 
 /**
@@ -180,20 +180,20 @@ async function writeReusedChunks(
     // Yield, so that hundreds of lists do not all build and encrypt a chunk in one iteration.
     await yieldToEventLoop();
   }
-  end(context);
+  endResponse(context);
 }
 
 /**
  * Waits for the client to accept a chunk. Meanwhile APF may evict the request to free its seats.
  */
-async function waitForClient(context: RequestContext, piece: Promise<void>): Promise<void> {
+async function waitForClient(context: RequestContext, accepted: Promise<void>): Promise<void> {
   const onDone = context.beginClientWait?.(evictionCallback(context));
-  await piece;
+  await accepted;
   onDone?.();
 }
 
-function end(context: RequestContext, rest?: Uint8Array): void {
-  context.response.end(rest);
+function endResponse(context: RequestContext, lastChunk?: Uint8Array): void {
+  context.response.end(lastChunk);
   const onDone = context.beginClientWait?.(evictionCallback(context));
   if (onDone !== undefined) context.onFinish(onDone);
 }

@@ -20,27 +20,30 @@ export function* yamlFieldChunks(json: Uint8Array): Generator<Uint8Array> {
  * after an item. `key` names the field that holds the items, which is the last one in the JSON.
  */
 export function* yamlList(chunks: Iterable<Uint8Array>, key: string): Generator<Uint8Array> {
-  let rest: JsonObject | undefined;
+  let listFields: JsonObject | undefined;
   let hasItems = false;
   for (const chunk of chunks) {
     const text = decodeUtf8(chunk);
     // Only the list itself ends in a line break.
     const isLast = text.endsWith(listEnd);
-    const items = isLast ? text.slice(0, -listEnd.length) : text;
-    let some: Json | undefined;
-    if (rest === undefined) {
-      const { [key]: first, ...others } = parseTrustedJson(`${items}]}`) as JsonObject; // Safe because a list is an object.
-      [some, rest] = [first, others];
+    const itemsText = isLast ? text.slice(0, -listEnd.length) : text;
+    let parsedItems: Json | undefined;
+    if (listFields === undefined) {
+      const { [key]: firstItems, ...others } = parseTrustedJson(`${itemsText}]}`) as JsonObject; // Safe because a list is an object.
+      [parsedItems, listFields] = [firstItems, others];
       yield encodeUtf8(stringifyFields(others, (name) => name < key));
-    } else some = parseTrustedJson(`[${items.startsWith(',') ? items.slice(1) : items}]`);
-    if (!Array.isArray(some) || some.length === 0) continue;
+    } else
+      parsedItems = parseTrustedJson(
+        `[${itemsText.startsWith(',') ? itemsText.slice(1) : itemsText}]`,
+      );
+    if (!Array.isArray(parsedItems) || parsedItems.length === 0) continue;
     // The empty chunk lets the caller yield between parsing a large object and writing it.
     if (text.length > largeObjectBytes) yield emptyChunk;
-    yield encodeUtf8(`${hasItems ? '' : `${key}:\n`}${stringifyYaml(some)}`);
+    yield encodeUtf8(`${hasItems ? '' : `${key}:\n`}${stringifyYaml(parsedItems)}`);
     hasItems = true;
   }
-  const none = hasItems ? '' : `${key}: []\n`;
-  yield encodeUtf8(none + stringifyFields(rest ?? {}, (name) => name > key));
+  const emptyList = hasItems ? '' : `${key}: []\n`;
+  yield encodeUtf8(emptyList + stringifyFields(listFields ?? {}, (name) => name > key));
 }
 
 const emptyChunk = new Uint8Array();
