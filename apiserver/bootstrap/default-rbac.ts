@@ -26,7 +26,8 @@ const apiGroup = 'rbac.authorization.k8s.io';
 const apiVersion = `${apiGroup}/v1`;
 /** If this annotation is `false`, the object is not reconciled with the defaults. */
 export const rbacAutoUpdateAnnotation = 'rbac.authorization.kubernetes.io/autoupdate';
-const aggregateLabel = (to: string): string => `rbac.authorization.k8s.io/aggregate-to-${to}`;
+const aggregateLabel = (roleName: string): string =>
+  `rbac.authorization.k8s.io/aggregate-to-${roleName}`;
 
 let sharedDefaults: readonly KubeObject[] | undefined;
 

@@ -18,7 +18,7 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-const service = 'kubernetes';
+const serviceName = 'kubernetes';
 
 /**
  * Creates the Service if it is missing, and points its Endpoints and EndpointSlice at the current
@@ -33,14 +33,14 @@ export async function publishAddress(deps: ApiDeps, address: ServerAddress): Pro
     buildService(address),
     ...endpoints,
   ]);
-  for (const desired of endpoints) await refresh(deps, desired);
+  for (const desired of endpoints) await updateEndpoints(deps, desired);
 }
 
 /**
  * Updates an endpoints object, because the address can change between starts. Writes to storage
  * directly, because API validation rejects loopback endpoints.
  */
-async function refresh(deps: ApiDeps, desired: KubeObject): Promise<void> {
+async function updateEndpoints(deps: ApiDeps, desired: KubeObject): Promise<void> {
   const group = desired.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
   const resource = deps.resources.findKind(group, 'v1', desired.kind);
   if (resource === undefined) return;
@@ -63,7 +63,7 @@ const labels = { component: 'apiserver', provider: 'kubernetes' };
 const buildService = ({ serviceIp, port }: ServerAddress): KubeObject => ({
   kind: 'Service',
   apiVersion: 'v1',
-  metadata: { name: service, namespace: 'default', labels },
+  metadata: { name: serviceName, namespace: 'default', labels },
   spec: {
     clusterIP: serviceIp,
     clusterIPs: [serviceIp],
@@ -80,7 +80,7 @@ const buildService = ({ serviceIp, port }: ServerAddress): KubeObject => ({
 const serviceCidr = (ranges: readonly string[], now: string): KubeObject => ({
   kind: 'ServiceCIDR',
   apiVersion: 'networking.k8s.io/v1',
-  metadata: { name: service, finalizers: [serviceCidrFinalizer] },
+  metadata: { name: serviceName, finalizers: [serviceCidrFinalizer] },
   spec: { cidrs: [...ranges] },
   status: {
     conditions: [
@@ -103,7 +103,7 @@ const buildEndpoints = (address: ServerAddress): KubeObject => ({
   kind: 'Endpoints',
   apiVersion: 'v1',
   metadata: {
-    name: service,
+    name: serviceName,
     namespace: 'default',
     labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' },
   },
@@ -114,9 +114,9 @@ const buildEndpointSlice = (address: ServerAddress): KubeObject => ({
   kind: 'EndpointSlice',
   apiVersion: 'discovery.k8s.io/v1',
   metadata: {
-    name: service,
+    name: serviceName,
     namespace: 'default',
-    labels: { 'kubernetes.io/service-name': service },
+    labels: { 'kubernetes.io/service-name': serviceName },
   },
   addressType: familyOf(address.ip),
   endpoints: [{ addresses: [address.ip], conditions: { ready: true } }],

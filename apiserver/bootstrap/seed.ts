@@ -32,8 +32,8 @@ const maxObjectsPerTxn = 120;
 export async function seed(deps: ApiDeps, objects: readonly KubeObject[]): Promise<void> {
   const now = formatTime(deps.clock.now());
   const ops = objects.flatMap((object) => createOp(deps, object, now) ?? []);
-  for (let from = 0; from < ops.length; from += maxObjectsPerTxn) {
-    const success = ops.slice(from, from + maxObjectsPerTxn);
+  for (let start = 0; start < ops.length; start += maxObjectsPerTxn) {
+    const success = ops.slice(start, start + maxObjectsPerTxn);
     await mapStoreErrors(deps.store.txn({ compare: [], success, failure: [] }));
   }
 }

@@ -1,5 +1,5 @@
 // Writes the missing cluster IP and node port allocations of Services directly to the store.
-// controllers/service-allocations.ts decides when.
+// The controller in controllers/service-allocations.ts decides when a repair runs.
 import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
@@ -68,15 +68,15 @@ async function* servicesMissingAllocations(
 ): AsyncGenerator<string> {
   const cache = deps.caches.for(services);
   await cache.ready({ type: 'fresh' });
-  const all = cache.all();
-  if (all.length === 0) return;
+  const entries = cache.all();
+  if (entries.length === 0) return;
   // Allocations are read after the Services. The informer reports any later deletion.
   const allocated = new Set<string>();
   for (const prefix of [ipAddressKeyPrefix, nodePortKeyPrefix].map(
     (suffix) => deps.layout.root + suffix,
   ))
     for (const name of await listKeySuffixes(deps.store, prefix)) allocated.add(prefix + name);
-  for (const entry of all) {
+  for (const entry of entries) {
     await yieldBeforeItem(entry.sizeBytes);
     if (getAllocations(deps, services, entry).some(({ key }) => !allocated.has(key)))
       yield entry.path;
