@@ -355,7 +355,7 @@ function checkOptions(options: unknown): void {
       `startCluster expects an options object, not ${formatOptionValue(options)}`,
     );
   const problem = findInvalidOption(options, {
-    console: { what: 'true or false', fits: (value) => typeof value === 'boolean' },
+    console: { description: 'true or false', accepts: (value) => typeof value === 'boolean' },
     log: aFunction,
     clock: aClock,
     random: aFunction,

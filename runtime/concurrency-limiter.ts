@@ -15,7 +15,7 @@ const maxOverdueCalls = 256;
  * The limiter counts as stuck if no slot was released for this long. Until then waiting is better,
  * because a released slot comes with an open connection.
  */
-const stuckMs = 1_000;
+const stallTimeoutMs = 1_000;
 
 export interface LimiterOptions {
   readonly maxActive: number;
@@ -32,7 +32,9 @@ export interface LimiterOptions {
 
 export interface AcquireOptions {
   readonly key?: string;
-  /** A connection ID that is unique across keys. The connections of a key share its queue fairly. */
+  /**
+   * A connection ID that is unique across keys. The connections of a key share its queue fairly.
+   */
   readonly connection?: string;
   readonly signal?: AbortSignal;
   /** The memory that the call retains while it is queued. */
@@ -68,7 +70,9 @@ class ActiveCalls {
 export class ConcurrencyLimiter {
   readonly #max: number;
   readonly #maxWithOverflow: number;
-  /** The share of `maxQueuedBytes` charged per call: `maxQueued` calls fit, and one more does not. */
+  /**
+   * The share of `maxQueuedBytes` charged per call: `maxQueued` calls fit, and one more does not.
+   */
   readonly #callOverheadBytes: number;
   readonly #queueFullError: () => Error;
   readonly #active = new ActiveCalls();
@@ -77,7 +81,7 @@ export class ConcurrencyLimiter {
   #waitingBytes = 0;
   /** The number of regular slots released so far, which is used to detect progress. */
   #releaseCount = 0;
-  /** True if no regular slot has been released for `stuckMs`. */
+  /** True if no regular slot has been released for `stallTimeoutMs`. */
   #isStuck = false;
   /** Keys with a pending check for whether the limiter is stuck. */
   readonly #watched = new Set<string>();
@@ -186,7 +190,7 @@ export class ConcurrencyLimiter {
       if (this.#isStuck && this.#hasCapacityFor(key)) this.#admitNext(key);
       else this.#scheduleStuckCheck(key);
     };
-    AbortSignal.timeout(stuckMs).addEventListener('abort', check, { once: true });
+    AbortSignal.timeout(stallTimeoutMs).addEventListener('abort', check, { once: true });
   }
 
   /** Admits the next queued call of a key, if there is one. */
@@ -232,7 +236,7 @@ export class ConcurrencyLimiter {
       };
       AbortSignal.timeout(ms).addEventListener('abort', check, { once: true });
     };
-    checkAfter(Math.min(stuckMs, maxWaitMs), maxWaitMs <= stuckMs);
+    checkAfter(Math.min(stallTimeoutMs, maxWaitMs), maxWaitMs <= stallTimeoutMs);
   }
 
   #add(key: string, waiting: Waiter): void {

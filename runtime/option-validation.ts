@@ -3,8 +3,8 @@
 import { inspect } from 'node:util';
 
 export interface OptionType {
-  readonly what: string;
-  readonly fits: (value: unknown) => boolean;
+  readonly description: string;
+  readonly accepts: (value: unknown) => boolean;
 }
 
 const hasMethods = (value: unknown, ...names: readonly string[]): boolean =>
@@ -13,21 +13,24 @@ const hasMethods = (value: unknown, ...names: readonly string[]): boolean =>
   names.every((name) => typeof Reflect.get(value, name) === 'function');
 
 export const aFunction: OptionType = {
-  what: 'a function',
-  fits: (value) => typeof value === 'function',
+  description: 'a function',
+  accepts: (value) => typeof value === 'function',
 };
-export const aString: OptionType = { what: 'a string', fits: (value) => typeof value === 'string' };
+export const aString: OptionType = {
+  description: 'a string',
+  accepts: (value) => typeof value === 'string',
+};
 export const strings: OptionType = {
-  what: 'an array of strings',
-  fits: (value) => Array.isArray(value) && value.every(aString.fits),
+  description: 'an array of strings',
+  accepts: (value) => Array.isArray(value) && value.every(aString.accepts),
 };
 export const aClock: OptionType = {
-  what: 'an object with the methods now, monotonic and after',
-  fits: (value) => hasMethods(value, 'now', 'monotonic', 'after'),
+  description: 'an object with the methods now, monotonic and after',
+  accepts: (value) => hasMethods(value, 'now', 'monotonic', 'after'),
 };
 export const aSignal: OptionType = {
-  what: 'an AbortSignal',
-  fits: (value) => hasMethods(value, 'addEventListener', 'throwIfAborted'),
+  description: 'an AbortSignal',
+  accepts: (value) => hasMethods(value, 'addEventListener', 'throwIfAborted'),
 };
 
 /** Returns the first option with the wrong type. Undefined values count as not set. */
@@ -35,12 +38,12 @@ export function findInvalidOption(
   options: object,
   types: Readonly<Record<string, OptionType>>,
 ): { readonly option: string; readonly message: string } | undefined {
-  for (const [option, { what, fits }] of Object.entries(types)) {
+  for (const [option, { description, accepts }] of Object.entries(types)) {
     const value: unknown = Reflect.get(options, option);
-    if (value === undefined || fits(value)) continue;
+    if (value === undefined || accepts(value)) continue;
     return {
       option,
-      message: `invalid value ${formatOptionValue(value)} for ${option}: expected ${what}`,
+      message: `invalid value ${formatOptionValue(value)} for ${option}: expected ${description}`,
     };
   }
   return undefined;

@@ -1,3 +1,4 @@
+// Makes files and directories durable on every platform.
 import fs from 'node:fs';
 
 /**

@@ -55,7 +55,7 @@ export async function startEtcdApi(node: MemberApi, options: EtcdApiOptions): Pr
   const serverOptions = {
     ...options,
     metrics: counts,
-    more: [...electionService(node), ...lockService(node)],
+    extraHandlers: [...electionService(node), ...lockService(node)],
   };
   const { listenHttpUrls = [], listenMetricsUrls = [], report = () => undefined } = options;
   const delay = measureLoopDelay();
@@ -95,12 +95,12 @@ function createGateway(
   const {
     report = () => undefined,
     maxConcurrentStreams = Infinity,
-    unreadMs = defaultSlowReaderTimeoutMs,
+    slowReaderTimeoutMs = defaultSlowReaderTimeoutMs,
   } = options;
   return new Gateway(node, etcdServices(node, options, options.metrics), {
     maxRequestBytes: getMaxRequestBytes(options),
     maxCalls: maxConcurrentStreams,
-    unreadMs,
+    slowReaderTimeoutMs,
     report,
   });
 }

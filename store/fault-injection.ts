@@ -169,7 +169,7 @@ export class FaultInjector {
    * Reports whether the write's command must stay in the queue before the WAL. Listeners are
    * notified when it is released.
    */
-  staysQueued(id: string | undefined): boolean {
+  holdIfQueued(id: string | undefined): boolean {
     if (this.#writes.size === 0 || id === undefined) return false;
     const write = this.#writes.get(id);
     if (write === undefined) return false;

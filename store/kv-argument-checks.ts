@@ -5,15 +5,18 @@ import { formatOptionValue, type OptionType } from '../runtime/option-validation
 import { isLeaseId, type KeyValueStore } from './kv.js';
 
 const bytes: OptionType = {
-  what: "a Uint8Array, such as new TextEncoder().encode('a')",
-  fits: isUint8Array,
+  description: "a Uint8Array, such as new TextEncoder().encode('a')",
+  accepts: isUint8Array,
 };
-const integer: OptionType = { what: 'an integer', fits: Number.isInteger };
+const integer: OptionType = { description: 'an integer', accepts: Number.isInteger };
 const seconds: OptionType = {
-  what: 'a number',
-  fits: (value) => typeof value === 'number' && !Number.isNaN(value),
+  description: 'a number',
+  accepts: (value) => typeof value === 'number' && !Number.isNaN(value),
 };
-const leaseId: OptionType = { what: 'a signed 64-bit bigint, such as 1n', fits: isLeaseId };
+const leaseId: OptionType = {
+  description: 'a signed 64-bit bigint, such as 1n',
+  accepts: isLeaseId,
+};
 
 const fieldTypes = new Map([
   ['key', bytes],
@@ -62,7 +65,13 @@ function checkFields(request: unknown): TypeError | undefined {
   return undefined;
 }
 
-function check(name: string, value: unknown, { what, fits }: OptionType): TypeError | undefined {
-  if (fits(value)) return undefined;
-  return new TypeError(`invalid value ${formatOptionValue(value)} for ${name}: expected ${what}`);
+function check(
+  name: string,
+  value: unknown,
+  { description, accepts }: OptionType,
+): TypeError | undefined {
+  if (accepts(value)) return undefined;
+  return new TypeError(
+    `invalid value ${formatOptionValue(value)} for ${name}: expected ${description}`,
+  );
 }

@@ -17,7 +17,7 @@ export function formatClusterEvent(event: ClusterEvent): string {
     case 'snapshot-received':
       return `snapshot of ${megabytes(event.bytes)} received from ${nameOf(event.other)}`;
     case 'snapshot-failed':
-      return `snapshot from ${nameOf(event.other)} could not be saved: ${event.why}`;
+      return `snapshot from ${nameOf(event.other)} could not be saved: ${event.reason}`;
     case 'member-added':
       return `member ${nameOf(event.member)} added`;
     case 'member-removed':

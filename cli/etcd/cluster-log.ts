@@ -82,7 +82,7 @@ function snapshotLine(event: SnapshotEvent, localId: string): ClusterLogLine {
     }
     case 'snapshot-failed': {
       const msg = 'failed to save incoming database snapshot';
-      return { level: 'warn', msg, fields: { ...senderFields, error: event.why } };
+      return { level: 'warn', msg, fields: { ...senderFields, error: event.reason } };
     }
   }
 }

@@ -20,7 +20,8 @@ export function coalesceChunks(stream: Readable): void {
   let pending: Buffer[] = [];
   /** The number of chunks in `pending` before merging. */
   let count = 0;
-  let passed = { turn: -1, count: 0 };
+  /** The number of chunks that have passed through directly, and in which iteration. */
+  let direct = { iteration: -1, count: 0 };
   const flush = (): void => {
     const [first] = pending;
     if (first === undefined) return;
@@ -39,10 +40,10 @@ export function coalesceChunks(stream: Readable): void {
       flush();
       return push(null);
     }
-    const now = turn();
-    if (passed.turn !== now) passed = { turn: now, count: 0 };
-    if (count === 0 && passed.count < maxDirectChunks) {
-      passed.count++;
+    const now = currentIteration();
+    if (direct.iteration !== now) direct = { iteration: now, count: 0 };
+    if (count === 0 && direct.count < maxDirectChunks) {
+      direct.count++;
       return push(chunk);
     }
     // Data already read from the socket is pushed despite backpressure, up to 10,000 chunks of
@@ -58,7 +59,7 @@ let iterationCount = 0;
 let isCounting = false;
 
 /** Returns a counter that identifies the current event loop iteration. */
-function turn(): number {
+function currentIteration(): number {
   if (!isCounting) {
     isCounting = true;
     setImmediate(() => {

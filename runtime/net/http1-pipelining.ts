@@ -1,5 +1,5 @@
-// Limits HTTP/1 pipelining, and corrects how Node.js 20 to 26 handle pipelined requests. Every HTTP/1
-// server in frontdesk uses this module.
+// Limits HTTP/1 pipelining, and corrects how Node.js 20 to 26 handle pipelined requests. Every
+// HTTP/1 server in frontdesk uses this module.
 //
 // Node.js parses every request that it reads, at 15 µs and 5 KB each, and queues their responses
 // without a limit. A connection that pipelines too deeply is therefore closed.

@@ -26,7 +26,7 @@ export interface TlsRules {
   /**
    * Returns the reason to reject a certificate that has a valid chain, or undefined to accept it.
    */
-  readonly refusal?: (certificate: X509Certificate) => string | undefined;
+  readonly checkCertificate?: (certificate: X509Certificate) => string | undefined;
 }
 
 export interface ListenerTls extends TlsRules {
@@ -156,7 +156,7 @@ const byFirstByte =
 /** Creates a TLS server that is handed its connections and never listens itself. */
 function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
   const { protocols, serve, rejected, handshakeMs = 10_000 } = options;
-  const { trustedCa, refusal } = tls;
+  const { trustedCa, checkCertificate } = tls;
   const server = createTlsServer({
     ...serverTlsOptions({ ...tls, ca: trustedCa }),
     requestCert: trustedCa !== undefined,
@@ -173,8 +173,8 @@ function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
   });
   server.on('secureConnection', (socket) => {
     socket.on('error', () => undefined);
-    const certificate = refusal && socket.getPeerX509Certificate();
-    const reason = certificate && refusal(certificate);
+    const certificate = checkCertificate && socket.getPeerX509Certificate();
+    const reason = certificate && checkCertificate(certificate);
     if (reason === undefined) {
       serve(socket);
       return;

@@ -1,3 +1,4 @@
+// Checks the limit on virtual memory (`ulimit -v`) before LMDB maps its file.
 import { readFileSync } from 'node:fs';
 
 export class AddressSpaceError extends Error {}

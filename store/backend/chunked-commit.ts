@@ -15,7 +15,7 @@ import {
   type BackendWrite,
 } from './backend.js';
 
-const aheadKey = Buffer.from('revisionAhead');
+const markerKey = Buffer.from('revisionAhead');
 
 /** @param revision the last revision that is completely committed to the backend. */
 export async function commitInChunks(
@@ -25,7 +25,7 @@ export async function commitInChunks(
   maxChunkWrites: number,
 ): Promise<void> {
   if (writes.length <= maxChunkWrites) return backend.commit(writes);
-  const marker = { bucket: 'meta', key: aheadKey } as const;
+  const marker = { bucket: 'meta', key: markerKey } as const;
   const value = encodeCounter(revision + 1);
   const last: BackendWrite[] = [];
   let chunk: BackendWrite[] = [{ ...marker, value }];
@@ -45,7 +45,7 @@ export async function dropUncommittedEntries(
   backend: Backend,
   maxChunkWrites = 5_000,
 ): Promise<void> {
-  const first = backend.get('meta', aheadKey);
+  const first = backend.get('meta', markerKey);
   if (!first) return;
   for (;;) {
     const deletions: BackendWrite[] = [];
@@ -56,7 +56,7 @@ export async function dropUncommittedEntries(
     if (deletions.length === 0) break;
     await backend.commit(deletions);
   }
-  await backend.commit([{ bucket: 'meta', key: aheadKey }]);
+  await backend.commit([{ bucket: 'meta', key: markerKey }]);
 }
 
 /** A new entry of the `key` bucket can be written early, because nothing refers to it yet. */
@@ -67,14 +67,14 @@ type BackendReader = Pick<BackendView, 'get' | 'scan'>;
 
 /** Hides the entries of a chunked commit that has not finished. */
 export function committedEntries(backend: BackendReader): BackendReader {
-  const ahead = backend.get('meta', aheadKey);
-  if (!ahead) return backend;
+  const firstUncommitted = backend.get('meta', markerKey);
+  if (!firstUncommitted) return backend;
   return {
     get: (bucket, key) =>
-      isUncommitted(ahead, bucket, key) ? undefined : backend.get(bucket, key),
+      isUncommitted(firstUncommitted, bucket, key) ? undefined : backend.get(bucket, key),
     *scan(bucket, start): Iterable<BucketEntry> {
       for (const entry of backend.scan(bucket, start)) {
-        if (!isUncommitted(ahead, bucket, entry.key)) yield entry;
+        if (!isUncommitted(firstUncommitted, bucket, entry.key)) yield entry;
         else if (bucket === 'key') return;
       }
     },
@@ -94,6 +94,6 @@ export function committedView(view: BackendView): BackendView {
 
 /** Keys in the `key` bucket start with their revision, in the same encoding as the marker. */
 function isUncommitted(first: Uint8Array, bucket: BucketName, key: Uint8Array): boolean {
-  if (bucket === 'meta') return Buffer.compare(key, aheadKey) === 0;
+  if (bucket === 'meta') return Buffer.compare(key, markerKey) === 0;
   return bucket === 'key' && Buffer.compare(key.subarray(0, first.length), first) >= 0;
 }

@@ -90,7 +90,7 @@ export class WriteBuffer {
   }
 
   /** Starts a log entry. None of its writes are committed until endEntry() is called. */
-  begin(): void {
+  beginEntry(): void {
     this.#committableCount = this.#writes.length;
     this.#isEntryOpen = true;
   }
@@ -118,14 +118,14 @@ export class WriteBuffer {
     this.#writes = [];
     this.#committableCount = 0;
     this.#waitingBytes = 0;
-    this.#endEntry();
+    this.#closeEntry();
   }
 
   /** Discards the writes of a partially applied entry, if there is one. */
   dropOpen(): void {
     if (!this.#isEntryOpen) return;
     this.#writes.length = this.#committableCount;
-    this.#endEntry();
+    this.#closeEntry();
   }
 
   /** Resolves when no entry is partially applied. */
@@ -134,7 +134,7 @@ export class WriteBuffer {
     return new Promise((resolve) => this.#entryEndWaiters.push(resolve));
   }
 
-  #endEntry(): void {
+  #closeEntry(): void {
     this.#isEntryOpen = false;
     for (const resolve of this.#entryEndWaiters.splice(0)) resolve();
   }
@@ -148,7 +148,7 @@ export class WriteBuffer {
   endEntry(applied: AppliedPosition): void {
     this.throwIfFailed();
     this.#applied = applied;
-    this.#endEntry();
+    this.#closeEntry();
     this.#committableCount = this.#writes.length;
     this.#schedule();
   }
@@ -158,12 +158,12 @@ export class WriteBuffer {
   }
 
   /** Schedules a commit for writes that background work, such as compaction, has buffered. */
-  touch(): void {
+  scheduleCommit(): void {
     if (!this.#isEntryOpen) this.#committableCount = this.#writes.length;
     this.#schedule();
   }
 
-  /** Resolves when everything marked before the call is on disk. */
+  /** Resolves when everything applied before the call is on disk. */
   async flush(): Promise<void> {
     if (this.#inFlight) await this.#inFlight;
     // A commit that started in the meantime includes all writes that were waiting.

@@ -124,8 +124,8 @@ function* iterateTree(pages: PageReader, page: Page, bounds: Bounds): Generator<
   for (let at = 0; at < page.count; at++) {
     const next = at + 1 < page.count ? child(at + 1) : undefined;
     checkOrder(pages, page, current.key, { low: bounds.low, high: next?.key ?? bounds.high });
-    const below = { low: current.key, high: next?.key ?? bounds.high };
-    yield* iterateTree(pages, pages.readPage(current.id, `page ${page.id}`), below);
+    const childBounds = { low: current.key, high: next?.key ?? bounds.high };
+    yield* iterateTree(pages, pages.readPage(current.id, `page ${page.id}`), childBounds);
     if (next) current = next;
   }
 }

@@ -100,9 +100,9 @@ const validators: Partial<Record<BucketName, (entry: BucketEntry) => void>> = {
   },
   alarm: ({ key }) => void decodeAlarm(key),
   meta({ key, value }) {
-    const is = (name: Buffer): boolean => name.compare(key) === 0;
-    if (is(metaKey.index) || is(metaKey.term)) readCounter(value);
-    if (is(metaKey.scheduled) || is(metaKey.finished)) parseRevisionKey(value);
+    const isKey = (name: Buffer): boolean => name.compare(key) === 0;
+    if (isKey(metaKey.index) || isKey(metaKey.term)) readCounter(value);
+    if (isKey(metaKey.scheduled) || isKey(metaKey.finished)) parseRevisionKey(value);
   },
   members: (entry) => void readMemberEntry(entry),
   authUsers: ({ value }) => void decodeUser(value),

@@ -22,7 +22,7 @@ export interface ImportBucketsOptions {
   readonly term: number;
   readonly members: readonly MemberInfo[];
   /** Whether to copy 'members_removed'. It is false for a new cluster, which has new member IDs. */
-  readonly keepsRemoved: boolean;
+  readonly keepsRemovedMembers: boolean;
   /**
    * Added to the revision, which is then marked as compacted so that no watcher can miss the gap.
    * Zero disables this.
@@ -82,7 +82,7 @@ function belongsToOldCluster(
   options: ImportBucketsOptions,
 ): boolean {
   if (bucket === 'members') return true;
-  if (bucket === 'members_removed') return !options.keepsRemoved;
+  if (bucket === 'members_removed') return !options.keepsRemovedMembers;
   if (bucket !== 'meta') return false;
   const { index, term, confState } = metaKey;
   return [index, term, confState].some((name) => name.compare(key) === 0);

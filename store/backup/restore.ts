@@ -68,7 +68,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
         source: withoutDigest(source),
         identity,
         hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
-        importOptions: { ...bootstrapPosition, members, keepsRemoved: false, bumpRevision },
+        importOptions: { ...bootstrapPosition, members, keepsRemovedMembers: false, bumpRevision },
       }),
     );
     return { ...imported, ...identity, members };

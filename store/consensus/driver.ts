@@ -178,7 +178,7 @@ export class Driver {
       if (!ready) return;
       if (ready.state) this.#onStateChange();
       outbox.send(ready.send);
-      if (ready.save) entryTracer.logged(ready.save.entries);
+      if (ready.save) entryTracer.appended(ready.save.entries);
       const saving = ready.save ? log.save(ready.save) : undefined;
       // The promise is awaited below. This prevents an unhandled rejection if applying throws
       // first.

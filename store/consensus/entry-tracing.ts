@@ -14,7 +14,7 @@ export class EntryTracer {
     this.#proposals = proposals;
   }
 
-  logged(entries: readonly Entry[]): void {
+  appended(entries: readonly Entry[]): void {
     const { mark } = this.#trace;
     if (mark === undefined) return;
     for (const { index, term, type, data } of entries) {

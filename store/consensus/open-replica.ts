@@ -80,7 +80,8 @@ function startRaft(
       // backend's.
       hardState: { ...log.hardState, commit: Math.max(log.hardState.commit, appliedIndex) },
       membership,
-      // Replay from the snapshot metadata to rebuild the membership. The applier skips applied data.
+      // Replay from the snapshot metadata to rebuild the membership. The applier skips applied
+      // data.
       applied: index,
       electionTicks: Math.max(2, Math.round(electionMs / heartbeatMs)),
       heartbeatTicks: 1,

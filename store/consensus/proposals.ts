@@ -309,7 +309,7 @@ export class Proposals {
     for (let at = from; at < this.#queue.length; at++) {
       const waiter = this.#queue[at];
       if (!waiter || waiters.length >= this.#limits.maxBatchCommands) break;
-      if (this.#faults?.staysQueued(waiter.request) === true) break;
+      if (this.#faults?.holdIfQueued(waiter.request) === true) break;
       const spreadMs = waiter.deadlineMs - (waiters[0] ?? waiter).deadlineMs;
       if (Math.abs(spreadMs) > maxDeadlineSpreadMs) break;
       bytes += waiter.bytes.length;

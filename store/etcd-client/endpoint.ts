@@ -59,12 +59,12 @@ export class Endpoint {
     for (;;) {
       const state = channel.getConnectivityState(true);
       if (state !== connectivityState.CONNECTING && state !== connectivityState.IDLE) return true;
-      const inTime = await new Promise<boolean>((resolve) => {
+      const hasStateChanged = await new Promise<boolean>((resolve) => {
         channel.watchConnectivityState(state, deadline, (error) => {
           resolve(error === undefined);
         });
       });
-      if (!inTime) return false;
+      if (!hasStateChanged) return false;
     }
   }
 

@@ -65,7 +65,7 @@ export class EtcdStore implements KeyValueStore {
 
   async txn(txn: Txn): Promise<TxnResult> {
     const effect = isReadOnly(txn) ? 'reads' : 'writes';
-    if (effect === 'writes') await this.#watches.begun;
+    if (effect === 'writes') await this.#watches.whenStarted;
     const reply = await this.#client.call(methods.txn, txnRequest(txn), effect);
     return txnResult(reply, this.#recordRevision(reply));
   }
@@ -75,7 +75,7 @@ export class EtcdStore implements KeyValueStore {
   }
 
   async compact(revision: Revision): Promise<Revision> {
-    await this.#watches.begun;
+    await this.#watches.whenStarted;
     const now = this.#recordRevision(
       await this.#client.call(methods.compact, { revision }, 'writes'),
     );
@@ -98,7 +98,7 @@ export class EtcdStore implements KeyValueStore {
   }
 
   async revokeLease(id: bigint): Promise<Revision> {
-    await this.#watches.begun;
+    await this.#watches.whenStarted;
     return this.#recordRevision(await this.#client.call(methods.revoke, { ID: id }, 'writes'));
   }
 

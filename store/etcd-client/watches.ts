@@ -33,7 +33,7 @@ export class Watches implements WatchOwner, StreamOwner {
   readonly #all = new Set<RemoteWatch>();
   /** Watches without a start revision that the server has not created yet. */
   readonly #beginning = new Map<RemoteWatch, () => void>();
-  #begun: Promise<unknown> | undefined;
+  #whenStarted: Promise<unknown> | undefined;
   #unassigned = new Set<RemoteWatch>();
   #failures = 0;
   #cancelRetry: (() => void) | undefined;
@@ -65,8 +65,8 @@ export class Watches implements WatchOwner, StreamOwner {
   }
 
   /** Resolves when every open watch will see later writes. Undefined if they already will. */
-  get begun(): Promise<unknown> | undefined {
-    return this.#begun;
+  get whenStarted(): Promise<unknown> | undefined {
+    return this.#whenStarted;
   }
 
   get seen(): Revision {
@@ -190,13 +190,13 @@ export class Watches implements WatchOwner, StreamOwner {
   }
 
   #begin(watch: RemoteWatch): void {
-    const begun = new Promise<void>((resolve) => {
+    const whenStarted = new Promise<void>((resolve) => {
       this.#beginning.set(watch, resolve);
     });
-    const all = Promise.all([this.#begun, begun]);
-    this.#begun = all;
+    const all = Promise.all([this.#whenStarted, whenStarted]);
+    this.#whenStarted = all;
     void all.then(() => {
-      if (this.#begun === all) this.#begun = undefined;
+      if (this.#whenStarted === all) this.#whenStarted = undefined;
     });
   }
 

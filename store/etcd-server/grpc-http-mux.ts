@@ -23,8 +23,8 @@ export const createPlainHttp2Server = (handler: HttpHandler): Http2Server =>
     }),
   );
 
-/** Routes the non-gRPC streams of `grpc` to `plain`. `unreadMs` is the slow reader timeout. */
-export function routeStreams(grpc: Server, plain: Http2Server, unreadMs: number): void {
+/** Routes the non-gRPC streams of `grpc` to `plain`. */
+export function routeStreams(grpc: Server, plain: Http2Server, slowReaderTimeoutMs: number): void {
   const gate = new StreamGate();
   for (const server of http2ServersOf(grpc)) {
     const listeners = ignoreAbortedStreams(server).listeners('stream');
@@ -36,7 +36,7 @@ export function routeStreams(grpc: Server, plain: Http2Server, unreadMs: number)
           plain.emit('stream', stream, headers, ...more);
           return;
         }
-        abortOnSlowReader(stream, unreadMs, () => {
+        abortOnSlowReader(stream, slowReaderTimeoutMs, () => {
           // etcd's Go client repeats a canceled call, which must not happen to an applied write.
           const isWrite = /\.KV\/(Put|DeleteRange|Txn)$/.test(headers[':path'] ?? '');
           stream.close(isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL);

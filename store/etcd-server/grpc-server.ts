@@ -33,7 +33,7 @@ export interface GrpcOptions {
   /** The maximum number of concurrent streams per connection. */
   readonly maxStreams: number;
   /** A stream is canceled if the client reads nothing of a response for this long. */
-  readonly unreadMs: number;
+  readonly slowReaderTimeoutMs: number;
   /** If true, the CN of the client certificate is the user. */
   readonly usesCommonName: boolean;
   /** Serves requests that are not gRPC. */
@@ -80,7 +80,7 @@ export class GrpcServer {
     for (const entry of schema.methods.values())
       if (!paths.has(entry.path)) this.#registerUnknown(entry);
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
-    routeStreams(this.#server, options.plain, options.unreadMs);
+    routeStreams(this.#server, options.plain, options.slowReaderTimeoutMs);
     this.#inject = (socket) => {
       injector.injectConnection(socket);
     };

@@ -29,7 +29,7 @@ export interface EtcdServerOptions extends Pick<
   /** Serves non-gRPC requests over HTTP/1 and HTTP/2. The default responds with 404. */
   readonly http?: HttpHandler;
   /** Additional methods, such as the election and lock services. */
-  readonly more?: readonly MethodHandler[];
+  readonly extraHandlers?: readonly MethodHandler[];
   /**
    * The election timeout. `hasleader` streams end after three timeouts without a leader. Default
    * 1000.
@@ -45,7 +45,7 @@ export interface EtcdServerOptions extends Pick<
    * A response is aborted after one to two times this long without the client reading. Default 60
    * s.
    */
-  readonly unreadMs?: number;
+  readonly slowReaderTimeoutMs?: number;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
   /** Called with unexpected errors, which indicate bugs. */
@@ -59,7 +59,7 @@ export interface EtcdServer {
   readonly urls: readonly string[];
   readonly metrics: EtcdMetrics;
   /** All method handlers, for use by other transports. */
-  readonly served: readonly MethodHandler[];
+  readonly handlers: readonly MethodHandler[];
   /** Ends streams with `stopped` and gives running calls `graceMs` (default 1 s). Never rejects. */
   close(graceMs?: number): Promise<void>;
 }
@@ -67,7 +67,7 @@ export interface EtcdServer {
 const minProgressIntervalMs = 100;
 const overheadBytes = 512 * 1024;
 
-/** Returns the handlers of etcd's core services and of `options.more`. */
+/** Returns the handlers of etcd's core services and of `options.extraHandlers`. */
 export function etcdServices(
   node: MemberApi,
   options: EtcdServerOptions,
@@ -91,7 +91,7 @@ export function etcdServices(
     ...maintenanceService(node),
     ...authService(node),
     ...healthService(),
-    ...(options.more ?? []),
+    ...(options.extraHandlers ?? []),
   ].map(retryOnOldAuthRevision);
 }
 
@@ -102,16 +102,16 @@ export async function startEtcdServer(
 ): Promise<EtcdServer> {
   const metrics = options.metrics ?? new EtcdMetrics();
   const clock = options.clock ?? systemClock;
-  const served = etcdServices(node, options, metrics);
+  const handlers = etcdServices(node, options, metrics);
   const { http = notFound } = options;
-  const grpc = new GrpcServer(served, {
+  const grpc = new GrpcServer(handlers, {
     node,
     clock,
     metrics,
     electionMs: options.electionMs ?? 1000,
     maxReceiveBytes: getMaxRequestBytes(options) + overheadBytes,
     maxStreams: options.maxConcurrentStreams ?? 2 ** 32 - 1,
-    unreadMs: options.unreadMs ?? defaultSlowReaderTimeoutMs,
+    slowReaderTimeoutMs: options.slowReaderTimeoutMs ?? defaultSlowReaderTimeoutMs,
     usesCommonName: options.tls?.clientCertAuth ?? false,
     plain: createPlainHttp2Server(http),
     report: options.report ?? (() => undefined),
@@ -139,7 +139,7 @@ export async function startEtcdServer(
     http1.close();
     await stopped;
   };
-  return { urls: listening.urls, metrics, served, close };
+  return { urls: listening.urls, metrics, handlers, close };
 }
 
 export function getMaxRequestBytes({

@@ -1,5 +1,5 @@
-// A backend whose `key` entries are read from a bbolt file on demand. Memory holds only their positions,
-// and the entries that were written later.
+// A backend whose `key` entries are read from a bbolt file on demand. Memory holds only their
+// positions, and the entries that were written later.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ByteSource } from '../backup/byte-source.js';
@@ -20,7 +20,10 @@ const lengthBytes = 4;
 
 export class BboltBackend implements Backend {
   readonly volatile = true;
-  /** The entries given to `addKeyEntry` must be read through this source, which notes their positions. */
+  /**
+   * The entries given to `addKeyEntry` must be read through this source, which notes their
+   * positions.
+   */
   readonly source: ByteSource;
   readonly #file: ByteSource;
   readonly #opened: fs.Stats;

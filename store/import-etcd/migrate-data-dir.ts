@@ -14,7 +14,7 @@ import { syncPath } from '../../runtime/sync-path.js';
 
 export interface MigratedDataDir extends ImportBucketsResult, LogIdentity {
   /** The directory that now holds etcd's original files. */
-  readonly keptIn: string;
+  readonly originalDir: string;
 }
 
 /**
@@ -41,12 +41,12 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   fs.rmSync(next, { recursive: true, force: true });
   const source = openFile(database);
   let etcd: EtcdMember;
-  let filled: ImportBucketsResult;
+  let imported: ImportBucketsResult;
   try {
     etcd = await readEtcdMember(member, source);
     const { identity, hardState, index, term, members } = etcd;
-    const importOptions = { index, term, members, keepsRemoved: true, bumpRevision: 0 };
-    filled = await populateMemberDir(next, { source, identity, hardState, importOptions });
+    const importOptions = { index, term, members, keepsRemovedMembers: true, bumpRevision: 0 };
+    imported = await populateMemberDir(next, { source, identity, hardState, importOptions });
   } catch (error) {
     fs.rmSync(next, { recursive: true, force: true });
     throw error;
@@ -54,12 +54,12 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
     source.close();
   }
   syncTree(next);
-  const keptIn = freeName(join(dataDir, 'member.etcd'));
+  const originalDir = freeName(join(dataDir, 'member.etcd'));
   syncPath(dataDir);
-  fs.renameSync(member, keptIn);
+  fs.renameSync(member, originalDir);
   fs.renameSync(next, member);
   syncPath(dataDir);
-  return { ...filled, ...etcd.identity, keptIn };
+  return { ...imported, ...etcd.identity, originalDir };
 }
 
 const magicOffset = 16;

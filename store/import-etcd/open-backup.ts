@@ -19,7 +19,9 @@ import { loadEtcdState } from './load-etcd-state.js';
 import { isReplayable, replayRequests, type WalRequest } from './replay-wal.js';
 
 export interface OpenBackupOptions {
-  /** A snapshot (plain, gzip or zip), a data directory, its `member` directory, or its `db` file. */
+  /**
+   * A snapshot (plain, gzip or zip), a data directory, its `member` directory, or its `db` file.
+   */
   readonly path: string;
   /** Accepts a snapshot whose SHA-256 does not match. */
   readonly skipHashCheck: boolean;

@@ -43,7 +43,7 @@ const decoders: Readonly<Record<number, (bytes: Buffer) => WalRequest | undefine
  * The fields that lose no data if they are skipped: the ID, v2 requests, ranges, compactions, lease
  * checkpoints, the header, logins, reads of users and roles, and the cluster's attributes.
  */
-const neutralFields: readonly number[] = [
+const ignoredFields: readonly number[] = [
   1, 2, 3, 7, 11, 100, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302,
 ];
 
@@ -57,7 +57,7 @@ function decodeRequest({ type, data }: EtcdEntry): WalRequest | undefined {
   // A v2 API request is not wrapped. Its fields 2 and 3 are the method and the path.
   const method = fields.find(({ number }) => number === 2)?.bytes?.toString('latin1') ?? '';
   if (/^[A-Z]{3,6}$/.test(method)) return undefined;
-  const field = fields.find(({ number }) => !neutralFields.includes(number));
+  const field = fields.find(({ number }) => !ignoredFields.includes(number));
   if (field === undefined) return undefined;
   const decode = decoders[field.number];
   return decode && field.bytes ? decode(field.bytes) : { type: 'other' };

@@ -24,7 +24,7 @@ export type ClusterEvent =
   /**
    * A received snapshot could not be stored. The member stays behind until the leader resends it.
    */
-  | { readonly type: 'snapshot-failed'; readonly other: MemberInfo; readonly why: string }
+  | { readonly type: 'snapshot-failed'; readonly other: MemberInfo; readonly reason: string }
   | {
       readonly type: 'member-added' | 'member-removed' | 'member-promoted';
       readonly member: MemberInfo;

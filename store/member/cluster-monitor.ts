@@ -147,8 +147,8 @@ export class ClusterMonitor implements TransportObserver {
   }
 
   #getMember(id: MemberId): MemberInfo {
-    const nameless = { id, name: '', peerUrls: [], clientUrls: [], isLearner: false };
-    return this.#known.get(id) ?? nameless;
+    const unknownMember = { id, name: '', peerUrls: [], clientUrls: [], isLearner: false };
+    return this.#known.get(id) ?? unknownMember;
   }
 }
 

@@ -15,7 +15,7 @@ export interface SnapshotTransfer {
 export interface FailedSnapshotTransfer {
   readonly type: 'snapshot-failed';
   readonly other: MemberId;
-  readonly why: string;
+  readonly reason: string;
 }
 
 export interface TransportObserver {
@@ -43,9 +43,9 @@ export function observedTransport(
           try {
             await handlers.snapshot(message, counted);
           } catch (error) {
-            const why = errorMessage(error);
+            const reason = errorMessage(error);
             if (!(error instanceof SnapshotRejectedError))
-              observer()?.onSnapshot({ type: 'snapshot-failed', other: message.from, why });
+              observer()?.onSnapshot({ type: 'snapshot-failed', other: message.from, reason });
             throw error;
           } finally {
             observer()?.onReceiving(false);

@@ -130,8 +130,8 @@ function toBootstrapPlan({
   clusterToken,
   initialCluster,
 }: MemberSettings): BootstrapPlan {
-  const alone = new Map([[name, peerUrls]]);
-  return { name, peerUrls, clusterToken, initialCluster: initialCluster ?? alone };
+  const singleMember = new Map([[name, peerUrls]]);
+  return { name, peerUrls, clusterToken, initialCluster: initialCluster ?? singleMember };
 }
 
 async function determineStart(

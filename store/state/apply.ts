@@ -100,11 +100,11 @@ const maxReadBytes = 256 * 2 ** 20;
 export function createTxnContext(
   state: State,
   now: () => number,
-  keeps?: KeyValuesFilter,
+  shouldReturn?: KeyValuesFilter,
 ): TxnContext {
   return {
     now,
-    keeps,
+    shouldReturn,
     keyspace: state.keyspace,
     compactRevision: state.compaction.revision,
     hasLease: (id) => state.leases.has(id),
@@ -151,11 +151,11 @@ function* applyTxn(deps: ApplyDeps, txn: Txn, meter: WorkMeter): Incremental<Com
   checkTxn(txn);
   const { state } = deps;
   let readBytes = 0;
-  const keeps = (kvs: readonly KeyValue[]): boolean => {
+  const shouldReturn = (kvs: readonly KeyValue[]): boolean => {
     for (const { value } of kvs) readBytes += value.length;
     return readBytes <= maxReadBytes;
   };
-  const context = createTxnContext(state, () => state.keyspace.openRevision, keeps);
+  const context = createTxnContext(state, () => state.keyspace.openRevision, shouldReturn);
   const result = yield* txnSteps(context, txn, meter);
   yield* publishRevision(deps);
   if (readBytes <= maxReadBytes) return { type: 'txn', result };

@@ -130,7 +130,7 @@ export class StateMachine {
     const { buffer } = this.#state;
     buffer.throwIfFailed();
     if (index <= this.appliedIndex) return [];
-    buffer.begin();
+    buffer.beginEntry();
     const results: CommandResult[] = [];
     const meter = { work: 0 };
     const deps = { state: this.#state, hub: this.#hub };

@@ -40,11 +40,11 @@ describe('a breakpoint', () => {
     const { faults } = setUp();
     faults.arm('disk', isKubectl);
     faults.track('one', 'kubectl/v1');
-    expect(faults.staysQueued('other')).toBe(false);
-    expect(faults.staysQueued('one')).toBe(true);
-    expect(faults.staysQueued('one')).toBe(true);
+    expect(faults.holdIfQueued('other')).toBe(false);
+    expect(faults.holdIfQueued('one')).toBe(true);
+    expect(faults.holdIfQueued('one')).toBe(true);
     faults.release('one');
-    expect(faults.staysQueued('one')).toBe(false);
+    expect(faults.holdIfQueued('one')).toBe(false);
   });
 
   it('releases the write automatically after the maximum hold time', async () => {

@@ -11,7 +11,7 @@ import { UsageError } from '../../flags/config.js';
 import type { TlsLimits } from '../../flags/member-config.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 
-type CertificateCheck = NonNullable<TlsRules['refusal']>;
+type CertificateCheck = NonNullable<TlsRules['checkCertificate']>;
 
 /**
  * @param flag The name of the CRL flag, for error messages.
@@ -33,7 +33,7 @@ export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
     ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
     minVersion,
     ...(maxVersion && { maxVersion }),
-    ...(checks.length > 0 && { refusal: combineChecks(checks) }),
+    ...(checks.length > 0 && { checkCertificate: combineChecks(checks) }),
   };
 }
 

@@ -96,7 +96,7 @@ const tlsFromServerPki = (
   ...serving,
   trusted: caCertificates.join(''),
   requiresClientCert: true,
-  rules: { refusal: administratorsOnly },
+  rules: { checkCertificate: administratorsOnly },
 });
 
 /** Converts the material to the format of the store's listeners. */

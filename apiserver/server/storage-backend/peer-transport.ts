@@ -44,7 +44,7 @@ export async function openTransport(
       cert: Buffer.from(clientKeyPair.certificate),
       key: Buffer.from(clientKeyPair.key),
       ...(trusted === undefined ? {} : { ca: Buffer.from(trusted) }),
-      trustsAnyone: files.auto && files.certificate === undefined,
+      insecureSkipVerify: files.auto && files.certificate === undefined,
     },
     ...(rejected && { rejected }),
     clock,

@@ -23,7 +23,7 @@ export interface PeerTls extends TlsRules {
   /** The CA bundle that verifies peers. Defaults to the system's roots. */
   readonly ca?: Buffer;
   /** Skips verification for etcd's --peer-auto-tls, whose self-signed certificates only encrypt. */
-  readonly trustsAnyone?: boolean;
+  readonly insecureSkipVerify?: boolean;
 }
 
 export interface ConnectionOptions {
@@ -156,17 +156,17 @@ function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
   const [scheme = '', address = ''] = url.split('://', 2);
   const endpoint = scheme.startsWith('unix') ? { path: address } : hostAndPort(url);
   if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(endpoint);
-  const { refusal, trustsAnyone } = tls;
+  const { checkCertificate, insecureSkipVerify } = tls;
   return connectTls({
     ...endpoint,
     ...('host' in endpoint && { servername: serverNameOf(endpoint.host) }),
     ALPNProtocols: ['h2'],
     ...clientTlsOptions(tls),
-    rejectUnauthorized: trustsAnyone !== true,
+    rejectUnauthorized: insecureSkipVerify !== true,
     // Verify the host name, and apply the same certificate rules as for incoming connections.
     checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
-      const error = trustsAnyone === true ? undefined : checkIdentity(host, certificate);
-      const reason = error ? undefined : refusal?.(new X509Certificate(certificate.raw));
+      const error = insecureSkipVerify === true ? undefined : checkIdentity(host, certificate);
+      const reason = error ? undefined : checkCertificate?.(new X509Certificate(certificate.raw));
       return reason === undefined ? error : new Error(reason);
     },
   });

@@ -9,6 +9,7 @@ import {
   type ServerReadableStream,
   type ServerUnaryCall,
   type UntypedServiceImplementation,
+  type StatusObject,
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../../errors.js';
@@ -27,7 +28,7 @@ import {
   identifyPeer,
   methods,
   outcomes,
-  refusal,
+  rejectedStatus,
   removedStatus,
   serverOptions,
   parseTermHeader,
@@ -74,7 +75,7 @@ export function buildServer(deps: PeerListenerDeps): Server {
           done(null, Buffer.alloc(0));
         },
         (error: unknown) => {
-          done(asStatus(error));
+          done(toStatus(error));
         },
       );
     },
@@ -93,28 +94,28 @@ type Incoming = ServerReadableStream<Buffer, Buffer>;
 type Done = sendUnaryData<Buffer>;
 
 class RejectedCallError extends Error {
-  readonly status: ReturnType<typeof refusal>;
-  constructor(rejection: ReturnType<typeof refusal>) {
+  readonly status: Partial<StatusObject>;
+  constructor(rejection: Partial<StatusObject>) {
     super(rejection.details);
     this.status = rejection;
   }
 }
 
-const asStatus = (error: unknown): ReturnType<typeof refusal> =>
+const toStatus = (error: unknown): Partial<StatusObject> =>
   error instanceof RejectedCallError
     ? error.status
     : { code: status.UNKNOWN, details: error instanceof Error ? error.message : 'failed' };
 
 function checkCaller(deps: PeerListenerDeps, metadata: Metadata): MemberId | undefined {
   const caller = identifyPeer(metadata, deps.self, deps);
-  if ('refusal' in caller) throw new RejectedCallError(caller.refusal);
+  if ('rejection' in caller) throw new RejectedCallError(caller.rejection);
   return caller.from;
 }
 
 function checkMember(deps: PeerListenerDeps, metadata: Metadata): MemberId {
   const from = checkCaller(deps, metadata);
   if (from === undefined)
-    throw new RejectedCallError(refusal('only members of the cluster may do this'));
+    throw new RejectedCallError(rejectedStatus('only members of the cluster may do this'));
   return from;
 }
 
@@ -123,7 +124,7 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
   try {
     from = checkMember(deps, call.metadata);
   } catch (error) {
-    done(asStatus(error));
+    done(toStatus(error));
     return;
   }
   // The response headers tell the sender that the stream is established.
@@ -134,7 +135,7 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
     if (isEnded) return;
     isEnded = true;
     if (error === undefined) done(null, Buffer.alloc(0));
-    else done(asStatus(error));
+    else done(toStatus(error));
   };
   call.on('data', (frame: Buffer) => {
     if (isEnded) return;
@@ -174,7 +175,7 @@ async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<
   const first = await frames.next();
   const [message] = first.done === true ? [] : decodeMessages(first.value);
   if (message?.type !== 'snapshot')
-    throw new RejectedCallError(refusal('a snapshot starts with its message'));
+    throw new RejectedCallError(rejectedStatus('a snapshot starts with its message'));
   await deps.handlers.snapshot(message, frames);
 }
 
@@ -193,7 +194,7 @@ async function handleRequest(
   // Safe because members send only PeerRequests, and the handler rejects anything else.
   const request = packr.unpack(call.request) as PeerRequest;
   if (from === undefined && request.type !== 'members') {
-    throw new RejectedCallError(refusal('only members of the cluster may ask this'));
+    throw new RejectedCallError(rejectedStatus('only members of the cluster may ask this'));
   }
   let reply: PeerResponse;
   try {
@@ -213,7 +214,7 @@ function respond(work: () => Promise<Buffer>, done: Done): void {
       done(null, bytes);
     },
     (error: unknown) => {
-      done(asStatus(error));
+      done(toStatus(error));
     },
   );
 }

@@ -126,7 +126,7 @@ export function identifyPeer(
   metadata: Metadata,
   self: LogIdentity,
   { isRemoved, isStarted }: KnownMembers,
-): { readonly from: MemberId | undefined } | { readonly refusal: Partial<StatusObject> } {
+): { readonly from: MemberId | undefined } | { readonly rejection: Partial<StatusObject> } {
   const read = (name: string): bigint | undefined => {
     const [value] = metadata.get(name);
     return typeof value === 'string' && /^[0-9a-f]{1,16}$/.test(value)
@@ -135,14 +135,17 @@ export function identifyPeer(
   };
   const from = read(key.from);
   if (from === undefined) return { from };
-  if (read(key.cluster) !== self.clusterId) return { refusal: refusal('cluster ID mismatch') };
-  if (read(key.to) !== self.memberId) return { refusal: refusal('another member listens here') };
-  if (isRemoved(from)) return { refusal: removedStatus };
-  if (metadata.get(key.log)[0] === emptyLog && isStarted(from)) return { refusal: dataLossStatus };
+  if (read(key.cluster) !== self.clusterId)
+    return { rejection: rejectedStatus('cluster ID mismatch') };
+  if (read(key.to) !== self.memberId)
+    return { rejection: rejectedStatus('another member listens here') };
+  if (isRemoved(from)) return { rejection: removedStatus };
+  if (metadata.get(key.log)[0] === emptyLog && isStarted(from))
+    return { rejection: dataLossStatus };
   return { from };
 }
 
-export const refusal = (details: string): Partial<StatusObject> => ({
+export const rejectedStatus = (details: string): Partial<StatusObject> => ({
   code: status.FAILED_PRECONDITION,
   details,
 });

@@ -116,9 +116,9 @@ export interface RaftConfig {
   readonly id: MemberId;
   readonly hardState: HardState;
   /**
-   * The membership as of `applied`. A cluster's initial members start from snapshot metadata at index
-   * 1, term 1 that holds it. A joining member starts at index 0 with no members, so it learns the
-   * membership from a snapshot before it sees any change.
+   * The membership as of `applied`. A cluster's initial members start from snapshot metadata at
+   * index 1, term 1 that holds it. A joining member starts at index 0 with no members, so it learns
+   * the membership from a snapshot before it sees any change.
    */
   readonly membership: Membership;
   /** The index up to which the state machine had applied entries before this start. */

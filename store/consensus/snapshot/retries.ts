@@ -7,16 +7,16 @@ const maxDelayMs = 30_000;
 
 export class SnapshotRetries {
   /** The delay to use after each member's next failure. */
-  readonly #waitsMs = new Map<MemberId, number>();
+  readonly #delaysMs = new Map<MemberId, number>();
 
   /** Records a failure and returns the delay before the next attempt. */
   failed(member: MemberId): number {
-    const waitMs = this.#waitsMs.get(member) ?? initialDelayMs;
-    this.#waitsMs.set(member, Math.min(2 * waitMs, maxDelayMs));
+    const waitMs = this.#delaysMs.get(member) ?? initialDelayMs;
+    this.#delaysMs.set(member, Math.min(2 * waitMs, maxDelayMs));
     return waitMs;
   }
 
   succeeded(member: MemberId): void {
-    this.#waitsMs.delete(member);
+    this.#delaysMs.delete(member);
   }
 }

@@ -118,8 +118,8 @@ export class Wal implements StableLog {
   }
 
   /**
-   * Discards the entries up to `metadata`, which must be durable in the backend. Their segment files
-   * are deleted at the next roll.
+   * Discards the entries up to `metadata`, which must be durable in the backend. Their segment
+   * files are deleted at the next roll.
    */
   compactTo(metadata: SnapshotMetadata): void {
     if (metadata.index <= this.#snapshot.index) return;

@@ -25,7 +25,7 @@ export interface GatewayOptions {
    */
   readonly maxCalls: number;
   /** A response is aborted if the client reads nothing for this long. */
-  readonly unreadMs: number;
+  readonly slowReaderTimeoutMs: number;
   /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
 }
@@ -42,18 +42,18 @@ export class Gateway {
   readonly #maxCharacters: number;
   readonly #report: (error: unknown) => void;
   readonly #limiter: ConcurrencyLimiter;
-  readonly #unreadMs: number;
+  readonly #slowReaderTimeoutMs: number;
 
   constructor(
     node: MemberApi,
-    served: readonly MethodHandler[],
-    { maxRequestBytes, maxCalls, unreadMs, report }: GatewayOptions,
+    handlers: readonly MethodHandler[],
+    { maxRequestBytes, maxCalls, slowReaderTimeoutMs, report }: GatewayOptions,
   ) {
     this.#report = report;
     this.#limiter = new ConcurrencyLimiter({ maxActive: maxCalls, maxQueued: Infinity });
-    this.#unreadMs = unreadMs;
+    this.#slowReaderTimeoutMs = slowReaderTimeoutMs;
     this.#node = node;
-    this.#handlers = new Map(served.map((each) => [each.method.path, each]));
+    this.#handlers = new Map(handlers.map((each) => [each.method.path, each]));
     this.#maxCharacters = Math.ceil((maxRequestBytes + overheadBytes) * charactersPerByte);
   }
 
@@ -62,8 +62,8 @@ export class Gateway {
     const path = requestPath.replace(legacyPrefix, '/v3/');
     if (path !== '/v3' && !path.startsWith('/v3/')) return false;
     const method = Object.hasOwn(gatewayPaths, path) ? gatewayPaths[path] : undefined;
-    const served = method && this.#handlers.get(`/${method}`);
-    if (!served) {
+    const handler = method && this.#handlers.get(`/${method}`);
+    if (!handler) {
       sendGatewayError(response, { code: statusCode.notFound, http: 404, message: 'Not Found' });
     } else if (request.method !== 'POST') {
       response.setHeader('Allow', 'POST');
@@ -71,9 +71,9 @@ export class Gateway {
       sendGatewayError(response, { code: statusCode.unimplemented, http: 405, message });
     } else {
       this.#whenSlotIsFree(response, () => {
-        abortOnSlowReader(response, this.#unreadMs, () => response.destroy());
-        if (served.type === 'unary') void this.#runUnary(served, request, response);
-        else this.#runStream(served, request, response);
+        abortOnSlowReader(response, this.#slowReaderTimeoutMs, () => response.destroy());
+        if (handler.type === 'unary') void this.#runUnary(handler, request, response);
+        else this.#runStream(handler, request, response);
       });
     }
     return true;
@@ -151,11 +151,11 @@ export class Gateway {
     const deliver = (value: unknown) =>
       incoming.message(messageFromJson(method.request.name, value));
     const readRequests = async (): Promise<void> => {
-      let asked = 0;
+      let requestCount = 0;
       for await (const value of readJsonValues(request, this.#maxCharacters))
-        if (method.requestStream || asked++ === 0) await deliver(value);
+        if (method.requestStream || requestCount++ === 0) await deliver(value);
       // An empty body is an empty message.
-      if (!method.requestStream && asked === 0) await deliver(undefined);
+      if (!method.requestStream && requestCount === 0) await deliver(undefined);
       incoming.halfClosed();
     };
     readRequests().catch((error: unknown) => {

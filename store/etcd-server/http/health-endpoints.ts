@@ -14,7 +14,7 @@ const plainText = 'text/plain; charset=utf-8';
 const json = 'application/json';
 
 export function isStatusPage(path: string): boolean {
-  return ['/version', '/health', '/debug/vars'].includes(path) || checksAt(path) !== undefined;
+  return ['/version', '/health', '/debug/vars'].includes(path) || checksForPath(path) !== undefined;
 }
 
 /** `path` must satisfy isStatusPage. */
@@ -26,11 +26,11 @@ export async function statusPage(
   if (path === '/version') return versionPage();
   if (path === '/health') return healthPage(node, query);
   if (path === '/debug/vars') return variablesPage(node);
-  return checksPage(node, path, checksAt(path) ?? [], query);
+  return checksPage(node, path, checksForPath(path) ?? [], query);
 }
 
 /** Returns the checks for a path: all for /readyz, or one for /readyz/serializable_read. */
-function checksAt(path: string): readonly CheckName[] | undefined {
+function checksForPath(path: string): readonly CheckName[] | undefined {
   const [, root = '', name, ...more] = path.replace(/\/$/, '').split('/');
   if ((root !== 'livez' && root !== 'readyz') || more.length > 0) return undefined;
   const names = checksByEndpoint[root];

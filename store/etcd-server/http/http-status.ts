@@ -40,13 +40,13 @@ export function sendGatewayError(
 /** Closes the connection or stream after the response, instead of reading the rest of the body. */
 export function abandonRequestBody(response: ServerResponse): void {
   if (response.req.complete) return;
-  const either: unknown = response;
-  if (!(either instanceof Http2ServerResponse)) {
+  const anyResponse: unknown = response;
+  if (!(anyResponse instanceof Http2ServerResponse)) {
     response.setHeader('Connection', 'close');
     return;
   }
-  const { stream } = either;
-  either.once('finish', () => {
+  const { stream } = anyResponse;
+  anyResponse.once('finish', () => {
     stream.close();
   });
 }

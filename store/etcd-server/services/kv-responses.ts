@@ -38,15 +38,15 @@ export function toDeleteResponse(
 }
 
 export function toTxnResponse(header: Header, result: TxnResult): PartialMessage<wire.TxnResponse> {
-  const wrote = { before: hasWrites(result) ? result.revision - 1 : result.revision };
-  return convertTxnResult(header, result, wrote);
+  const progress = { revision: hasWrites(result) ? result.revision - 1 : result.revision };
+  return convertTxnResult(header, result, progress);
 }
 
 /**
- * `before` is the revision after the ops so far. The first write advances it to the txn's revision.
+ * The revision after the ops so far. The first write advances it to the txn's revision.
  */
 interface Progress {
-  before: Revision;
+  revision: Revision;
 }
 
 function convertTxnResult(
@@ -58,7 +58,7 @@ function convertTxnResult(
     header,
     succeeded,
     responses: responses.map((result) => {
-      if (isWrite(result)) progress.before = revision;
+      if (isWrite(result)) progress.revision = revision;
       return toResponseOp(result, progress);
     }),
   };
@@ -66,7 +66,7 @@ function convertTxnResult(
 
 /** Headers inside a txn contain only a revision. The header of a nested txn is empty. */
 function toResponseOp(result: OpResult, progress: Progress): PartialMessage<wire.ResponseOp> {
-  const header = { revision: progress.before };
+  const header = { revision: progress.revision };
   switch (result.type) {
     case 'range':
       return { response_range: toRangeResponse({ revision: result.revision }, result) };

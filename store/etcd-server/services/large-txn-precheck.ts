@@ -40,7 +40,7 @@ export class LargeTxnPrecheck {
       (keys <= fewKeys &&
         this.#uncheckedKeys + keys <= maxUncheckedKeys &&
         !this.#budget.isHalfFull);
-    reservation.beginOnce(!skipsPrecheck && (await hasLargeResponse(store, txn)));
+    reservation.beginNonRestartable(!skipsPrecheck && (await hasLargeResponse(store, txn)));
     if (!skipsPrecheck) return store.txn(txn);
     this.#uncheckedKeys += keys;
     try {

@@ -14,7 +14,7 @@ const maxWaiting = 10_000;
 const maxResponseBytes = 2 ** 31 - 1;
 
 /**
- * The number of concurrent non-restartable responses (see beginOnce). Each may exceed the budget.
+ * The number of concurrent non-restartable responses. Each may exceed the budget.
  */
 const maxNonRestartable = 4;
 
@@ -37,7 +37,7 @@ export class ResponseMemoryBudget {
 
   /**
    * Runs `build`, which records its memory use in the reservation. It may run twice unless it calls
-   * beginOnce.
+   * beginNonRestartable.
    * @throws StoreError `too-many-requests`, a CallError, or the error of `build`.
    */
   async run<T>(call: Call, build: (reservation: ResponseReservation) => Promise<T>): Promise<T> {
@@ -86,7 +86,7 @@ export class ResponseMemoryBudget {
   }
 
   /** Admits a non-restartable response or throws BudgetExhausted. */
-  beginOnce(reservation: ResponseReservation): void {
+  beginNonRestartable(reservation: ResponseReservation): void {
     if (this.#building.has(reservation)) return;
     if (this.#waiting.size > 0 || !this.#hasCapacityFor(reservation)) throw new BudgetExhausted();
     this.#begin(reservation);
@@ -177,9 +177,9 @@ export class ResponseReservation {
    * Marks the response as non-restartable. Call it before a side effect. `isLarge` is an estimate,
    * and a small response never waits.
    */
-  beginOnce(isLarge: boolean): void {
+  beginNonRestartable(isLarge: boolean): void {
     this.isNonRestartable = true;
-    if (isLarge) this.#budget.beginOnce(this);
+    if (isLarge) this.#budget.beginNonRestartable(this);
   }
 
   /** Throws if the budget is exhausted, the response is too large or the call has been canceled. */

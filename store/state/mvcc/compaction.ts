@@ -180,7 +180,7 @@ export class Compaction {
     }
     if (next === undefined) this.#finish(revision);
     else this.#scheduleBatch({ revision, nextKey: next });
-    this.#buffer.touch();
+    this.#buffer.scheduleCommit();
   }
 
   #finish(revision: number): void {

@@ -29,7 +29,7 @@ export interface TxnContext {
   /** Returns the current revision, which is the transaction's own once it has written anything. */
   readonly now: () => number;
   /** Filters the key-values that are read. It may throw to abort a read-only transaction. */
-  readonly keeps?: KeyValuesFilter | undefined;
+  readonly shouldReturn?: KeyValuesFilter | undefined;
 }
 
 /** If this throws StoreError, nothing has changed. The caller finalizes the revision. */
@@ -198,19 +198,21 @@ function* runPlan(context: TxnContext, plan: Plan, meter: WorkMeter): Incrementa
 }
 
 function* runOp(
-  { keyspace, now, keeps }: TxnContext,
+  { keyspace, now, shouldReturn }: TxnContext,
   op: PlainOp,
   meter: WorkMeter,
 ): Incremental<OpResult> {
   const collect = (query: RangeQuery): Incremental<RangeResult> => {
     // Skip reading values that would be discarded.
-    const effectiveQuery = keeps?.([]) === false ? { ...query, countOnly: true } : query;
-    return collectRange(keyspace, effectiveQuery, now(), meter, keeps);
+    const effectiveQuery = shouldReturn?.([]) === false ? { ...query, countOnly: true } : query;
+    return collectRange(keyspace, effectiveQuery, now(), meter, shouldReturn);
   };
   switch (op.type) {
     case 'put': {
       const { prevKv } = runPut(keyspace, op, meter);
-      return prevKv && keeps?.([prevKv]) !== false ? { type: 'put', prevKv } : { type: 'put' };
+      return prevKv && shouldReturn?.([prevKv]) !== false
+        ? { type: 'put', prevKv }
+        : { type: 'put' };
     }
     case 'delete': {
       const range = { key: op.key, ...(op.end && { end: op.end }) };

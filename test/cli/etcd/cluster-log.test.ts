@@ -45,7 +45,7 @@ describe('cluster event log messages', () => {
       'received and saved database snapshot',
     ],
     [
-      { type: 'snapshot-failed', other: b, why: 'no room' },
+      { type: 'snapshot-failed', other: b, reason: 'no room' },
       'snapshot from b could not be saved: no room',
       'failed to save incoming database snapshot',
     ],

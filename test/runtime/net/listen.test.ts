@@ -138,7 +138,8 @@ describe('listener', () => {
         ...tls,
         trustedCa: Buffer.from(ca),
         clientCertAuth: true,
-        refusal: ({ subject }) => (subject === 'CN=friend' ? undefined : `${subject} is no friend`),
+        checkCertificate: ({ subject }) =>
+          subject === 'CN=friend' ? undefined : `${subject} is no friend`,
       },
       rejected: (from, why) => rejected.push(`${from.replace(/\d+$/, 'port')}: ${why}`),
     });
@@ -155,7 +156,8 @@ describe('listener', () => {
         ...tls,
         trustedCa: Buffer.from(ca),
         clientCertAuth: true,
-        refusal: ({ issuerCertificate }) => (issuerCertificate ? undefined : 'who knows him?'),
+        checkCertificate: ({ issuerCertificate }) =>
+          issuerCertificate ? undefined : 'who knows him?',
       },
     });
     // The agent caches TLS sessions.

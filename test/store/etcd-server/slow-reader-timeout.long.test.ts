@@ -6,11 +6,11 @@ import { systemClock } from '../../../runtime/clock.js';
 import { base64, runApi, type RunningApi } from './running-api.js';
 import { RawClient } from './raw-client.js';
 
-const unreadMs = 200;
+const slowReaderTimeoutMs = 200;
 let running: RunningApi;
 let client: RawClient;
 beforeAll(async () => {
-  running = await runApi({}, { unreadMs });
+  running = await runApi({}, { slowReaderTimeoutMs });
   client = new RawClient(running.url);
   const value = Buffer.alloc(1_000_000, 'v');
   // Socket buffers hold fewer than 16 of these values, and the gRPC client buffers 16 responses.
@@ -43,7 +43,7 @@ it('cancels a watch whose client stops reading, even after an idle period', asyn
   const range = { key: Buffer.from('a'), range_end: Buffer.from('b') };
   stream.send({ create_request: range });
   await stream.next();
-  await new Promise<void>((resolve) => systemClock.after(2 * unreadMs, resolve));
+  await new Promise<void>((resolve) => systemClock.after(2 * slowReaderTimeoutMs, resolve));
   stream.pause();
   stream.send({ create_request: { ...range, start_revision: 1 } });
   while (metrics.watchStreams > 0) await new Promise(setImmediate);

@@ -59,8 +59,8 @@ it('reports a snapshot that fails on a full disk, but not one that the receiver 
   );
   const send = () => handlers.snapshot?.(message, snapshotChunks(memoryBackend().view(), 1_000));
   await expect(send()).rejects.toThrow('a commit failed: no space left. Is the disk full');
-  const why = 'a commit failed: no space left. Is the disk full, or broken?';
-  expect(notes).toEqual([{ type: 'snapshot-failed', other: 2n, why }]);
+  const reason = 'a commit failed: no space left. Is the disk full, or broken?';
+  expect(notes).toEqual([{ type: 'snapshot-failed', other: 2n, reason }]);
   receiver.close();
   await expect(send()).rejects.toThrow('cannot receive a snapshot now');
   expect(notes).toHaveLength(1);

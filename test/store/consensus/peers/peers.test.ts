@@ -240,11 +240,11 @@ describe('the peer transport', () => {
     await expect(three.peers.request(2n, { type: 'lease-ids' }, 8_000)).rejects.toMatchObject({
       code: 'timeout',
     });
-    const refusal = ({ subject }: X509Certificate): string | undefined =>
+    const checkCertificate = ({ subject }: X509Certificate): string | undefined =>
       subject === 'CN=one' ? undefined : 'not welcome';
     const four = await start(
       { clusterId: 5n, memberId: 4n },
-      { listenTls: { ...listenTls, refusal }, tls: { ...client, refusal } },
+      { listenTls: { ...listenTls, checkCertificate }, tls: { ...client, checkCertificate } },
     );
     one.peers.setPeers([{ id: 4n, urls: [four.url] }], []);
     expect(await one.peers.request(4n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });

@@ -133,7 +133,7 @@ describe('the JSON gateway', () => {
   });
 
   it('has a path for every method, and a method for every path', () => {
-    const served = running.api.served.map(({ method }) => method.path.slice(1));
+    const served = running.api.handlers.map(({ method }) => method.path.slice(1));
     const expected = served.filter((path) => !path.startsWith('grpc.health.'));
     expect([...new Set(Object.values(gatewayPaths))].sort()).toEqual(expected.sort());
   });

@@ -113,7 +113,7 @@ it('non-restartable responses wait for the budget before running, four at a time
   const done: TestCall[] = [];
   const all = writers.map((testCall) =>
     budget.run(testCall.call, async (reservation) => {
-      reservation.beginOnce(true);
+      reservation.beginNonRestartable(true);
       done.push(testCall);
       await settle();
       reservation.addBytes(2 * megabyte);
@@ -137,7 +137,7 @@ it('a non-restartable response is not restarted when it exceeds its estimate', a
   let created = 0;
 
   await budget.run(newCall().call, async (reservation) => {
-    reservation.beginOnce(false);
+    reservation.beginNonRestartable(false);
     created += 1;
     reservation.addBytes(megabyte);
   });
