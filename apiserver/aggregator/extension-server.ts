@@ -176,10 +176,10 @@ export class ExtensionServer {
     if ('reason' in resolved) return resolved;
     const problem = validateCaBundle(getString(this.#spec, 'caBundle'));
     if (problem !== undefined) throw new Error(`spec.caBundle: ${problem}`);
-    const caller = await this.#deps.clientCertificate();
+    const clientCertificate = await this.#deps.clientCertificate();
     signal.throwIfAborted();
     const connectionOptions = {
-      agent: this.#agentFor({ ...resolved.tls, caller }),
+      agent: this.#agentFor({ ...resolved.tls, clientCertificate }),
       authority: resolved.authority,
       connectTimeoutMs: checkTimeoutMs,
     };

@@ -63,7 +63,7 @@ export interface MapType {
   /**
    * The type of a map's values or of a struct's undeclared fields. Undefined if none are allowed.
    */
-  readonly others: Type | undefined;
+  readonly valueType: Type | undefined;
   /** Whether null values are pruned, as in a custom resource map that is not nullable. */
   readonly dropsNulls?: boolean;
   /** The default values of a struct's fields. */
@@ -117,7 +117,7 @@ export const opaque: Type = {
   map: {
     ...schemalessMap,
     isAtomic: true,
-    get others() {
+    get valueType() {
       return opaque;
     },
   },
@@ -137,7 +137,7 @@ export const anything: Type = {
   map: {
     ...schemalessMap,
     isAtomic: false,
-    get others() {
+    get valueType() {
       return anything;
     },
   },

@@ -36,7 +36,7 @@ export interface FilterChainDeps {
   readonly constrainedImpersonation: boolean;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;
-  readonly fairness: FlowController;
+  readonly flowControl: FlowController;
   readonly requestTimeoutMs: number;
   readonly failures: FailureLog;
   readonly trace: Trace;
@@ -59,7 +59,7 @@ export function createFilterChain(deps: FilterChainDeps, handler: Handler): Hand
     ),
     audit: audit(deps.auditLog),
     impersonation: impersonate(deps.authorizer, deps.constrainedImpersonation),
-    fairness: priorityAndFairness(deps.fairness, deps.metrics, deps.requestTimeoutMs),
+    fairness: priorityAndFairness(deps.flowControl, deps.metrics, deps.requestTimeoutMs),
     authorization: authorize(deps.authorizer),
     'read-only history': rejectHistoricalWrites,
     breakpoint: breakpoint(faultInjector),

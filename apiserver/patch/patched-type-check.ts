@@ -54,7 +54,7 @@ class TypeChecker {
         : `cannot restore map from ${goKind(value)}`;
     for (const name of Object.keys(value)) {
       if (++this.#visitedCount % entriesPerStep === 0) yield;
-      const type = map.isStruct ? map.fields.get(name)?.type : map.others;
+      const type = map.isStruct ? map.fields.get(name)?.type : map.valueType;
       const fieldValue = value[name];
       if (type === undefined || fieldValue === undefined) continue;
       const mismatch = yield* this.value(fieldValue, getOwnProperty(before, name), type);

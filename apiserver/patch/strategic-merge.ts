@@ -77,7 +77,7 @@ function* mergeMap(
 }
 
 function fieldOf({ map }: Type, name: string): PatchedField {
-  const defaultField = { type: map?.others ?? anything, patchStrategy: '', patchMergeKey: '' };
+  const defaultField = { type: map?.valueType ?? anything, patchStrategy: '', patchMergeKey: '' };
   return map?.fields.get(name) ?? defaultField;
 }
 

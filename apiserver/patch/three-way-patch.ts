@@ -30,7 +30,7 @@ export function createThreeWayPatch(
     const before = getOwnProperty(previous, name);
     const current = getOwnProperty(live, name);
     const field = type?.map?.fields.get(name);
-    const fieldType = type && (field?.type ?? type.map?.others ?? anything);
+    const fieldType = type && (field?.type ?? type.map?.valueType ?? anything);
     if (isJsonObject(value) && isJsonObject(current) && field?.patchStrategy !== 'replace') {
       const maps = { previous: isJsonObject(before) ? before : {}, desired: value, live: current };
       const change = diffMap(maps, fieldType, field?.retainsKeys);

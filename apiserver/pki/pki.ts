@@ -27,7 +27,7 @@ export interface PkiOptions {
   /** If undefined, nothing is read or stored, as for an in-memory server. */
   readonly directory: string | undefined;
   /** If false, existing certificates are used but new ones are not stored. */
-  readonly keep: boolean;
+  readonly persists: boolean;
   /** The DNS names and IP addresses that the serving certificate must cover. */
   readonly hosts: readonly string[];
   readonly nowMs: number;
@@ -35,7 +35,7 @@ export interface PkiOptions {
    * The PKI in use. Its leaf certificates are renewed near expiry, but its CA is kept, because
    * clients trust it.
    */
-  readonly known?: Pki;
+  readonly current?: Pki;
 }
 
 const caValidityDays = 3650;
@@ -51,7 +51,7 @@ export const adminName = 'kubernetes-admin';
 export async function openPki(options: PkiOptions): Promise<Pki> {
   const { hosts, nowMs } = options;
   const [oldCa, oldServing, oldAdmin] = await findPairs(options);
-  const keepsCa = oldCa && (options.known !== undefined || isFresh(oldCa, nowMs));
+  const keepsCa = oldCa && (options.current !== undefined || isFresh(oldCa, nowMs));
   const ca = keepsCa ? oldCa : undefined;
   const ifUsable = (pair: KeyPair | undefined): KeyPair | undefined =>
     pair && ca && isFresh(pair, nowMs) && isIssuedBy(pair, ca) ? pair : undefined;
@@ -67,7 +67,7 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
     options,
   );
   const { directory } = options;
-  if (directory !== undefined && options.keep) {
+  if (directory !== undefined && options.persists) {
     ensureDirectory(directory);
     await Promise.all([
       writeNamedPair(directory, 'ca', pairs.authority),
@@ -78,9 +78,13 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   return toPki(pairs);
 }
 
-async function findPairs({ directory, known }: PkiOptions): Promise<(KeyPair | undefined)[]> {
-  if (known)
-    return [{ certificate: known.authority, key: known.authorityKey }, known.serving, known.admin];
+async function findPairs({ directory, current }: PkiOptions): Promise<(KeyPair | undefined)[]> {
+  if (current)
+    return [
+      { certificate: current.authority, key: current.authorityKey },
+      current.serving,
+      current.admin,
+    ];
   if (directory === undefined) return [];
   return Promise.all(['ca', 'apiserver', 'admin'].map((name) => readNamedPair(directory, name)));
 }

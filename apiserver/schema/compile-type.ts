@@ -155,7 +155,7 @@ function compileObject(node: SchemaNode, context: CompileContext): Type {
   if (shape === 'struct') return structOf(map, context);
   if (shape === 'any') return { ...anything, scalar: undefined, map, list: undefined };
   const goType =
-    map.others === quantity ? 'v1.ResourceList' : `map[string]${map.others?.goType ?? ''}`;
+    map.valueType === quantity ? 'v1.ResourceList' : `map[string]${map.valueType?.goType ?? ''}`;
   return { goType, leaf: undefined, scalar: undefined, map, list: undefined };
 }
 
@@ -184,7 +184,7 @@ class CompiledMap implements MapType {
   #fields: ReadonlyMap<string, Field> | undefined;
   #zeros: MapType['zeros'] | undefined;
   /** The type of undeclared keys. Undefined until it is compiled, and 'none' if there is none. */
-  #others: Type | 'none' | undefined;
+  #valueType: Type | 'none' | undefined;
   #defaults: ReadonlyMap<string, Default> | undefined;
   #withDefaultsBelow: ReadonlyMap<string, Type> | undefined;
 
@@ -213,9 +213,9 @@ class CompiledMap implements MapType {
     ));
   }
 
-  get others(): Type | undefined {
-    this.#others ??= this.#compileOthers() ?? 'none';
-    return this.#others === 'none' ? undefined : this.#others;
+  get valueType(): Type | undefined {
+    this.#valueType ??= this.#compileValueType() ?? 'none';
+    return this.#valueType === 'none' ? undefined : this.#valueType;
   }
 
   get dropsNulls(): boolean {
@@ -245,7 +245,7 @@ class CompiledMap implements MapType {
     return declared === undefined || isHeader ? compileNode(node, this.#context) : declared;
   }
 
-  #compileOthers(): Type | undefined {
+  #compileValueType(): Type | undefined {
     const { additionalProperties, properties } = this.#node;
     if (typeof additionalProperties === 'object')
       return compileNode(additionalProperties, this.#context);

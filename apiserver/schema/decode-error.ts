@@ -39,7 +39,7 @@ export function findWholeFloatError({ path, literal }: WholeFloat, root: Type): 
       struct = parent.goType.slice(parent.goType.lastIndexOf('.') + 1);
       fields.push(step);
       type = parent.map.fields.get(step)?.type;
-    } else type = parent.map?.others;
+    } else type = parent.map?.valueType;
     if (type === undefined) return undefined;
   }
   const goType = type.leaf === 'int-or-string' ? 'int32' : type.leaf;
@@ -76,8 +76,8 @@ class DecodeWalk {
     else if (map !== undefined) {
       if (!isJsonObject(value)) this.#recordMismatch(describeJsonType(value), goType);
       else if (map.isStruct) this.#checkFields(value, map, goType);
-      else if (map.others !== undefined)
-        for (const key of Object.keys(value)) this.check(value[key], map.others);
+      else if (map.valueType !== undefined)
+        for (const key of Object.keys(value)) this.check(value[key], map.valueType);
     } else if (list !== undefined) {
       if (Array.isArray(value)) for (const item of value) this.check(item, list.item);
       else this.#recordMismatch(describeJsonType(value), goType);

@@ -32,7 +32,7 @@ function fill(value: Json, { map, list }: Type, state: DefaultingState): void {
   if (map !== undefined) {
     if (!isJsonObject(value)) return;
     if (map.isStruct) fillFields(value, map, state);
-    else if (map.others !== undefined) fillEach(Object.values(value), map.others, state);
+    else if (map.valueType !== undefined) fillEach(Object.values(value), map.valueType, state);
   } else if (list !== undefined && Array.isArray(value)) fillEach(value, list.item, state);
 }
 

@@ -18,7 +18,7 @@ export function resolvePointer(pointer: string, root: Type): FieldPosition {
     if (leaf === undefined && map?.isStruct === false) {
       field += `[${segment}]`;
       ranks.push(0);
-      type = map.others;
+      type = map.valueType;
     } else if (leaf === undefined && list !== undefined) {
       field += `[${segment}]`;
       ranks.push(Number(segment));

@@ -160,9 +160,9 @@ function valueSchema(
   }
   const struct = refName(node);
   if (struct !== undefined) return { struct };
-  if (map?.isStruct !== false || map.others === undefined) return {};
+  if (map?.isStruct !== false || map.valueType === undefined) return {};
   const values = typeof node.additionalProperties === 'object' ? node.additionalProperties : {};
-  return { additionalProperties: valueSchema(values, map.others, false) };
+  return { additionalProperties: valueSchema(values, map.valueType, false) };
 }
 
 export interface Choices {

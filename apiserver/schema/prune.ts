@@ -106,7 +106,7 @@ class PruneWalk implements Pruned {
   }
 
   /** Returns true if the map was empty. */
-  #pruneMapValues(map: JsonObject, { others: type, dropsNulls }: MapType): boolean {
+  #pruneMapValues(map: JsonObject, { valueType: type, dropsNulls }: MapType): boolean {
     let isEmpty = true;
     for (const key in map) {
       isEmpty = false;

@@ -43,12 +43,12 @@ export function fillZeros(value: Json | undefined, { leaf, map, list }: Type): b
     for (const item of value) isChanged = fillZeros(item, list.item) || isChanged;
     return isChanged;
   }
-  if (map === undefined || (!map.isStruct && map.others?.leaf !== undefined)) return false;
+  if (map === undefined || (!map.isStruct && map.valueType?.leaf !== undefined)) return false;
   for (const name in value) {
     const child = value[name];
     // Validation requires every field of metadata that has a zero value.
     if (typeof child !== 'object' || (map.isStruct && name === 'metadata')) continue;
-    const type = map.isStruct ? map.fields.get(name)?.type : map.others;
+    const type = map.isStruct ? map.fields.get(name)?.type : map.valueType;
     if (type !== undefined) isChanged = fillZeros(child, type) || isChanged;
   }
   return fillStructZeros(value, map) || isChanged;

@@ -175,7 +175,7 @@ async function serve(
 const openPki = (config: Config): Promise<RenewablePki> =>
   RenewablePki.open({
     directory: config.dataDir && join(config.dataDir, 'pki'),
-    keep: !config.inMemory,
+    persists: !config.inMemory,
     hosts: servingSans(config.bindAddress, config.serviceIpRanges),
   });
 

@@ -24,13 +24,13 @@ export async function endpointFromKubeconfig(path: string): Promise<WebhookEndpo
   };
 }
 
-export type WebhookCredentials = Pick<WebhookEndpoint, 'caller' | 'headers'>;
+export type WebhookCredentials = Pick<WebhookEndpoint, 'clientCertificate' | 'headers'>;
 
 async function readWebhookCredentials(user: User): Promise<WebhookCredentials> {
   if (user.exec !== undefined) throw unsupportedField('exec');
   const { authorization, keyPair } = await readCredentials(user);
   return {
-    ...(keyPair && { caller: keyPair }),
+    ...(keyPair && { clientCertificate: keyPair }),
     headers: {
       ...(authorization !== undefined && { Authorization: authorization }),
       ...impersonationHeaders(user),

@@ -16,14 +16,14 @@ export interface WebhookTlsConfig {
   /** Skips verification. Only the server's operator can ask for that. */
   readonly skipsVerification: boolean;
   /** The client certificate and its key, in PEM. */
-  readonly caller?: { readonly certificate: string; readonly key: string };
+  readonly clientCertificate?: { readonly certificate: string; readonly key: string };
 }
 
 export const tlsOptionsFor = ({
   names,
   caBundle,
   skipsVerification,
-  caller: clientCertificate,
+  clientCertificate,
 }: WebhookTlsConfig): ConnectionOptions => ({
   // The context is shared because parsing certificates costs more than the rest of a connection.
   secureContext: createSecureContext(

@@ -135,8 +135,14 @@ export class WebhookClient {
   }
 
   #poolFor(endpoint: WebhookEndpoint): Pool {
-    const { address, names, caBundle, skipsVerification, caller } = endpoint;
-    const id = JSON.stringify([address, names, caBundle, skipsVerification, caller?.certificate]);
+    const { address, names, caBundle, skipsVerification, clientCertificate } = endpoint;
+    const id = JSON.stringify([
+      address,
+      names,
+      caBundle,
+      skipsVerification,
+      clientCertificate?.certificate,
+    ]);
     const pool = this.#pools.get(id) ?? createPool(endpoint);
     this.#pools.delete(id);
     this.#evictIdlePools();

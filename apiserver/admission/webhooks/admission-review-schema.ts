@@ -12,16 +12,16 @@ const leaf = (kind: LeafKind, goType: string = kind): Type => ({
   leaf: kind,
 });
 
-const mapOf = (goType: string, fields: Readonly<Record<string, Type>>, others?: Type): Type => ({
+const mapOf = (goType: string, fields: Readonly<Record<string, Type>>, valueType?: Type): Type => ({
   ...emptyType,
   goType,
   leaf: undefined,
   map: {
-    isStruct: others === undefined,
+    isStruct: valueType === undefined,
     fields: new Map(Object.entries(fields).map(([name, type]) => [name, fieldOf(name, type)])),
     keepsUnknown: false,
     isAtomic: false,
-    others,
+    valueType,
     zeros: [],
     defaults: new Map(),
     withDefaultsBelow: new Map(),

@@ -23,7 +23,7 @@ export function declaredTypeToCel({ leaf, map, list }: DeclaredType, name: strin
     return { kind: 'list', item: declaredTypeToCel(list.item, `${name}.@idx`) };
   if (map === undefined) return types.dyn;
   if (map.isStruct) return structType(map.fields, name);
-  const value = map.others && declaredTypeToCel(map.others, `${name}.@elem`);
+  const value = map.valueType && declaredTypeToCel(map.valueType, `${name}.@elem`);
   return { kind: 'map', key: types.string, value: value ?? types.dyn };
 }
 

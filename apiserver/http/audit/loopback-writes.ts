@@ -79,7 +79,7 @@ function toRequestInfo(request: RestRequest): ResourceInfo {
     plural,
     subresource,
     name,
-    rest: [],
+    trailingSegments: [],
     namespace: isNamespace ? name : namespace,
   };
 }

@@ -36,7 +36,7 @@ export interface NonResourceDeps {
   /** Returns a new single-use link, or undefined if the server has no console. */
   readonly consoleLink: () => Promise<string> | undefined;
   readonly changes: ObjectHistoryDeps;
-  readonly fairness: FlowController;
+  readonly flowControl: FlowController;
   readonly store: KeyValueStore;
   /** The storage prefix of the API's keys. */
   readonly keyRoot: string;
@@ -109,9 +109,9 @@ const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandle
     (context) =>
       jwksReply(context, openid),
   '/debug/api_priority_and_fairness{/*rest}':
-    ({ fairness }) =>
+    ({ flowControl }) =>
     (context) =>
-      dumpReply(context, fairness) ?? notFoundReply(),
+      dumpReply(context, flowControl) ?? notFoundReply(),
   '/debug/trace':
     ({ debugTrace, changes }) =>
     async (context) => {

@@ -115,10 +115,10 @@ const noBody = new Uint8Array(0);
  * before the method (405).
  */
 function resolveVerb(resource: Resource, info: ResourceInfo): Verb {
-  const { namespace, name, subresource, rest } = info;
+  const { namespace, name, subresource, trailingSegments } = info;
   const isNamespaced = resource.scope === 'Namespaced';
   checkResourceScope(resource, info);
-  if (rest.length > 0 && subresource !== 'proxy') throw noSuchResource();
+  if (trailingSegments.length > 0 && subresource !== 'proxy') throw noSuchResource();
   if (subresource !== '') return subresourceVerb(resource, info);
   // Create-only resources, such as reviews and bindings, have no named or all-namespaces path.
   const isCreateOnly = resource.verbs.every((verb) => verb === 'create');
@@ -215,7 +215,8 @@ class HttpRestRequest implements RestRequest {
     const { info } = this.#context;
     if (this.subresource !== 'proxy' || info.type !== 'resource') return undefined;
     return (
-      info.rest.map((segment) => `/${segment}`).join('') + (info.path.endsWith('/') ? '/' : '')
+      info.trailingSegments.map((segment) => `/${segment}`).join('') +
+      (info.path.endsWith('/') ? '/' : '')
     );
   }
 

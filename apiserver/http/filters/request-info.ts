@@ -19,7 +19,7 @@ export interface ResourceInfo {
   readonly subresource: string;
   readonly name: string;
   /** The path segments after the subresource, such as `x` and `y` in .../pods/p/proxy/x/y. */
-  readonly rest: readonly string[];
+  readonly trailingSegments: readonly string[];
 }
 
 export interface PathInfo {
@@ -68,7 +68,7 @@ export function parseRequestInfo(method: string, rawPath: string, search: string
     // Under /proxy/, everything after the name belongs to the proxied request.
     subresource: prefix === 'proxy' ? '' : (segments[index + 2] ?? ''),
     name,
-    rest: segments.slice(prefix === 'proxy' ? index + 2 : index + 3),
+    trailingSegments: segments.slice(prefix === 'proxy' ? index + 2 : index + 3),
   };
 }
 

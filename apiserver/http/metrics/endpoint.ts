@@ -19,7 +19,7 @@ import { startRuntimeMetrics } from './runtime-metrics.js';
 import type { KindCount, RequestMetrics, RequestSeries } from '../filters/request-metrics.js';
 
 export interface MetricsDeps {
-  readonly fairness: FlowController;
+  readonly flowControl: FlowController;
   readonly requests: RequestMetrics;
   readonly store: KeyValueStore;
   /** Returns the number of stored objects by `plural.group`. */
@@ -39,7 +39,7 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
     const text = await formatMetrics([
       ...runtimeMetrics(),
       ...requestFamilies(deps),
-      ...flowControlMetrics(deps.fairness),
+      ...flowControlMetrics(deps.flowControl),
       ...(await storeFamilies(deps.store)),
       ...snapshotFamilies(deps.node),
       await objectsFamily(deps),

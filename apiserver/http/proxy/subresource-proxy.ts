@@ -61,7 +61,7 @@ async function toBackend(target: ProxyTarget, deps: SubresourceProxyDeps): Promi
     names: [serverName],
     caBundle,
     skipsVerification: caBundle === undefined || target.skipsVerification === true,
-    caller: await deps.kubeletClient(),
+    clientCertificate: await deps.kubeletClient(),
   });
   return { host, port, tls, connectTimeoutMs: deps.kubeletTimeoutMs };
 }

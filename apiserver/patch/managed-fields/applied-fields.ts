@@ -68,7 +68,7 @@ function ownedMapNode(
   for (const name of names) {
     const fieldValue = value[name] ?? null;
     const field = map.fields.get(name);
-    const type = field?.type ?? map.others ?? anything;
+    const type = field?.type ?? map.valueType ?? anything;
     const inner = fieldValue === null ? leaf : ownedNode(type, fieldValue, field === undefined);
     if (inner !== undefined) (node ??= createNode(ownsSelf))[fieldPathElement(field, name)] = inner;
   }

@@ -141,7 +141,7 @@ function compareEntry(
   after: Json | undefined,
 ): void {
   const field = map.fields.get(name);
-  const type = field?.type ?? map.others ?? anything;
+  const type = field?.type ?? map.valueType ?? anything;
   const old = before === undefined ? field?.zero : before;
   const current = after === undefined ? field?.zero : after;
   compareChild(position, fieldPathElement(field, name), type, old, current);

@@ -22,7 +22,7 @@ function structFields(map: MapType, value: JsonObject): FieldSet {
     const fieldValue = value[name];
     if (fieldValue === undefined) continue;
     const field = map.fields.get(name);
-    const type = field?.type ?? map.others ?? anything;
+    const type = field?.type ?? map.valueType ?? anything;
     const zero = field?.zero;
     const node =
       zero === undefined

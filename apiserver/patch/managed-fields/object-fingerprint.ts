@@ -82,7 +82,7 @@ function mapFingerprint(map: MapType, value: JsonObject, budget: { left: number 
     if (budget.left < 0) break;
     const field = map.fields.get(name);
     const fingerprint = valueFingerprint(
-      field?.type ?? map.others ?? anything,
+      field?.type ?? map.valueType ?? anything,
       value[name],
       budget,
     );

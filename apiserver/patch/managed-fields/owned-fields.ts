@@ -63,7 +63,7 @@ function allMapFields(map: MapType, value: JsonObject): FieldSet {
     const fieldValue = value[name];
     if (fieldValue === undefined) continue;
     const field = map.fields.get(name);
-    const type = field?.type ?? map.others ?? anything;
+    const type = field?.type ?? map.valueType ?? anything;
     (result ??= createNode(true))[fieldPathElement(field, name)] = allFields(type, fieldValue);
   }
   return result ?? leaf;

@@ -37,4 +37,4 @@ function reconcileNode(type: Type, node: FieldSet): FieldSet {
 }
 
 const childType = ({ map }: Type, name: string): Type | undefined =>
-  map?.fields.get(name)?.type ?? map?.others;
+  map?.fields.get(name)?.type ?? map?.valueType;

@@ -65,7 +65,7 @@ class TypeCheck {
       if (this.#isFull) return;
       const fieldValue = value[name];
       if (fieldValue === undefined) continue;
-      const type = map.fields.get(name)?.type ?? map.others;
+      const type = map.fields.get(name)?.type ?? map.valueType;
       if (type === undefined)
         this.#report(() => `${path()}.${name}`, 'field not declared in schema');
       else this.value(type, fieldValue, () => `${path()}.${name}`);

@@ -55,7 +55,7 @@ export function definedKeys(map: JsonObject | undefined): string[] {
 
 /** Returns a field's type. Undeclared fields are treated as untyped; they are pruned elsewhere. */
 export function mapFieldType(map: MapType, name: string): Type {
-  return map.fields.get(name)?.type ?? map.others ?? anything;
+  return map.fields.get(name)?.type ?? map.valueType ?? anything;
 }
 
 /** A list item that cannot be identified by its keys or value. */

@@ -49,7 +49,7 @@ export class RenewablePki implements Pki {
 
   /** Returns false if the current certificates are valid for more than a month. */
   async renew(nowMs: number): Promise<boolean> {
-    const renewed = await openPki({ ...this.#options, nowMs, known: this.#pki });
+    const renewed = await openPki({ ...this.#options, nowMs, current: this.#pki });
     if (renewed.serving === this.serving && renewed.admin === this.admin) return false;
     this.#pki = renewed;
     return true;

@@ -53,7 +53,7 @@ export interface HandlerDeps {
   readonly timeline: Timeline;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;
-  readonly fairness: FlowController;
+  readonly flowControl: FlowController;
   readonly protobuf: ProtobufRenderer;
   readonly proxy: SubresourceProxyDeps;
   readonly aggregator?: Aggregator | undefined;
@@ -86,7 +86,7 @@ export function createHandler(
       constrainedImpersonation: config.constrainedImpersonation,
       auditLog: handlerDeps.auditLog,
       metrics,
-      fairness: handlerDeps.fairness,
+      flowControl: handlerDeps.flowControl,
       requestTimeoutMs: config.requestTimeoutMs,
       failures: handlerDeps.failures,
       trace: handlerDeps.trace,
@@ -159,7 +159,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       },
       metrics: {
         requests: metrics,
-        fairness: handlerDeps.fairness,
+        flowControl: handlerDeps.flowControl,
         store: deps.store,
         storedObjects: () => countObjects(deps),
         auditDropped: () => auditLog?.dropped ?? 0,
@@ -179,7 +179,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       },
       consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
       changes: handlerDeps,
-      fairness: handlerDeps.fairness,
+      flowControl: handlerDeps.flowControl,
       store: handlerDeps.store,
       keyRoot: deps.layout.root,
       apiPaths: () =>

@@ -63,7 +63,7 @@ export async function serveApi(
     deps,
     rest: new RestHandler(deps),
     metrics,
-    fairness: createFlowControl(config, deps, metrics, lifetime.signal),
+    flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
     proxy: proxyDeps(config, context, pki),
     health: withFailureLog(healthChecks(context, config, state), context.log),

@@ -90,7 +90,12 @@ export async function startBackupServer(
     // The backup's RBAC rules answer `kubectl auth can-i --as`. They do not limit the administrator.
     authorizers.follow({ resources: deps.resources, caches: deps.caches, signal });
     const hosts = servingSans(config.bindAddress, []);
-    const pki = await openPki({ directory: undefined, keep: false, hosts, nowMs: systemTimeMs() });
+    const pki = await openPki({
+      directory: undefined,
+      persists: false,
+      hosts,
+      nowMs: systemTimeMs(),
+    });
     const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
     const settings = {

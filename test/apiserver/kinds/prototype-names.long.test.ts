@@ -38,9 +38,9 @@ function* stringPaths(type: Type, walked: Set<string>, path: Path = []): Generat
     walked.add(type.goType);
     for (const [name, field] of type.map.fields)
       yield* stringPaths(field.type, walked, [...path, name]);
-  } else if (type.map?.others !== undefined) {
+  } else if (type.map?.valueType !== undefined) {
     yield [...path, key];
-    yield* stringPaths(type.map.others, walked, [...path, 'k']);
+    yield* stringPaths(type.map.valueType, walked, [...path, 'k']);
   }
 }
 

@@ -17,39 +17,39 @@ afterEach(() => rm(join(directory, '..'), { recursive: true, force: true }));
 
 describe('the certificates of a data dir', () => {
   it('are generated once and then reused', async () => {
-    const first = await openPki({ directory, keep: true, hosts, nowMs });
-    const second = await openPki({ directory, keep: true, hosts, nowMs: nowMs + dayMs });
+    const first = await openPki({ directory, persists: true, hosts, nowMs });
+    const second = await openPki({ directory, persists: true, hosts, nowMs: nowMs + dayMs });
     expect(second).toEqual(first);
   });
 
   it('are readable by their owner only', async () => {
-    await openPki({ directory, keep: true, hosts, nowMs });
+    await openPki({ directory, persists: true, hosts, nowMs });
     for (const name of await readdir(directory)) {
       expect((await stat(join(directory, name))).mode & 0o077).toBe(0);
     }
   });
 
   it('are renewed near expiry under the same CA', async () => {
-    const first = await openPki({ directory, keep: true, hosts, nowMs });
-    const later = await openPki({ directory, keep: true, hosts, nowMs: nowMs + 340 * dayMs });
+    const first = await openPki({ directory, persists: true, hosts, nowMs });
+    const later = await openPki({ directory, persists: true, hosts, nowMs: nowMs + 340 * dayMs });
     expect(later.authority).toBe(first.authority);
     expect(later.serving.certificate).not.toBe(first.serving.certificate);
     expect(later.admin.certificate).not.toBe(first.admin.certificate);
   });
 
   it('get a new serving certificate for a new host, and keep the admin certificate', async () => {
-    const first = await openPki({ directory, keep: true, hosts, nowMs });
+    const first = await openPki({ directory, persists: true, hosts, nowMs });
     const more = [...hosts, '192.0.2.7'];
-    const second = await openPki({ directory, keep: true, hosts: more, nowMs });
+    const second = await openPki({ directory, persists: true, hosts: more, nowMs });
     expect(second.serving.certificate).not.toBe(first.serving.certificate);
     expect(second.admin).toEqual(first.admin);
   });
 
   it('are not written by an in-memory server, but existing ones are used', async () => {
-    await openPki({ directory, keep: false, hosts, nowMs });
+    await openPki({ directory, persists: false, hosts, nowMs });
     await expect(readdir(directory)).rejects.toThrow('ENOENT');
-    const persisted = await openPki({ directory, keep: true, hosts, nowMs });
-    expect(await openPki({ directory, keep: false, hosts, nowMs })).toEqual(persisted);
+    const persisted = await openPki({ directory, persists: true, hosts, nowMs });
+    expect(await openPki({ directory, persists: false, hosts, nowMs })).toEqual(persisted);
   });
 });
 

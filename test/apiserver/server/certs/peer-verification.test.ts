@@ -72,9 +72,9 @@ describe('certificate verification rules', () => {
   it('require an allowed common name or host name', () => {
     const no = 'client certificate authentication failed';
     const byName = readTlsRules(limits({ allowedNames: ['one', 'three'] }), '');
-    expect([one, two].map((each) => byName.refusal?.(each))).toEqual([undefined, no]);
+    expect([one, two].map((each) => byName.checkCertificate?.(each))).toEqual([undefined, no]);
     const isFor = (host: string): boolean =>
-      readTlsRules(limits({ allowedHosts: ['x', host] }), '').refusal?.(one) === undefined;
+      readTlsRules(limits({ allowedHosts: ['x', host] }), '').checkCertificate?.(one) === undefined;
     const candidateHosts = ['a.example', 'x.b.example', '10.0.0.1', 'one', 'c.example', '10.0.0.2'];
     expect(candidateHosts.map(isFor)).toEqual([true, true, true, false, false, false]);
   });
@@ -82,12 +82,14 @@ describe('certificate verification rules', () => {
   it('reject a revoked certificate as soon as the CRL file changes', async () => {
     const crlFile = join(tempDir, 'revoked.crl');
     await writeFile(crlFile, revocationList());
-    const { refusal } = readTlsRules(limits({ crlFile }), 'client-crl-file');
-    expect(refusal?.(one)).toBeUndefined();
+    const { checkCertificate } = readTlsRules(limits({ crlFile }), 'client-crl-file');
+    expect(checkCertificate?.(one)).toBeUndefined();
     await writeFile(crlFile, pemOf(revocationList(two, one)));
-    expect(refusal?.(one)).toBe(`transport: certificate serial ${one.serialNumber} revoked`);
+    expect(checkCertificate?.(one)).toBe(
+      `transport: certificate serial ${one.serialNumber} revoked`,
+    );
     await rm(crlFile);
-    expect(refusal?.(two)).toContain('ENOENT');
+    expect(checkCertificate?.(two)).toContain('ENOENT');
     const again = () => readTlsRules(limits({ crlFile }), 'client-crl-file');
     expect(again).toThrow(/^--client-crl-file: .*ENOENT/);
     for (const nonsense of [

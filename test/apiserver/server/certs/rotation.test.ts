@@ -27,7 +27,11 @@ const valid = validity(systemTimeMs(), 100);
 const reloadIntervalMs = 5_000;
 
 it('renews generated certificates a month before they expire', async () => {
-  const pki = await RenewablePki.open({ directory: undefined, keep: false, hosts: ['localhost'] });
+  const pki = await RenewablePki.open({
+    directory: undefined,
+    persists: false,
+    hosts: ['localhost'],
+  });
   const { authority, serving, admin } = pki;
   expect(await pki.renew(systemTimeMs() + 300 * dayMs)).toBe(false);
   expect(await pki.renew(systemTimeMs() + 340 * dayMs)).toBe(true);
@@ -38,7 +42,7 @@ it('renews generated certificates a month before they expire', async () => {
 
 it('never replaces the CA of a running server, in memory or on disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-renewal-'));
-  const pki = await RenewablePki.open({ directory, keep: true, hosts: ['localhost'] });
+  const pki = await RenewablePki.open({ directory, persists: true, hosts: ['localhost'] });
   const { authority } = pki;
   expect(await pki.renew(systemTimeMs() + 3640 * dayMs)).toBe(true);
   expect(pki.authority).toBe(authority);
