@@ -24,7 +24,7 @@ import { parseControlCommand, type ControlCommand } from './events.js';
 export interface ConsoleAppDeps {
   readonly auth: SessionAuth;
   readonly eventBuffer: EventBuffer;
-  readonly registry: KeyBrowser;
+  readonly keyBrowser: KeyBrowser;
   readonly permissions: ViewerPermissions;
   /**
    * Builds the first message of an event stream. `user` is undefined for the owner, who opened the
@@ -42,7 +42,7 @@ export interface ConsoleAppDeps {
   readonly now: () => number;
 }
 
-const files: Readonly<Record<string, string>> = {
+const contentTypeByPath: Readonly<Record<string, string>> = {
   '/': 'text/html; charset=utf-8',
   '/page.js': 'text/javascript; charset=utf-8',
   '/page.css': 'text/css; charset=utf-8',
@@ -108,8 +108,9 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
       };
       serve().catch(next);
     };
-  for (const path of Object.keys(files)) app.get(path, requireSession(sendFile));
-  for (const [path, open] of Object.entries(routes)) app.get(path, requireSession(open(deps)));
+  for (const path of Object.keys(contentTypeByPath)) app.get(path, requireSession(sendFile));
+  for (const [path, createHandler] of Object.entries(routes))
+    app.get(path, requireSession(createHandler(deps)));
   app.post(
     ['/commands', '/orders'],
     express.json({ limit: 4096 }),
@@ -118,7 +119,7 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   app.use((_request: Request, response: Response) => {
     response.status(404).json({ message: 'page not found' });
   });
-  app.use(errorHandler(deps.registry));
+  app.use(errorHandler(deps.keyBrowser));
   return app;
 }
 
@@ -153,7 +154,7 @@ const loginHandler =
 async function sendFile({ path }: Request, response: Response): Promise<void> {
   const name = path === '/' ? 'index.html' : path.slice(1);
   const bytes = await readFile(bundlePath(`frontdesk/console/${name}`));
-  response.type(files[path] ?? '').send(bytes);
+  response.type(contentTypeByPath[path] ?? '').send(bytes);
 }
 
 const parseNonNegativeInt = (value: unknown): number => {
@@ -203,31 +204,31 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
         isStillValid,
       ).run();
     },
-  '/keys': ({ registry: keyBrowser, permissions }) => {
-    const listings = createReadLimiter();
+  '/keys': ({ keyBrowser, permissions }) => {
+    const limiter = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const revision = parseNonNegativeInt(query['revision']);
       const mayRead = permissions.keyFilter(user) ?? (() => true);
-      await listings.run(() => sendPages(response, keyBrowser.keys(revision, mayRead)));
+      await limiter.run(() => sendPages(response, keyBrowser.keys(revision, mayRead)));
     };
   },
-  '/key': ({ registry: keyBrowser, permissions }) => {
-    const readings = createReadLimiter();
+  '/key': ({ keyBrowser, permissions }) => {
+    const limiter = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const key = stringOrEmpty(query['key']);
       const isVisible =
         key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
-      const reveals = query['reveal'] === '1';
+      const revealsSecret = query['reveal'] === '1';
       const revision = parseNonNegativeInt(query['revision']);
       const found = isVisible
-        ? await readings.run(() => keyBrowser.key(key, revision, reveals))
+        ? await limiter.run(() => keyBrowser.key(key, revision, revealsSecret))
         : undefined;
       if (found) response.json(found);
       else response.status(404).json({ message: `key ${key} not found` });
     };
   },
-  '/table': ({ registry: keyBrowser, permissions, now }) => {
-    const tables = createReadLimiter();
+  '/table': ({ keyBrowser, permissions, now }) => {
+    const limiter = createReadLimiter();
     return async ({ query }, response, { user }) => {
       const prefix = stringOrEmpty(query['folder']);
       if (!prefix.startsWith(`${keyBrowser.root}/`) || !prefix.endsWith('/'))
@@ -236,7 +237,7 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       const nowMs = parseNonNegativeInt(query['at']) || now();
       const mayRead = permissions.keyFilter(user) ?? (() => true);
       const tableQuery = { prefix, revision, nowMs };
-      response.json(await tables.run(() => keyBrowser.table(tableQuery, mayRead)));
+      response.json(await limiter.run(() => keyBrowser.table(tableQuery, mayRead)));
     };
   },
   '/requests':
@@ -252,11 +253,11 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       response.json(pageOfRequests(readRequestLog(deps, viewer), filter));
     },
   '/request-changes': (deps) => {
-    const readings = createReadLimiter();
+    const limiter = createReadLimiter();
     return async ({ query }, response, viewer) => {
       const id = parseNonNegativeInt(query['id']);
       const request = readRequestLog(deps, viewer).find((each) => each.id === id);
-      if (request) response.json(await readings.run(() => deps.registry.changesOf(request)));
+      if (request) response.json(await limiter.run(() => deps.keyBrowser.changesOf(request)));
       else response.status(404).json({ message: `request ${id} is no longer in the log` });
     };
   },

@@ -99,7 +99,7 @@ export class ConsoleServer {
     const app = createConsoleApp({
       auth: this.#auth,
       eventBuffer: this.#eventBuffer,
-      registry: this.#keyBrowser,
+      keyBrowser: this.#keyBrowser,
       permissions: new ViewerPermissions(users, () => clock.monotonic()),
       hello: (user) => this.#hello(user),
       execute: options.mayControl ? (command) => this.#execute(command) : undefined,

@@ -40,10 +40,10 @@ export class ControlCommands {
   /** The paused requests by ID, with their member and breakpoint. */
   readonly #held = new Map<string, { readonly member: string; readonly breakpoint: Breakpoint }>();
   /**
-   * Set while a leader (`by`) parks its followers' replies. It also names the paused request and
-   * the member that received it.
+   * Set while a leader parks its followers' replies, which means that it does not process them. It
+   * also names the paused request and the member that received it.
    */
-  #parked: { readonly by: string; readonly id: string; readonly member: string } | undefined;
+  #parked: { readonly leader: string; readonly id: string; readonly member: string } | undefined;
   /** Members that are partitioned or have a slow disk. */
   readonly #faulted = new Set<string>();
   /**
@@ -186,7 +186,7 @@ export class ControlCommands {
 
     if (state === 'down') {
       for (const [id, held] of this.#held) if (held.member === member) this.#held.delete(id);
-      if (this.#parked?.by === member || this.#parked?.member === member) this.#unpark();
+      if (this.#parked?.leader === member || this.#parked?.member === member) this.#unpark();
     }
     if (isRestarted)
       for (const [breakpoint, client] of this.#armed)
@@ -210,9 +210,9 @@ export class ControlCommands {
     }
     // The write is paused in the proposal queue. Park the followers' replies first, and then
     // release it.
-    const by = this.#leader ?? member;
-    this.#parked = { by, id, member };
-    this.#links.get(by)?.sendCommand({ type: 'park', isParked: true });
+    const leader = this.#leader ?? member;
+    this.#parked = { leader, id, member };
+    this.#links.get(leader)?.sendCommand({ type: 'park', isParked: true });
     this.#updateDeadlineSuspension();
     this.#links.get(member)?.sendCommand({ type: 'release', id });
   }
@@ -230,12 +230,12 @@ export class ControlCommands {
   #unpark(): void {
     const parked = this.#parked;
     this.#parked = undefined;
-    if (parked) this.#links.get(parked.by)?.sendCommand({ type: 'park', isParked: false });
+    if (parked) this.#links.get(parked.leader)?.sendCommand({ type: 'park', isParked: false });
     this.#updateDeadlineSuspension();
   }
 
   #updateDeadlineSuspension(): void {
-    const holders = [this.#parked?.by, ...[...this.#held.values()].map(({ member }) => member)];
+    const holders = [this.#parked?.leader, ...[...this.#held.values()].map(({ member }) => member)];
     const suspendsDeadlines = holders.some(
       (member) => member !== undefined && !this.#isStopped(member),
     );

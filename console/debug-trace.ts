@@ -8,7 +8,7 @@ import { Recorder, type RecorderSource } from './recorder.js';
 
 const defaultSeconds = 5;
 const maxSeconds = 300;
-const defaultLimits = { bytesMax: 256 << 20, unreadBytesMax: 8 << 20 };
+const defaultLimits = { maxBytes: 256 << 20, maxUnreadBytes: 8 << 20 };
 
 export function debugTrace(
   context: RequestContext,
@@ -33,7 +33,7 @@ function record(
   output: Output,
   source: RecorderSource,
   durationMs: number,
-  { bytesMax: maxBytes, unreadBytesMax: maxUnreadBytes }: typeof defaultLimits,
+  { maxBytes, maxUnreadBytes }: typeof defaultLimits,
 ): void {
   const { clock } = source;
   const file = new PerfettoFile();

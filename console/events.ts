@@ -107,6 +107,7 @@ export type ConsoleEvent = EventBase &
         readonly expected: number;
         readonly deletes: boolean;
         readonly bytes: number;
+        /** The number of further operations, such as a quota update. */
         readonly others: number;
       }
     /** The request is paused at a breakpoint until a `released` event follows. */
@@ -145,6 +146,7 @@ export type ConsoleEvent = EventBase &
         readonly type: 'changed';
         readonly revision: number;
         readonly changes: readonly KeyChange[];
+        /** The number of further changes, which are not listed. */
         readonly more: number;
         readonly id?: string;
         readonly user?: string;
@@ -169,6 +171,7 @@ export type ConsoleEvent = EventBase &
         readonly type: 'delivered';
         readonly revision: number;
         readonly ids: readonly string[];
+        /** The number of further watches, which are not listed. */
         readonly more: number;
       }
     /** A watch has sent the event of this revision, after an injected delay. */
@@ -186,8 +189,8 @@ export type ConsoleEvent = EventBase &
       }
     | { readonly type: 'ended'; readonly id: string }
     /**
-     * A member's Raft status, polled ten times per second and emitted when it changes. `sinceHeartbeatMs` is
-     * the time since the last contact with the leader, and `electionTimeoutMs` is the election timeout.
+     * A member's Raft status, polled ten times per second and emitted when it changes.
+     * `sinceHeartbeatMs` and `electionTimeoutMs` are 0 unless the leader's heartbeats are late.
      */
     | {
         readonly type: 'status';

@@ -22,14 +22,14 @@ const bytesPerYield = 256 * 1024;
 export class KeyBrowser {
   readonly root: string;
   readonly #store: KeyValueStore;
-  readonly #measuresAll: boolean;
+  readonly #listsAllSizes: boolean;
 
   /**
    * @param root The key prefix, such as `/registry`.
    * @param measuresAll Lists the size of every key, which means reading the whole store.
    */
-  constructor(store: KeyValueStore, root: string, measuresAll = false) {
-    this.#measuresAll = measuresAll;
+  constructor(store: KeyValueStore, root: string, listsAllSizes = false) {
+    this.#listsAllSizes = listsAllSizes;
     this.#store = store;
     this.root = root;
   }
@@ -42,7 +42,7 @@ export class KeyBrowser {
 
   /** Lists the keys at `revision`, where 0 means the current revision. */
   keys(revision: number, mayRead: (key: string) => boolean): AsyncGenerator<KeyPage> {
-    return listKeys(this.#store, this.root, revision, mayRead, this.#measuresAll);
+    return listKeys(this.#store, this.root, revision, mayRead, this.#listsAllSizes);
   }
 
   table(query: TableQuery, mayRead: (key: string) => boolean): Promise<ObjectTable> {

@@ -85,9 +85,14 @@ const bytesOf = ({ before, after }: HistoryEvent): number => (before?.length ?? 
 const retainedValue = ({ value }: KeyValue): Uint8Array =>
   isSmallEnoughToParse(value) ? value : unknownValue;
 
-function toHistoryEntry({ revision, type, before: old, after: now }: HistoryEvent): HistoryEntry {
-  const before = old === undefined ? {} : withoutManagedFields(parseStoredObject(old));
-  const after = type === 'delete' ? {} : withoutManagedFields(parseStoredObject(now));
+function toHistoryEntry({
+  revision,
+  type,
+  before: oldValue,
+  after: newValue,
+}: HistoryEvent): HistoryEntry {
+  const before = oldValue === undefined ? {} : withoutManagedFields(parseStoredObject(oldValue));
+  const after = type === 'delete' ? {} : withoutManagedFields(parseStoredObject(newValue));
   const kind = getKind(after) ?? getKind(before);
   return { revision, type, changes: before && after ? diffObjects(kind, before, after) : [] };
 }

@@ -52,15 +52,15 @@ export async function* listKeys(
   root: string,
   revision: number,
   mayRead: (key: string) => boolean,
-  measuresAll = false,
+  listsAllSizes = false,
 ): AsyncGenerator<KeyPage> {
   const end = prefixEnd(encodeUtf8(`${root}/`));
   let key: Uint8Array = encodeUtf8(`${root}/`);
   let readRevision = revision;
-  let values = valuesPerPage;
+  let valueLimit = valuesPerPage;
   for (let listedCount = 0; ;) {
-    const keysOnly = listedCount >= maxValues && !measuresAll;
-    const limit = keysOnly ? keysPerPage : values;
+    const keysOnly = listedCount >= maxValues && !listsAllSizes;
+    const limit = keysOnly ? keysPerPage : valueLimit;
     const page = await store.range({ key, end, limit, keysOnly, revision: readRevision });
     if (readRevision === 0) readRevision = page.revision;
     const keys: KeyRow[] = [];
@@ -72,7 +72,7 @@ export async function* listKeys(
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined || listedCount >= maxKeys) return;
     const fitting = Math.floor((maxPageBytes * page.kvs.length) / bytes);
-    values = Math.min(valuesPerPage, Math.max(1, fitting));
+    valueLimit = Math.min(valuesPerPage, Math.max(1, fitting));
     key = Uint8Array.from([...last.key, 0]);
   }
 }

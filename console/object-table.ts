@@ -81,4 +81,4 @@ function renderCells(
 
 /** Returns a placeholder row. The name is the first column of every table. */
 const placeholderRow = (columns: readonly Column[], name: string): string[] =>
-  columns.map((_column, at) => (at === 0 ? name : '<unknown>'));
+  columns.map((_column, index) => (index === 0 ? name : '<unknown>'));

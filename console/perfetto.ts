@@ -28,7 +28,7 @@ interface TraceEvent {
 interface Member {
   readonly pid: number;
   /** The time until which each track is occupied. */
-  readonly rows: number[];
+  readonly trackEnds: number[];
   /** Log entries that may not be on every member's disk yet. */
   entries: { readonly index: number; readonly atMs: Time; readonly bytes: number }[];
   /** The last persisted index of each member. */
@@ -87,7 +87,7 @@ export class PerfettoFile {
     const known = this.#members.get(name);
     if (known !== undefined) return known;
     const pid = this.#members.size + 1;
-    const member = { pid, rows: [], entries: [], saved: new Map<string, number>(), role: '' };
+    const member = { pid, trackEnds: [], entries: [], saved: new Map<string, number>(), role: '' };
     this.#members.set(name, member);
     this.#events.push({ name: 'process_name', ph: 'M', pid, tid: 0, args: { name } });
     return member;
@@ -119,11 +119,11 @@ export class PerfettoFile {
   /**
    * Allocates the first free track, so that the number of tracks follows the request concurrency.
    */
-  #allocateTrack({ pid, rows }: Member, from: number, to: number): number {
-    const free = rows.findIndex((takenUntil) => takenUntil <= from);
-    const row = free < 0 ? rows.length : free;
-    rows[row] = to;
-    const tid = firstRequestTrack + row;
+  #allocateTrack({ pid, trackEnds }: Member, from: number, to: number): number {
+    const free = trackEnds.findIndex((takenUntil) => takenUntil <= from);
+    const track = free < 0 ? trackEnds.length : free;
+    trackEnds[track] = to;
+    const tid = firstRequestTrack + track;
     if (free < 0)
       this.#events.push({ name: 'thread_name', ph: 'M', pid, tid, args: { name: 'requests' } });
     return tid;
@@ -167,17 +167,17 @@ export class PerfettoFile {
   }: Extract<ConsoleEvent, { type: 'status' }>): void {
     const member = this.#member(name);
     const { pid } = member;
-    const now = `${role} in term ${term}`;
-    if (now !== member.role)
+    const roleAndTerm = `${role} in term ${term}`;
+    if (roleAndTerm !== member.role)
       this.#events.push({
-        name: `${name} ${now}`,
+        name: `${name} ${roleAndTerm}`,
         ph: 'i',
         s: 'p',
         pid,
         tid: 0,
         ts: this.#toMicroseconds(at),
       });
-    member.role = now;
+    member.role = roleAndTerm;
   }
 }
 

@@ -31,9 +31,9 @@ type EventPayload = ConsoleEvent extends infer Each
     : never
   : never;
 
-type Received = Extract<TraceMark, { mark: 'received' }>;
+type ReceivedMark = Extract<TraceMark, { mark: 'received' }>;
 
-interface RecordedRequest extends Pick<Received, 'method' | 'parent'> {
+interface RecordedRequest extends Pick<ReceivedMark, 'method' | 'parent'> {
   /**
    * Whether to compute the fields set by defaulting and admission, which costs more than all other
    * recording.
@@ -59,7 +59,7 @@ export class Recorder {
   readonly #epochMs: number;
   readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
-  readonly #filter: ((received: Received) => boolean) | undefined;
+  readonly #filter: ((received: ReceivedMark) => boolean) | undefined;
   readonly #sampler = new RequestSampler((rate, atMs) => {
     this.#emit({ type: 'rate', ...rate }, atMs);
   });
@@ -72,14 +72,14 @@ export class Recorder {
   constructor(
     source: RecorderSource,
     onEvents: (events: readonly ConsoleEvent[]) => void,
-    filter?: (received: Received) => boolean,
+    filter?: (received: ReceivedMark) => boolean,
   ) {
     this.#source = source;
     this.#batcher = new EventBatcher(source.clock, onEvents);
     this.#filter = filter;
     const { clock, trace, faultInjector, node } = source;
     this.#epochMs = clock.now() - clock.monotonic();
-    this.#stops.push(trace.listen((marked) => this.#onMark(marked)));
+    this.#stops.push(trace.listen((traceMark) => this.#onMark(traceMark)));
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
@@ -119,60 +119,60 @@ export class Recorder {
   }
 
   /** Returns false for a new request that is not recorded. */
-  #onMark(marked: TraceMark): boolean {
-    if (marked.mark === 'received') return this.#onReceived(marked);
-    if ('id' in marked) {
-      const request = this.#requests.get(marked.id);
-      if (request) this.#onRequestMark(request, marked);
-    } else if (this.#filter === undefined || this.#requests.size > 0) this.#onSharedMark(marked);
+  #onMark(traceMark: TraceMark): boolean {
+    if (traceMark.mark === 'received') return this.#onReceived(traceMark);
+    if ('id' in traceMark) {
+      const request = this.#requests.get(traceMark.id);
+      if (request) this.#onRequestMark(request, traceMark);
+    } else if (this.#filter === undefined || this.#requests.size > 0) this.#onSharedMark(traceMark);
     return true;
   }
 
   /** Handles marks that do not belong to a single request. */
-  #onSharedMark(marked: Exclude<TraceMark, { id: string }>): void {
-    const { atMs } = marked;
-    switch (marked.mark) {
+  #onSharedMark(traceMark: Exclude<TraceMark, { id: string }>): void {
+    const { atMs } = traceMark;
+    switch (traceMark.mark) {
       case 'entryAppended': {
-        const { index, term, bytes } = marked;
-        const ids = marked.ids.filter((id) => this.#requests.has(id));
+        const { index, term, bytes } = traceMark;
+        const ids = traceMark.ids.filter((id) => this.#requests.has(id));
         this.#emit({ type: 'entry', index, term, bytes, ids }, atMs);
         return;
       }
       case 'entrySynced': {
-        const by = this.#source.nameOf(marked.member);
-        this.#emit({ type: 'saved', index: marked.index, by }, atMs);
+        const by = this.#source.nameOf(traceMark.member);
+        this.#emit({ type: 'saved', index: traceMark.index, by }, atMs);
         return;
       }
       case 'committed':
-        this.#emit({ type: 'committed', index: marked.index }, atMs);
+        this.#emit({ type: 'committed', index: traceMark.index }, atMs);
         return;
       case 'entryApplied':
-        this.#emit({ type: 'applied', index: marked.index, revision: marked.revision }, atMs);
+        this.#emit({ type: 'applied', index: traceMark.index, revision: traceMark.revision }, atMs);
         return;
       case 'snapshotServed':
-        this.#emit({ type: 'snapshot', revision: marked.revision }, atMs);
+        this.#emit({ type: 'snapshot', revision: traceMark.revision }, atMs);
         return;
       case 'written': {
-        const { revision, key, user, request } = marked;
+        const { revision, key, user, request } = traceMark;
         this.#emit({ type: 'written', revision, key, user, ...(request && { request }) }, atMs);
         return;
       }
       case 'reconciled': {
-        const { user, name, cause } = marked;
+        const { user, name, cause } = traceMark;
         this.#emit({ type: 'reconciled', user, name, cause }, atMs);
         return;
       }
       case 'delivered': {
-        const { revision, ids, watchers } = marked;
+        const { revision, ids, watchers } = traceMark;
         if (watchers > 0)
           this.#emit({ type: 'delivered', revision, ids, more: watchers - ids.length }, atMs);
       }
     }
   }
 
-  #onReceived(marked: Received): boolean {
-    const { id, method, path, search, userAgent, parent, atMs } = marked;
-    if (!(this.#filter?.(marked) ?? this.#sampler.sample(marked))) return false;
+  #onReceived(traceMark: ReceivedMark): boolean {
+    const { id, method, path, search, userAgent, parent, atMs } = traceMark;
+    if (!(this.#filter?.(traceMark) ?? this.#sampler.sample(traceMark))) return false;
     const info = parseRequestInfoOrPath(method, path, search);
     const { verb } = info;
     const recordsDetails =
@@ -192,18 +192,18 @@ export class Recorder {
 
   #onRequestMark(
     request: RecordedRequest,
-    marked: Exclude<Extract<TraceMark, { id: string }>, Received>,
+    traceMark: Exclude<Extract<TraceMark, { id: string }>, ReceivedMark>,
   ): void {
-    const { id, atMs } = marked;
-    switch (marked.mark) {
+    const { id, atMs } = traceMark;
+    switch (traceMark.mark) {
       case 'filterPassed': {
-        if (marked.name === 'authentication') this.#onAuthenticated(id, request, marked);
-        const stage = stageByFilter[marked.name];
+        if (traceMark.name === 'authentication') this.#onAuthenticated(id, request, traceMark);
+        const stage = stageByFilter[traceMark.name];
         if (stage) this.#emit({ type: 'passed', id, stage }, atMs);
         return;
       }
       case 'bodyReceived':
-        request.sent = marked;
+        request.sent = traceMark;
         return;
       case 'mutated':
         this.#emit({ type: 'passed', id, stage: 'admission' }, atMs);
@@ -212,7 +212,7 @@ export class Recorder {
         this.#emit({ type: 'passed', id, stage: 'validation' }, atMs);
         return;
       case 'txnSubmitted': {
-        const write = describeWrite(marked.txn);
+        const write = describeWrite(traceMark.txn);
         if (write === undefined) return;
         if (request.recordsDetails) {
           const changes = defaultedFields(request.method, request.sent, write.value);
@@ -222,7 +222,7 @@ export class Recorder {
         return;
       }
       case 'responded': {
-        const { code, message } = marked;
+        const { code, message } = traceMark;
         const expected = code === 409 ? sentResourceVersion(request.sent?.body) : undefined;
         const details = {
           ...(message !== undefined && { message }),
@@ -232,7 +232,7 @@ export class Recorder {
         return;
       }
       case 'deliveredLate':
-        this.#emit({ type: 'late', id, revision: marked.revision }, atMs);
+        this.#emit({ type: 'late', id, revision: traceMark.revision }, atMs);
         return;
       case 'closed':
         this.#requests.delete(id);

@@ -93,10 +93,10 @@ export const diffObjects = (
   after: unknown,
 ): readonly FieldChange[] =>
   changedFields(redact(kind, before), redact(kind, after), maxFields).map(
-    ({ path, before: old, after: now }) => ({
+    ({ path, before: old, after: newValue }) => ({
       path,
       ...(old !== undefined && { old: truncateValue(old) }),
-      ...(now !== undefined && { new: truncateValue(now) }),
+      ...(newValue !== undefined && { new: truncateValue(newValue) }),
     }),
   );
 

@@ -7,7 +7,7 @@ import type { RequestChange, RequestFilter, RequestPage } from './request-table-
 
 const rowsPerPage = 100;
 const maxKeysPerRequest = 10;
-/** The log has the revision at which a deletion was answered, and other writes can precede that. */
+/** A deletion is logged with the store's revision at its response, which can be later than its own. */
 const deletionSearchRevisions = 100;
 
 /** A failure on a Lease is never hidden, because it stops a controller from leading. */
@@ -87,7 +87,7 @@ async function eventsOfRequest(
   }: RequestRecord & { revision: number },
   oldest: number,
 ): Promise<readonly WatchEvent[]> {
-  // These requests are answered with a Status instead of the object.
+  // These requests get a Status instead of the object, so their revision is only an upper bound.
   const isInexact =
     verb.startsWith('delete') || subresource === 'binding' || subresource === 'eviction';
   const isOwnKey = ({ kv }: WatchEvent): boolean => {

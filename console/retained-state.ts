@@ -36,7 +36,7 @@ export class RetainedState {
   #retainEvent(event: ConsoleEvent): void {
     switch (event.type) {
       case 'status':
-        this.#members.set(`pulse ${event.member}`, event);
+        this.#members.set(`status ${event.member}`, event);
         return;
       case 'state':
         this.#members.set(`state ${event.member}`, event);

@@ -16,41 +16,45 @@ const scalarToString = (value: unknown): string =>
     ? String(value)
     : '';
 
-const images = (spec: unknown): string => {
+const listImages = (spec: unknown): string => {
   const containers = getPath(spec, 'containers');
   return Array.isArray(containers)
     ? containers.map((each) => scalarToString(getPath(each, 'image'))).join(', ')
     : '';
 };
 
-const replicas: Summarizer = (object) => {
+const summarizeReplicas: Summarizer = (object) => {
   const desired = scalarToString(getPath(object, 'spec', 'replicas'));
   const ready = scalarToString(getPath(object, 'status', 'readyReplicas'));
-  const image = images(getPath(object, 'spec', 'template', 'spec'));
+  const image = listImages(getPath(object, 'spec', 'template', 'spec'));
   return `${desired} × ${image}, ${ready === '' || ready === '0' ? 'none' : ready} ready`;
 };
 
-const firstEntry: Summarizer = (object) => {
+const summarizeFirstEntry: Summarizer = (object) => {
   const data = getPath(object, 'data');
   if (typeof data !== 'object' || data === null) return 'ConfigMap with no data';
   const [[name, value] = ['', ''], ...others] = Object.entries(data);
   return `${name}: ${scalarToString(value).split('\n')[0] ?? ''}${others.length > 0 ? `, ${others.length} more` : ''}`;
 };
 
-const byKind: Readonly<Record<string, Summarizer>> = {
-  ConfigMap: firstEntry,
-  DaemonSet: (object) => images(getPath(object, 'spec', 'template', 'spec')),
-  Deployment: replicas,
+const summarizerByKind: Readonly<Record<string, Summarizer>> = {
+  ConfigMap: summarizeFirstEntry,
+  DaemonSet: (object) => listImages(getPath(object, 'spec', 'template', 'spec')),
+  Deployment: summarizeReplicas,
   Lease: (object) => scalarToString(getPath(object, 'spec', 'holderIdentity')),
   Namespace: (object) => scalarToString(getPath(object, 'status', 'phase')),
   Pod: (object) => {
     const phase = scalarToString(getPath(object, 'status', 'phase'));
     const node = scalarToString(getPath(object, 'spec', 'nodeName'));
-    return [images(getPath(object, 'spec')), node && `on ${node}`, phase === 'Pending' ? '' : phase]
+    return [
+      listImages(getPath(object, 'spec')),
+      node && `on ${node}`,
+      phase === 'Pending' ? '' : phase,
+    ]
       .filter(Boolean)
       .join(', ');
   },
-  ReplicaSet: replicas,
+  ReplicaSet: summarizeReplicas,
   // A Secret's data is revealed only on explicit request.
   Secret: () => 'hidden',
   Service: (object) => {
@@ -58,7 +62,7 @@ const byKind: Readonly<Record<string, Summarizer>> = {
     const address = scalarToString(getPath(object, 'spec', 'clusterIP'));
     return [address, port === '' ? '' : `port ${port}`].filter(Boolean).join(', ');
   },
-  StatefulSet: replicas,
+  StatefulSet: summarizeReplicas,
 };
 
 const maxLength = 60;
@@ -66,7 +70,7 @@ const maxLength = 60;
 export function summarizeObject(object: unknown): string {
   if (typeof object !== 'object' || object === null) return '';
   const kind = scalarToString(getPath(object, 'kind'));
-  const summarize = Object.hasOwn(byKind, kind) ? byKind[kind] : undefined;
+  const summarize = Object.hasOwn(summarizerByKind, kind) ? summarizerByKind[kind] : undefined;
   // Safe because of the check above.
   const summary = summarize
     ? summarize(object as Record<string, unknown>)

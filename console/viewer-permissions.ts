@@ -84,9 +84,9 @@ export class ViewerPermissions {
   }
 
   #mayRead(user: UserInfo, key: string, decisions: Map<string, CachedDecision>): boolean {
-    const owner = this.#deps?.resourceOf(key);
-    if (this.#deps === undefined || owner === undefined) return false;
-    const id = `${owner.plural}.${owner.group}/${owner.namespace}`;
+    const target = this.#deps?.resourceOf(key);
+    if (this.#deps === undefined || target === undefined) return false;
+    const id = `${target.plural}.${target.group}/${target.namespace}`;
     const cached = decisions.get(id);
     const atMs = this.#now();
     if (cached !== undefined && atMs - cached.atMs < decisionTtlMs) return cached.isAllowed;
@@ -95,7 +95,7 @@ export class ViewerPermissions {
       decisions.set(id, { isAllowed, atMs });
       return isAllowed;
     };
-    const resource = { ...owner, subresource: '', name: '' };
+    const resource = { ...target, subresource: '', name: '' };
     const decision = this.#deps.authorizer.authorize({ user, verb: 'list', resource, path: key });
     if (!(decision instanceof Promise)) return cacheDecision(decision.allowed);
     decision.then(

@@ -36,17 +36,17 @@ const codeBlock = (command) => `\`\`\`sh\n${command}\n\`\`\``;
 
 /** @param {Lesson} lesson */
 function formatLesson(lesson) {
-  const { title, minutes, goal, about, steps, recap, realCluster, cleanup } = lesson;
+  const { title, minutes, goal, introduction, steps, recap, realCluster, cleanup } = lesson;
   const next = lessons[lessons.indexOf(lesson) + 1];
   return [
     `# ${title}`,
     `${minutes} minutes. [How to start](README.md) · [Glossary](glossary.md)`,
     `**Goal:** ${goal}`,
-    about,
+    introduction,
     '## Steps',
     'Use the terminal in which you ran the `export` line of `frontdesk learn`. In any other, kubectl acts on your own cluster.',
-    ...steps.flatMap(({ before, prediction, command, after, etcdctl }) => [
-      before,
+    ...steps.flatMap(({ instruction, prediction, command, explanation, etcdctl }) => [
+      instruction,
       ...(prediction
         ? [
             `**Predict:** ${prediction.question}`,
@@ -57,10 +57,10 @@ function formatLesson(lesson) {
       ...(prediction
         ? [
             '<details><summary>Answer</summary>',
-            `${prediction.choices[prediction.answer] ?? ''} ${after}`,
+            `${prediction.choices[prediction.answer] ?? ''} ${explanation}`,
             '</details>',
           ]
-        : [after]),
+        : [explanation]),
       ...(etcdctl ? [etcdctl.purpose, codeBlock(etcdctl.command)] : []),
     ]),
     '## Recap',

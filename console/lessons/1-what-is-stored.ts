@@ -6,42 +6,42 @@ export const whatIsStored: Lesson = {
   minutes: 2,
   focus: 'store',
   goal: 'Find out where Kubernetes keeps an object.',
-  about: `Kubernetes runs containers on a group of machines, called a cluster. You describe what you want as objects, and \`kubectl\` sends them to the API server, the HTTP server in front of the cluster’s data. The API server saves them in a key-value store, a database that finds each value by a name, its key. In most clusters that store is [etcd](${links.etcd}).`,
+  introduction: `Kubernetes runs containers on a group of machines, called a cluster. You describe what you want as objects, and \`kubectl\` sends them to the API server, the HTTP server in front of the cluster’s data. The API server saves them in a key-value store, a database that finds each value by a name, its key. In most clusters that store is [etcd](${links.etcd}).`,
   steps: [
     {
-      before: `Start with a read. List the [namespaces](${links.namespace}), the named groups that objects are organized in.`,
+      instruction: `Start with a read. List the [namespaces](${links.namespace}), the named groups that objects are organized in.`,
       command: 'kubectl get namespaces',
-      until: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'list', plural: 'namespaces', code: 200 },
+      explanation:
         'Each namespace is one key in the store. The console shows them as rows, as far as they fit. A read changes nothing.',
     },
     {
-      before: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
+      instruction: `Create a [ConfigMap](${links.configMap}), an object that holds configuration data. In the console, look at the key-value store, which has one row per key.`,
       command: 'kubectl create configmap notes --from-literal=day=monday',
-      until: { type: 'put', plural: 'configmaps', version: 1 },
-      after:
+      completesOn: { type: 'put', plural: 'configmaps', version: 1 },
+      explanation:
         'The object is stored under one key: `/registry/configmaps/default/notes`. After the prefix come the resource (the type of object), the namespace and the name. The dot on its row is your write.',
     },
     {
-      before: 'Read the key from the store.',
+      instruction: 'Read the key from the store.',
       command: 'frontdesk inspect /registry/configmaps/default/notes',
-      until: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      after: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, and the API server also writes keys of its own. Your first revision is therefore not 1, and your next one may skip some numbers.`,
+      completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
+      explanation: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, and the API server also writes keys of its own. Your first revision is therefore not 1, and your next one may skip some numbers.`,
       etcdctl: {
         purpose: 'If you have etcdctl, the client of etcd, it reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',
       },
     },
     {
-      before: 'Delete the ConfigMap.',
+      instruction: 'Delete the ConfigMap.',
       prediction: {
         question: 'Can you still read the ConfigMap’s old value from the store afterwards?',
         choices: ['Yes, at an earlier revision.', 'No, it is erased.'],
         answer: 0,
       },
       command: 'kubectl delete configmap notes',
-      until: { type: 'delete', plural: 'configmaps' },
-      after:
+      completesOn: { type: 'delete', plural: 'configmaps' },
+      explanation:
         'The key is deleted, but the store keeps its history. Drag the console’s timeline to the right to see the key at an earlier revision.',
     },
   ],

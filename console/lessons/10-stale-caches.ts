@@ -1,8 +1,8 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-/** A controller that wants one Pod. It reads only its cache, and checks five times. */
-const controller = (prefix: string, podName: string): string =>
+/** Returns a shell loop that checks five times whether cache.txt has a Pod, and creates one if not. */
+const controllerLoop = (prefix: string, podName: string): string =>
   `for i in 1 2 3 4 5; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; sleep 1.5; done`;
 
 export const staleCaches: Lesson = {
@@ -10,38 +10,41 @@ export const staleCaches: Lesson = {
   minutes: 5,
   focus: 'controllers',
   goal: 'Write a controller that creates too many Pods, see why, and fix it.',
-  about: `A [controller](${links.controller}) does not ask the API server each time it needs an object. It reads its own cache, which a [watch](${links.watch}) keeps up to date. The cache is always a little behind: usually by milliseconds, and under load by seconds. In this lesson, the cache is a file and the controller is a shell loop.`,
+  introduction: `A [controller](${links.controller}) does not ask the API server each time it needs an object. It reads its own cache, which a [watch](${links.watch}) keeps up to date. The cache is always a little behind: usually by milliseconds, and under load by seconds. In this lesson, the cache is a file and the controller is a shell loop.`,
   needs: 'members',
   steps: [
     {
-      before:
+      instruction:
         'Open another terminal in the same directory, and paste the `export` line there too. Delay all watch events by four seconds, and start the cache. Leave the command running.',
       command:
         'frontdesk learn stop-controllers && frontdesk learn lag-watches && kubectl get pods --watch -o name | tee cache.txt',
       keepsRunning: true,
-      until: { type: 'response', verb: 'watch', plural: 'pods', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'watch', plural: 'pods', code: 200 },
+      explanation:
         'The watch adds the name of each new Pod to `cache.txt`. The built-in controllers are stopped, so only yours will write.',
     },
     {
-      before:
+      instruction:
         'In your first terminal, run the controller. It wants one Pod. Every 1.5 seconds, it looks in its cache, and creates a Pod with a new name if it finds none.',
       prediction: {
         question: 'How many Pods will it create?',
         choices: ['One.', 'More than one, but not five.', 'Five.'],
         answer: 1,
       },
-      command: controller('naive', 'naive-$i'),
-      until: [{ type: 'put', plural: 'pods', version: 1, times: 2 }, { type: 'late' }],
-      after:
+      command: controllerLoop('naive', 'naive-$i'),
+      completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 2 }, { type: 'late' }],
+      explanation:
         'Follow the dashed line from the first Pod. The Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
     },
     {
-      before:
+      instruction:
         'Fix the controller: give the Pod the same name every time. The cache is as stale as before.',
-      command: controller('fixed', 'fixed'),
-      until: [{ type: 'response', verb: 'create', plural: 'pods', code: 409 }, { type: 'late' }],
-      after:
+      command: controllerLoop('fixed', 'fixed'),
+      completesOn: [
+        { type: 'response', verb: 'create', plural: 'pods', code: 409 },
+        { type: 'late' },
+      ],
+      explanation:
         'The controller still tried more than once, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the other terminal to stop the watch.',
     },
   ],

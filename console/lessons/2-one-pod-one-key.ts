@@ -6,16 +6,16 @@ export const onePodOneKey: Lesson = {
   minutes: 2,
   focus: 'api-server',
   goal: 'See how create, update, list and delete requests map to keys.',
-  about: `A [Pod](${links.pod}) is an object that describes one or more containers that run together. Before the API server stores a Pod, it checks who sent the request (authentication) and whether that user may make it (authorization).`,
+  introduction: `A [Pod](${links.pod}) is an object that describes one or more containers that run together. Before the API server stores a Pod, it checks who sent the request (authentication) and whether that user may make it (authorization).`,
   steps: [
     {
-      before: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
+      instruction: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
-      until: { type: 'put', plural: 'pods', version: 1 },
-      after: `Click the Pod’s row to see the stored value, with the fields that were added, and then close it. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
+      completesOn: { type: 'put', plural: 'pods', version: 1 },
+      explanation: `Click the Pod’s row to see the stored value, with the fields that were added, and then close it. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
-      before: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
+      instruction: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
       prediction: {
         question: 'What will the store write?',
         choices: [
@@ -26,15 +26,15 @@ export const onePodOneKey: Lesson = {
         answer: 2,
       },
       command: 'kubectl label pod web color=blue',
-      until: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
-      after:
+      completesOn: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
+      explanation:
         'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history.',
     },
     {
-      before: 'List the Pods.',
+      instruction: 'List the Pods.',
       command: 'kubectl get pods',
-      until: { type: 'response', verb: 'list', plural: 'pods', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'list', plural: 'pods', code: 200 },
+      explanation:
         'Keys are sorted, and the key of every Pod in this namespace starts with `/registry/pods/default/`. A list is therefore a range read of the keys with that prefix.',
       etcdctl: {
         purpose: 'The same range read with etcdctl:',
@@ -42,10 +42,10 @@ export const onePodOneKey: Lesson = {
       },
     },
     {
-      before: 'Delete the Pod.',
+      instruction: 'Delete the Pod.',
       command: 'kubectl delete pod web',
-      until: { type: 'delete', plural: 'pods' },
-      after: 'The key was deleted immediately, because the Pod was not assigned to a node.',
+      completesOn: { type: 'delete', plural: 'pods' },
+      explanation: 'The key was deleted immediately, because the Pod was not assigned to a node.',
     },
   ],
   recap:

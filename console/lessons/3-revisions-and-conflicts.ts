@@ -6,30 +6,30 @@ export const revisionsAndConflicts: Lesson = {
   minutes: 7,
   focus: 'store',
   goal: 'Learn how Kubernetes stops two clients from overwriting each other’s changes.',
-  about: `Each change increases the store’s [revision](${links.revision}). The API server reports the revision of an object’s last change as its [resourceVersion](${links.resourceVersion}), and uses it to detect an update that is based on an outdated copy.`,
+  introduction: `Each change increases the store’s [revision](${links.revision}). The API server reports the revision of an object’s last change as its [resourceVersion](${links.resourceVersion}), and uses it to detect an update that is based on an outdated copy.`,
   steps: [
     {
-      before: 'Create a ConfigMap that holds a price.',
+      instruction: 'Create a ConfigMap that holds a price.',
       command: 'kubectl create configmap price --from-literal=apple=1',
-      until: { type: 'put', plural: 'configmaps', version: 1 },
-      after: 'Next, you play two clients that both update it.',
+      completesOn: { type: 'put', plural: 'configmaps', version: 1 },
+      explanation: 'Next, you play two clients that both update it.',
     },
     {
-      before: 'As the first client, save a copy to a file.',
+      instruction: 'As the first client, save a copy to a file.',
       command:
         'kubectl get configmap price -o yaml > price.yaml && grep resourceVersion price.yaml',
-      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      explanation:
         'The `resourceVersion` in the file is the revision above the key’s dot. It identifies the version that you read.',
     },
     {
-      before: 'As the second client, change the price.',
+      instruction: 'As the second client, change the price.',
       command: `kubectl patch configmap price -p '{"data":{"apple":"2"}}'`,
-      until: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
-      after: 'The object has a new resourceVersion, so the copy in `price.yaml` is stale.',
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
+      explanation: 'The object has a new resourceVersion, so the copy in `price.yaml` is stale.',
     },
     {
-      before: 'As the first client, write your copy back.',
+      instruction: 'As the first client, write your copy back.',
       prediction: {
         question: 'What happens to your copy?',
         choices: [
@@ -40,42 +40,42 @@ export const revisionsAndConflicts: Lesson = {
         answer: 2,
       },
       command: 'kubectl replace -f price.yaml',
-      until: { type: 'response', verb: 'update', plural: 'configmaps', code: 409 },
-      after:
+      completesOn: { type: 'response', verb: 'update', plural: 'configmaps', code: 409 },
+      explanation:
         'The API server responds with `409 Conflict`, because the resourceVersion in the file is not the current one. Accepting the copy would have undone the other change.',
     },
     {
-      before: 'Retry: read the current object, change it, and write it back.',
+      instruction: 'Retry: read the current object, change it, and write it back.',
       command: `kubectl get configmap price -o yaml | sed 's/"2"/"3"/' | kubectl replace -f -`,
-      until: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
-      after: `The update succeeds. [Controllers](${links.controller}), the programs that keep a cluster in the state that its objects describe, also read again and retry after a conflict.`,
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 3 } },
+      explanation: `The update succeeds. [Controllers](${links.controller}), the programs that keep a cluster in the state that its objects describe, also read again and retry after a conflict.`,
     },
     {
-      before: 'The store keeps earlier revisions. List the changes to the object.',
+      instruction: 'The store keeps earlier revisions. List the changes to the object.',
       command: 'frontdesk log configmap/price',
-      until: { type: 'response', path: '/inspect/v1/changes', code: 200 },
-      after: 'There are three revisions, one for each dot. The rejected write left none.',
+      completesOn: { type: 'response', path: '/inspect/v1/changes', code: 200 },
+      explanation: 'There are three revisions, one for each dot. The rejected write left none.',
     },
     {
-      before: 'Find out which change set each line.',
+      instruction: 'Find out which change set each line.',
       command: 'frontdesk blame configmap/price',
-      until: { type: 'response', path: '/inspect/v1/changes', code: 200 },
-      after: 'The price comes from the last revision, and the name from the first.',
+      completesOn: { type: 'response', path: '/inspect/v1/changes', code: 200 },
+      explanation: 'The price comes from the last revision, and the name from the first.',
     },
     {
-      before:
+      instruction:
         'Point this terminal at the revision in `price.yaml`, and read the object as it was then.',
       command:
         'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml',
-      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      explanation:
         '`kubectl` prints the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
     },
     {
-      before: 'Return to the present.',
+      instruction: 'Return to the present.',
       command: 'eval "$(frontdesk at now)" && kubectl get configmap price -o yaml',
-      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      after: 'The price is 3. Reading the history changed nothing.',
+      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      explanation: 'The price is 3. Reading the history changed nothing.',
     },
   ],
   recap:

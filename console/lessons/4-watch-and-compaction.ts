@@ -9,55 +9,55 @@ export const watchAndCompaction: Lesson = {
   minutes: 4,
   focus: 'store',
   goal: 'Receive changes as they happen, and see what happens when old revisions are removed.',
-  about: `A [controller](${links.controller}) must react when objects change. Instead of asking repeatedly, it opens a [watch](${links.watch}): a request that stays open, on which the API server sends an event for each change.`,
+  introduction: `A [controller](${links.controller}) must react when objects change. Instead of asking repeatedly, it opens a [watch](${links.watch}): a request that stays open, on which the API server sends an event for each change.`,
   steps: [
     {
-      before:
+      instruction:
         'Open another terminal, paste the `export` line there too, and watch the ConfigMaps. Leave the command running.',
       command: 'kubectl get configmaps --watch --output-watch-events',
       keepsRunning: true,
-      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
-      after: 'The watch is open. The console shows it as a row above the keys.',
+      completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
+      explanation: 'The watch is open. The console shows it as a row above the keys.',
     },
     {
-      before:
+      instruction:
         'Back in your first terminal, create a ConfigMap, and save its resourceVersion in the shell variable `rv`.',
       command:
         "rv=$(kubectl create configmap news --from-literal=text=hello -o jsonpath='{.metadata.resourceVersion}')",
-      until: { type: 'delivered' },
-      after: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
+      completesOn: { type: 'delivered' },
+      explanation: 'The watch received an `ADDED` event, and `kubectl` printed a line for it.',
     },
     {
-      before: 'Change the ConfigMap twice.',
+      instruction: 'Change the ConfigMap twice.',
       command: 'kubectl label configmap news a=1 && kubectl label configmap news b=2',
-      until: { type: 'put', plural: 'configmaps', version: { atLeast: 2 }, times: 2 },
-      after: 'The watch received a `MODIFIED` event for each change.',
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 }, times: 2 },
+      explanation: 'The watch received a `MODIFIED` event for each change.',
     },
     {
-      before:
+      instruction:
         'A watch can also start in the past. This one starts after the revision in `rv`, and ends after two seconds.',
       command: watchFrom('$rv'),
-      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
+      explanation:
         'It received both changes, in order, as one line of JSON each. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
-      before: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now. This command also clears the watch cache, in which the API server keeps recent changes.`,
+      instruction: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now. This command also clears the watch cache, in which the API server keeps recent changes.`,
       command: 'frontdesk learn compact',
       control: { type: 'compact', revision: 0 },
-      until: { type: 'compacted' },
-      after: 'The current objects are unchanged. Only their earlier values were discarded.',
+      completesOn: { type: 'compacted' },
+      explanation: 'The current objects are unchanged. Only their earlier values were discarded.',
     },
     {
-      before: 'Repeat your watch from the revision in `rv`.',
+      instruction: 'Repeat your watch from the revision in `rv`.',
       prediction: {
         question: 'What will it receive this time?',
         choices: ['The same two changes.', 'Only the latest change.', 'An error.'],
         answer: 2,
       },
       command: watchFrom('$rv'),
-      until: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
-      after:
+      completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
+      explanation:
         'The watch receives an error with the code 410 (Gone), because a change that it needs was compacted, and a watch never skips one. The message names your revision and, in parentheses, that of the compaction. Press Ctrl-C in the other terminal to stop the first watch.',
     },
   ],

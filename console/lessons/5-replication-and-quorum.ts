@@ -6,31 +6,31 @@ export const replicationAndQuorum: Lesson = {
   minutes: 8,
   focus: 'raft',
   goal: 'Find out how many members can fail before writes stop.',
-  about: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. An entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
+  introduction: `This store has three [members](${links.members}), servers that each keep a full copy of the data. They use [Raft](${links.raft}) to reach consensus, that is, to agree on one ordered log of writes. One member, the leader, copies each log entry to the others, the followers. This is replication. An entry is committed, or final, once a quorum has it on disk. A quorum is a majority: two of three.`,
   needs: 'members',
   steps: [
     {
-      before:
+      instruction:
         'A write takes only milliseconds. To look at one, hold the next write just before the leader hears back from the followers.',
       command: 'frontdesk learn hold followers',
       control: { type: 'hold', breakpoint: 'followers', client: 'kubectl' },
-      until: { type: 'armed' },
-      after: 'The console marks the place. Its other marks hold a write at earlier stages.',
+      completesOn: { type: 'armed' },
+      explanation: 'The console marks the place. Its other marks hold a write at earlier stages.',
     },
     {
-      before: 'Create a ConfigMap. The command will wait.',
+      instruction: 'Create a ConfigMap. The command will wait.',
       command: 'kubectl create configmap three-disks',
       keepsRunning: true,
-      until: { type: 'held' },
-      after:
+      completesOn: { type: 'held' },
+      explanation:
         'Each square is a log entry on one member, numbered by its log index. All three members have the new entry, but the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
     },
     {
-      before: 'Release the write, with the button in the console or from another terminal.',
+      instruction: 'Release the write, with the button in the console or from another terminal.',
       command: 'frontdesk learn release',
       control: { type: 'release', id: '' },
-      until: { type: 'put', plural: 'configmaps' },
-      after:
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation:
         'The leader learned that a quorum has the entry. It committed and applied it, and `kubectl` got its response. The log index differs from the revision because some entries change no key.',
       etcdctl: {
         purpose: 'To list the members with etcdctl:',
@@ -38,57 +38,58 @@ export const replicationAndQuorum: Lesson = {
       },
     },
     {
-      before: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
+      instruction: 'Kill a follower. Its process stops without a clean shutdown, as in a crash.',
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
-      until: { type: 'member', state: 'down', unhealthy: 1 },
-      after: 'Two of the three members are up.',
+      completesOn: { type: 'member', state: 'down', unhealthy: 1 },
+      explanation: 'Two of the three members are up.',
     },
     {
-      before: 'Write again.',
+      instruction: 'Write again.',
       command: 'kubectl create configmap two-disks',
-      until: { type: 'put', plural: 'configmaps' },
-      after: 'The write is committed, because two members are still a quorum.',
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation: 'The write is committed, because two members are still a quorum.',
     },
     {
-      before: 'Kill the other follower.',
+      instruction: 'Kill the other follower.',
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
-      until: { type: 'member', state: 'down', unhealthy: 2 },
-      after:
+      completesOn: { type: 'member', state: 'down', unhealthy: 2 },
+      explanation:
         'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it will stop acting as the leader in a moment.',
     },
     {
-      before: 'Try another write. The response can take several seconds.',
+      instruction: 'Try another write. The response can take several seconds.',
       command: 'kubectl create configmap one-disk',
-      until: { type: 'response', verb: 'create', code: { atLeast: 500 } },
-      after: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
+      completesOn: { type: 'response', verb: 'create', code: { atLeast: 500 } },
+      explanation: `The write fails, because nothing can be committed [without a quorum](${links.failures}). Only one side of a partition can have a majority, so two sides never commit conflicting writes.`,
     },
     {
-      before: 'Try a read.',
+      instruction: 'Try a read.',
       prediction: {
         question: 'The remaining member has all the data. Will the read succeed?',
         choices: ['Yes, reads need no quorum.', 'No, it fails too.'],
         answer: 1,
       },
       command: 'kubectl get configmaps',
-      until: { type: 'response', verb: 'list', code: { atLeast: 500 } },
-      after:
+      completesOn: { type: 'response', verb: 'list', code: { atLeast: 500 } },
+      explanation:
         'The member has a copy of the data, but without a quorum it cannot know that the copy is current.',
     },
     {
-      before: 'Restart both members. They take several seconds to start and elect a leader.',
+      instruction: 'Restart both members. They take several seconds to start and elect a leader.',
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
-      until: { type: 'member', state: 'running', unhealthy: 0 },
-      after:
+      completesOn: { type: 'member', state: 'running', unhealthy: 0 },
+      explanation:
         'With a quorum, the cluster has a leader again, and the leader replicates the entries that a member missed.',
     },
     {
-      before: 'Check which of the three writes were stored. If there is no leader yet, try again.',
+      instruction:
+        'Check which of the three writes were stored. If there is no leader yet, try again.',
       command: 'kubectl get configmaps',
-      until: { type: 'response', verb: 'list', plural: 'configmaps', code: 200 },
-      after:
+      completesOn: { type: 'response', verb: 'list', plural: 'configmaps', code: 200 },
+      explanation:
         '`three-disks` and `two-disks` exist, because an acknowledged write is committed. `one-disk` may or may not exist: if it reached the log before the error, it can be committed later.',
     },
   ],

@@ -6,32 +6,32 @@ export const leaderElection: Lesson = {
   minutes: 3,
   focus: 'election',
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
-  about:
+  introduction:
     'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log, and shows the term, a numbered period with at most one leader.',
   needs: 'members',
   steps: [
     {
-      before: 'Write while all three members are up.',
+      instruction: 'Write while all three members are up.',
       command: 'kubectl create configmap before',
-      until: { type: 'put', plural: 'configmaps' },
-      after: 'The entry is committed: the leader and at least one follower have it.',
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation: 'The entry is committed: the leader and at least one follower have it.',
       etcdctl: {
         purpose: 'To see the leader with etcdctl:',
         command: 'etcdctl endpoint status --cluster -w table',
       },
     },
     {
-      before: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}).`,
+      instruction: `Kill the leader, and write at once. The heartbeats will stop. After a randomized wait, the election timeout, a follower becomes a candidate and requests votes. With votes from a quorum, it wins the [election](${links.failures}).`,
       command: 'frontdesk learn kill leader && kubectl create configmap after',
-      until: [
+      completesOn: [
         { type: 'member', state: 'down', wasLeader: true },
         { type: 'put', plural: 'configmaps' },
       ],
-      after:
+      explanation:
         'The winner leads for a new term, whose start is marked in the log. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
     },
     {
-      before: 'Restart the old leader.',
+      instruction: 'Restart the old leader.',
       prediction: {
         question: 'Which role will it have?',
         choices: ['Leader, as before.', 'Follower.'],
@@ -39,8 +39,8 @@ export const leaderElection: Lesson = {
       },
       command: 'frontdesk learn heal',
       control: { type: 'heal', member: 'all' },
-      until: { type: 'member', state: 'running', unhealthy: 0 },
-      after:
+      completesOn: { type: 'member', state: 'running', unhealthy: 0 },
+      explanation:
         'It learns of the newer term, follows that term’s leader, and receives the entries that it missed. No committed write is lost, because a member votes only for a candidate whose log is at least as up to date as its own.',
     },
   ],

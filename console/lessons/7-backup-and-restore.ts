@@ -6,33 +6,33 @@ export const backupAndRestore: Lesson = {
   minutes: 4,
   focus: 'store',
   goal: 'Recover a deleted object from a backup.',
-  about: `Replication protects against a failed machine, but not against a mistake, because every member applies the mistaken write. For that you need a backup. etcd calls it a [snapshot](${links.recovery}): a file with the whole store at one revision.`,
+  introduction: `Replication protects against a failed machine, but not against a mistake, because every member applies the mistaken write. For that you need a backup. etcd calls it a [snapshot](${links.recovery}): a file with the whole store at one revision.`,
   needs: 'members',
   steps: [
     {
-      before: 'Create an object that you would not want to lose.',
+      instruction: 'Create an object that you would not want to lose.',
       command: 'kubectl create configmap treasure --from-literal=gold=100',
-      until: { type: 'put', plural: 'configmaps' },
-      after: 'The write is replicated to the members.',
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation: 'The write is replicated to the members.',
     },
     {
-      before: 'Save a snapshot.',
+      instruction: 'Save a snapshot.',
       command: 'frontdesk snapshot save backup.db',
-      until: { type: 'snapshot' },
-      after: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
+      completesOn: { type: 'snapshot' },
+      explanation: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
       etcdctl: {
         purpose: 'On a real cluster, you will use etcdctl for this. It works here too:',
         command: 'etcdctl snapshot save backup.db',
       },
     },
     {
-      before: 'Now delete the object, as if by mistake.',
+      instruction: 'Now delete the object, as if by mistake.',
       command: 'kubectl delete configmap treasure',
-      until: { type: 'delete', plural: 'configmaps' },
-      after: 'The deletion is replicated like any other write.',
+      completesOn: { type: 'delete', plural: 'configmaps' },
+      explanation: 'The deletion is replicated like any other write.',
     },
     {
-      before:
+      instruction:
         'Restore the snapshot. All members stop, rebuild their data from the file, and restart. This takes several seconds.',
       prediction: {
         question: 'At which revision will the store continue?',
@@ -44,15 +44,15 @@ export const backupAndRestore: Lesson = {
         answer: 1,
       },
       command: 'frontdesk learn restore backup.db',
-      until: { type: 'restored' },
-      after:
+      completesOn: { type: 'restored' },
+      explanation:
         'The cluster runs with the data from the snapshot. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data.',
     },
     {
-      before: 'Check that the object is back.',
+      instruction: 'Check that the object is back.',
       command: 'kubectl get configmap treasure -o yaml',
-      until: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
-      after: 'It is back. Any write that was made after the snapshot is lost.',
+      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
+      explanation: 'It is back. Any write that was made after the snapshot is lost.',
     },
   ],
   recap:

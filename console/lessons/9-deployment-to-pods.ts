@@ -6,48 +6,48 @@ export const deploymentToPods: Lesson = {
   minutes: 5,
   focus: 'controllers',
   goal: 'Follow the chain of watches and writes that one Deployment starts.',
-  about: `A [Deployment](${links.deployment}) asks for a number of identical Pods. This cluster has one [node](${links.node}) for them. It is simulated, so no container runs. The [controllers](${links.controller}) that manage Pods have been stopped so far.`,
+  introduction: `A [Deployment](${links.deployment}) asks for a number of identical Pods. This cluster has one [node](${links.node}) for them. It is simulated, so no container runs. The [controllers](${links.controller}) that manage Pods have been stopped so far.`,
   steps: [
     {
-      before: 'Create a Deployment with two replicas, and list the Pods.',
+      instruction: 'Create a Deployment with two replicas, and list the Pods.',
       prediction: {
         question: 'How many Pods will there be?',
         choices: ['None.', 'Two that are pending.', 'Two that are running.'],
         answer: 0,
       },
       command: 'kubectl create deployment shop --image=nginx --replicas=2 && kubectl get pods',
-      until: { type: 'put', plural: 'deployments', version: 1 },
-      after:
+      completesOn: { type: 'put', plural: 'deployments', version: 1 },
+      explanation:
         'The API server stored one key, and did nothing else. Acting on an object is the work of controllers.',
     },
     {
-      before:
+      instruction:
         'Start the controllers. In the console, a dashed line is a watch event, and a solid line is the write that it caused.',
       command: 'frontdesk learn start-controllers',
       control: { type: 'controllers', isRunning: true },
-      until: [
+      completesOn: [
         { type: 'put', plural: 'replicasets', version: 1 },
         { type: 'put', plural: 'pods', version: 3, times: 2 },
         { type: 'put', plural: 'deployments' },
       ],
-      after:
+      explanation:
         'The Deployment controller created a ReplicaSet, which keeps a number of Pods in existence. The ReplicaSet controller created the Pods, the scheduler assigned each to the node, and the node’s kubelet reported them ready. Point at a column to read its cause again.',
     },
     {
-      before: 'List the changes to the Deployment, oldest first.',
+      instruction: 'List the changes to the Deployment, oldest first.',
       command: 'frontdesk log --reverse deployment/shop',
-      until: { type: 'response', path: '/inspect/v1/changes', code: 200 },
-      after:
+      completesOn: { type: 'response', path: '/inspect/v1/changes', code: 200 },
+      explanation:
         'You wrote `spec`, and the Deployment controller wrote `status`. Readiness traveled back along the chain: from the Pods to the ReplicaSet’s status, and from there to the Deployment’s.',
     },
     {
-      before: 'Delete one of the Pods.',
+      instruction: 'Delete one of the Pods.',
       command: 'kubectl delete $(kubectl get pods -l app=shop -o name | head -n 1)',
-      until: [
+      completesOn: [
         { type: 'put', plural: 'pods', version: 1 },
         { type: 'put', plural: 'pods', version: 3 },
       ],
-      after:
+      explanation:
         'Your request only marked the Pod for deletion, and the kubelet then removed its key. The ReplicaSet controller saw too few Pods and created another. It compares what exists with what `spec` asks for, whatever caused the difference.',
     },
   ],

@@ -47,7 +47,7 @@ export class ActionDetector {
   readonly #openRequests = new Map<string, RequestEvent>();
   readonly #unhealthy = new Set<string>();
   #leader = '';
-  #compacted: number | undefined;
+  #compactedRevision: number | undefined;
 
   handleEvent(event: ConsoleEvent): readonly LessonAction[] {
     const { at } = event;
@@ -122,8 +122,8 @@ export class ActionDetector {
   }: Extract<ConsoleEvent, { type: 'status' }>): readonly LessonAction[] {
     // Keep the last leader during an election, so that its failure can be attributed to the leader.
     this.#leader = leader ?? this.#leader;
-    const before = this.#compacted;
-    this.#compacted = Math.max(compacted, before ?? 0);
+    const before = this.#compactedRevision;
+    this.#compactedRevision = Math.max(compacted, before ?? 0);
     return before !== undefined && compacted > before ? [{ type: 'compacted', at }] : [];
   }
 }

@@ -16,8 +16,7 @@ export interface Lesson {
   readonly focus: LessonFocus;
   /** What the learner will find out, in one sentence. */
   readonly goal: string;
-  /** The introduction, shown before the first step. */
-  readonly about: string;
+  readonly introduction: string;
   readonly steps: readonly LessonStep[];
   /** The summary, shown after the last step. */
   readonly recap: string;
@@ -26,7 +25,7 @@ export interface Lesson {
   /** Set if the lesson needs the three killable members of `frontdesk learn`. */
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */
-  readonly measures?: true;
+  readonly showsLatency?: true;
   /** A command that deletes the lesson's objects and files, so that it can be repeated. */
   readonly cleanup?: string;
 }
@@ -34,7 +33,7 @@ export interface Lesson {
 /** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
 export interface LessonStep {
   /** Explains what is about to happen and what to look at. */
-  readonly before: string;
+  readonly instruction: string;
   /** A question about the result, which the learner answers before running the command. */
   readonly prediction?: Prediction;
   /** A one-line shell command. */
@@ -44,17 +43,17 @@ export interface LessonStep {
   /** Set if the command keeps running, so that the next step needs another terminal. */
   readonly keepsRunning?: true;
   /** The action that completes the step, or several that must happen in order. */
-  readonly until: ActionMatcher | readonly ActionMatcher[];
+  readonly completesOn: ActionMatcher | readonly ActionMatcher[];
   /** A related etcdctl command, which is optional because the learner may not have etcdctl. */
   readonly etcdctl?: { readonly purpose: string; readonly command: string };
   /** Explains the result. It must be true however the step was completed. */
-  readonly after: string;
+  readonly explanation: string;
 }
 
 export interface Prediction {
   readonly question: string;
   readonly choices: readonly string[];
-  /** The index of the correct choice. The step's `after` text explains it. */
+  /** The index of the correct choice. The step's explanation says why. */
   readonly answer: number;
 }
 
@@ -62,7 +61,10 @@ export interface Prediction {
 type Match<Value> =
   Value | readonly Value[] | (Value extends number ? { readonly atLeast: number } : never);
 
-/** Matches an action that has these properties. Omitted properties match anything. */
+/**
+ * Matches an action that has these properties. Omitted properties match anything, and `times` is the
+ * number of such actions that the step needs.
+ */
 export type ActionMatcher = LessonAction extends infer Each
   ? Each extends LessonAction
     ? { readonly type: Each['type']; readonly times?: number } & {

@@ -19,9 +19,9 @@ export class LessonProgress {
   #position: LessonPosition;
   #matchCount = 0;
 
-  constructor(lesson: Lesson, place: LessonPosition) {
+  constructor(lesson: Lesson, position: LessonPosition) {
     this.lesson = lesson;
-    this.#position = place;
+    this.#position = position;
   }
 
   static begin(lesson: Lesson, now: Time): LessonProgress {
@@ -39,7 +39,7 @@ export class LessonProgress {
   /** Returns true if the action completes the current step. */
   handleAction(action: LessonAction): boolean {
     const { step, since, skipped } = this.#position;
-    const sequence = [this.lesson.steps[step]?.until ?? []]
+    const sequence = [this.lesson.steps[step]?.completesOn ?? []]
       .flat()
       .flatMap((each) => Array.from({ length: each.times ?? 1 }, () => each));
     const matcher = sequence[this.#matchCount];
@@ -56,8 +56,8 @@ export class LessonProgress {
     if (!this.isOver) this.#goTo({ step: step + 1, skipped: [...skipped, step], since: now });
   }
 
-  #goTo(place: LessonPosition): void {
-    this.#position = place;
+  #goTo(position: LessonPosition): void {
+    this.#position = position;
     this.#matchCount = 0;
   }
 }

@@ -62,7 +62,7 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
 /** The key filter input, which the slash key opens. Matching keys become timeline rows. */
 function KeyFilter({ app }: { readonly app: AppState }) {
   const { pad, rulerY, fontSize, left } = app.layout.value;
-  const filter = app.filter.value;
+  const filter = app.keyFilter.value;
   if (filter === undefined) return null;
   const style = {
     left: `${pad}px`,
@@ -84,7 +84,7 @@ function KeyFilter({ app }: { readonly app: AppState }) {
           input?.focus();
         }}
         onInput={({ currentTarget }) => {
-          app.open(currentTarget.value);
+          app.openKeyBrowser(currentTarget.value);
         }}
       />
       {prefix !== undefined && (

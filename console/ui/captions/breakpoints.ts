@@ -1,10 +1,10 @@
 // Captions for a write that is paused at a breakpoint, and for the writes queued behind it.
 import { breakpointNames } from '../../events.js';
 import {
-  big,
+  largePanel,
   dim,
   diskTimingPanel,
-  inColumns,
+  columnsPanel,
   plain,
   httpPanel,
   transactionPanel,
@@ -38,14 +38,14 @@ function pausedPanel({ eventStore, request, frame }: RequestCaptionContext): Det
   switch (request.holds.at(-1)?.breakpoint) {
     case 'transaction':
       return request.defaulted
-        ? inColumns(formatYamlDiff(request.defaulted))
+        ? columnsPanel(formatYamlDiff(request.defaulted))
         : transactionPanel(request);
     case 'disk':
       return transactionPanel(request);
     case 'followers':
       return diskTimingPanel(eventStore, request, frame.realTime);
     default:
-      return big(
+      return largePanel(
         plain(`${request.method} ${request.path.split('?')[0] ?? ''}`),
         dim('the request as sent, before admission'),
       );

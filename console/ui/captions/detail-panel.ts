@@ -24,18 +24,18 @@ export const dim = (text: string): PanelLine => ({ text, tone: 'dim' });
 export const added = (text: string): PanelLine => ({ text, tone: 'new' });
 export const errorLine = (text: string): PanelLine => ({ text, tone: 'error' });
 
-export const big = (...lines: readonly PanelLine[]): DetailPanel => ({
+export const largePanel = (...lines: readonly PanelLine[]): DetailPanel => ({
   size: 'big',
   columns: [lines],
 });
 
 export const httpPanel = (request: RequestRecord, ...response: readonly PanelLine[]): DetailPanel =>
-  big(plain(formatRequestLine(request)), ...response);
+  largePanel(plain(formatRequestLine(request)), ...response);
 
 const columnLines = 7;
 
 /** Lays lines out in up to two columns, and replaces the overflow with a count. */
-export function inColumns(lines: readonly PanelLine[]): DetailPanel {
+export function columnsPanel(lines: readonly PanelLine[]): DetailPanel {
   const max = 2 * columnLines;
   const fitting = lines.length <= max ? lines : lines.slice(0, max - 1);
   const rest = lines.length - fitting.length;
@@ -44,15 +44,15 @@ export function inColumns(lines: readonly PanelLine[]): DetailPanel {
   return { size: 'small', columns: [all.slice(0, half), all.slice(half)].filter((c) => c.length) };
 }
 
-const lastDot = /\.(?![^[]*\])/g;
+const dotOutsideBrackets = /\.(?![^[]*\])/g;
 
 /**
  * Splits a field path such as `spec.template.spec.dnsPolicy` into its parent path and field name.
  */
 function splitPath(path: string): readonly [string, string] {
-  const dots = [...path.matchAll(lastDot)];
-  const at = dots.at(-1)?.index ?? -1;
-  return at < 0 ? ['', path] : [path.slice(0, at), path.slice(at + 1)];
+  const dots = [...path.matchAll(dotOutsideBrackets)];
+  const dotIndex = dots.at(-1)?.index ?? -1;
+  return dotIndex < 0 ? ['', path] : [path.slice(0, dotIndex), path.slice(dotIndex + 1)];
 }
 
 const maxPathLength = 26;
@@ -70,17 +70,17 @@ const ignoredFields =
 export function formatYamlDiff(changes: readonly FieldChange[]): readonly PanelLine[] {
   const lines: PanelLine[] = [];
   let parent = '';
-  for (const { path, old, new: now } of changes.filter(
+  for (const { path, old, new: newValue } of changes.filter(
     (change) => !ignoredFields.test(change.path),
   )) {
     const [parentPath, name] = splitPath(path);
     if (parentPath !== parent && parentPath !== '') lines.push(dim(`  ${shortPath(parentPath)}:`));
     parent = parentPath;
     const indent = parentPath === '' ? '' : '  ';
-    if (old !== undefined && now !== undefined) {
-      lines.push(errorLine(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${now}`));
-    } else if (now === undefined) lines.push(errorLine(`- ${indent}${name}: ${old ?? ''}`));
-    else lines.push(added(`+ ${indent}${name}: ${now}`));
+    if (old !== undefined && newValue !== undefined) {
+      lines.push(errorLine(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${newValue}`));
+    } else if (newValue === undefined) lines.push(errorLine(`- ${indent}${name}: ${old ?? ''}`));
+    else lines.push(added(`+ ${indent}${name}: ${newValue}`));
   }
   return lines;
 }
@@ -97,11 +97,15 @@ export function transactionPanel({
   const expected = txn?.expected ?? response?.expected ?? 0;
   const key = shortKey(txn?.key ?? `${plural}/${namespace}/${name}`);
   const condition = expected === 0 ? 'does not exist' : `is still at revision ${expected}`;
-  const act =
+  const operation =
     txn?.deletes === true ? 'delete it' : `put it${txn ? `, ${formatBytes(txn.bytes)}` : ''}`;
   const others = txn && txn.others > 0 ? `, and ${txn.others} more` : '';
   const otherwise = expected === 0 ? 'else 409 AlreadyExists' : 'else 409 Conflict';
-  return big(plain(`if   ${key}  ${condition}`), plain(`then ${act}${others}`), dim(otherwise));
+  return largePanel(
+    plain(`if   ${key}  ${condition}`),
+    plain(`then ${operation}${others}`),
+    dim(otherwise),
+  );
 }
 
 /** Lists the time from appending the entry until each member persisted it. */
@@ -110,13 +114,14 @@ export function diskTimingPanel(
   request: RequestRecord,
   realTime: number,
 ): DetailPanel {
-  const column = request.place === undefined ? undefined : eventStore.column(request.place);
+  const column =
+    request.columnNumber === undefined ? undefined : eventStore.column(request.columnNumber);
   const index = column?.index;
-  if (column === undefined || index === undefined) return big();
+  if (column === undefined || index === undefined) return largePanel();
   const lines = [...eventStore.members.values()]
     .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
     .filter(({ at }) => at <= realTime)
     .sort((a, b) => a.at - b.at)
     .map(({ name, at }) => plain(`${name}: on disk after ${formatDuration(at - column.at)}`));
-  return big(dim(`log entry ${index}, term ${column.term}`), ...lines);
+  return largePanel(dim(`log entry ${index}, term ${column.term}`), ...lines);
 }

@@ -3,7 +3,7 @@ import { isInteractive, clientNameOf, shortUserName } from './client-kinds.js';
 import type { RequestRecord } from '../state/records.js';
 import { isResponsive, type MemberView } from '../view-model/members.js';
 
-const kinds: Readonly<Record<string, string>> = {
+const kindByResource: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',
   cronjobs: 'CronJob',
   customresourcedefinitions: 'CustomResourceDefinition',
@@ -31,7 +31,8 @@ const singular = (plural: string): string =>
 const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
 /** Converts a resource such as `deployments` to its kind, `Deployment`. */
-export const kindOf = (plural: string): string => kinds[plural] ?? capitalize(singular(plural));
+export const kindOf = (plural: string): string =>
+  kindByResource[plural] ?? capitalize(singular(plural));
 
 /**
  * Returns a display name for the requester, which is its user. The commands of the default
@@ -79,8 +80,8 @@ export const formatBytes = (bytes: number): string =>
       ? `${(bytes / 1000).toFixed(1)} kB`
       : `${(bytes / 1e6).toFixed(1)} MB`;
 
-const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
-export const numberWord = (value: number): string => numbers[value] ?? String(value);
+const numberWords = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
+export const numberWord = (value: number): string => numberWords[value] ?? String(value);
 
 /** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');

@@ -1,5 +1,5 @@
 // The keyboard help. Every control in the UI is reachable by keyboard.
-import { inColumns, plain } from './detail-panel.js';
+import { columnsPanel, plain } from './detail-panel.js';
 import type { SelectionCaption } from './selection.js';
 
 const keys: readonly (readonly [string, string])[] = [
@@ -19,5 +19,5 @@ const keys: readonly (readonly [string, string])[] = [
 export const helpCaption: SelectionCaption = {
   headline: 'Keyboard shortcuts',
   description: 'Click any item for details. Drag the timeline to the right to go back in time.',
-  panel: inColumns(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
+  panel: columnsPanel(keys.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`))),
 };

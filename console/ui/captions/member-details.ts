@@ -50,9 +50,9 @@ export function memberCaption(
     panel: {
       size: 'big',
       columns: [
-        steps.flatMap(([what, entries]) => {
+        steps.flatMap(([label, entries]) => {
           const last = entries.valueAt(realTime);
-          return last === undefined ? [] : [plain(`entry ${last}  ${what}`)];
+          return last === undefined ? [] : [plain(`entry ${last}  ${label}`)];
         }),
       ],
     },

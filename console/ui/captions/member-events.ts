@@ -1,5 +1,5 @@
 // Captions for events that belong to no request: faults, elections, maintenance and high load.
-import { big, dim, plain } from './detail-panel.js';
+import { largePanel, dim, plain } from './detail-panel.js';
 import { hasQuorum, isResponsive, quorumSize } from '../view-model/members.js';
 import { describeAvailability, numberWord, pluralize } from './format.js';
 import type { MemberCaptionTemplate, CaptionContext } from './types.js';
@@ -19,7 +19,7 @@ const describeQuorum = ({ members }: CaptionContext): string =>
 
 const logPanel = ({ members }: CaptionContext) => {
   const last = Math.max(...members.map(({ saved }) => saved));
-  return big(
+  return largePanel(
     ...members.map((member) => {
       const behind = last - member.saved;
       const state = isResponsive(member)
@@ -155,13 +155,13 @@ export const memberCaptions: readonly MemberCaptionTemplate[] = [
   },
   {
     scene: 'busy',
-    headline: ({ frame: { stream } }) =>
-      stream
-        ? `${stream.perSecond.toLocaleString('en')} requests per second.`
+    headline: ({ frame: { throughput } }) =>
+      throughput
+        ? `${throughput.perSecond.toLocaleString('en')} requests per second.`
         : 'Too many requests to show each.',
-    description: ({ frame: { stream } }) =>
-      stream
-        ? `Writes per second: ${stream.writesPerSecond.toLocaleString('en')}. The timeline is condensed. Pause to inspect it.`
+    description: ({ frame: { throughput } }) =>
+      throughput
+        ? `Writes per second: ${throughput.writesPerSecond.toLocaleString('en')}. The timeline is condensed. Pause to inspect it.`
         : 'The timeline was condensed. Drag it to the right to inspect it.',
   },
 ];

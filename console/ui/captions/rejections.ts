@@ -38,7 +38,7 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
     scene: 'rejected',
     when: (context) => code(context) === 409 && /modified/.test(message(context)),
     headline: ({ eventStore, request, frame }) => {
-      const history = eventStore.key(request.txn?.key ?? keyOfRequest(request)) ?? undefined;
+      const history = eventStore.key(request.txn?.key ?? keyOfRequest(request));
       const revision = history?.states.findLast(
         (state) => state.revision <= frame.revision,
       )?.revision;
@@ -91,7 +91,7 @@ export const rejectionCaptions: readonly RequestCaptionTemplate[] = [
     description: ({ request }) => {
       if (!isWrite(request))
         return 'Reads fail too, because one member cannot know that its copy is current.';
-      return request.place === undefined
+      return request.columnNumber === undefined
         ? 'Without a quorum there is no leader, and nothing can be committed.'
         : 'The entry is in the log but is not committed. It may still be committed when a quorum is back.';
     },

@@ -18,34 +18,34 @@ const stageLabels: Readonly<Record<RequestStage, string>> = {
 };
 
 interface Milestone {
-  readonly what: string;
+  readonly label: string;
   readonly at: number;
 }
 
 function listMilestones(eventStore: EventStore, request: RequestRecord): readonly Milestone[] {
   const { passed, response, txn, holds } = request;
-  const column = eventStore.column(request.place ?? Infinity);
+  const column = eventStore.column(request.columnNumber ?? Infinity);
   const index = column?.index;
-  const milestones: { what: string; at: number | undefined }[] = [
-    ...requestStages.map((stage) => ({ what: stageLabels[stage], at: passed[stage] })),
-    { what: 'sent to the store', at: txn?.at },
+  const milestones: { label: string; at: number | undefined }[] = [
+    ...requestStages.map((stage) => ({ label: stageLabels[stage], at: passed[stage] })),
+    { label: 'sent to the store', at: txn?.at },
     ...holds.flatMap(({ breakpoint, from, to }) => [
-      { what: `held: ${breakpoint}`, at: from },
-      { what: 'released', at: breakpoint === 'followers' ? undefined : to },
+      { label: `held: ${breakpoint}`, at: from },
+      { label: 'released', at: breakpoint === 'followers' ? undefined : to },
     ]),
-    { what: `response ${response?.code ?? ''}`, at: response?.at },
+    { label: `response ${response?.code ?? ''}`, at: response?.at },
   ];
   if (index !== undefined) {
-    milestones.push({ what: `entry ${index} in the log`, at: column?.at });
+    milestones.push({ label: `entry ${index} in the log`, at: column?.at });
     for (const { name, saved } of eventStore.members.values())
-      milestones.push({ what: `on disk at ${name}`, at: saved.whenReached(index) });
+      milestones.push({ label: `on disk at ${name}`, at: saved.whenReached(index) });
     milestones.push({
-      what: `applied as revision ${column?.revision ?? ''}`,
+      label: `applied as revision ${column?.revision ?? ''}`,
       at: column?.appliedAt,
     });
   }
   milestones.push({
-    what: 'watch events sent',
+    label: 'watch events sent',
     at: revisionOf(eventStore, request)?.delivered?.at,
   });
   return milestones
@@ -69,15 +69,17 @@ function watcherLines(eventStore: EventStore, { delivered }: RevisionRecord): re
 
 export function requestCaption(eventStore: EventStore, request: RequestRecord): SelectionCaption {
   const { at, response, txn, defaulted = [], member, path, method, agent, user } = request;
-  const column = eventStore.column(request.place ?? Infinity);
+  const column = eventStore.column(request.columnNumber ?? Infinity);
   const record = revisionOf(eventStore, request);
   const milestones = listMilestones(eventStore, request);
   // Show the time since the request arrived and since the previous milestone.
-  const times = milestones.map(({ what, at: when }, n) => {
-    const took = formatDuration(when - (milestones[n - 1]?.at ?? at));
-    return plain(`${formatDuration(when - at).padStart(8)} ${`+${took}`.padStart(9)}  ${what}`);
+  const times = milestones.map(({ label, at: when }, n) => {
+    const sincePrevious = formatDuration(when - (milestones[n - 1]?.at ?? at));
+    return plain(
+      `${formatDuration(when - at).padStart(8)} ${`+${sincePrevious}`.padStart(9)}  ${label}`,
+    );
   });
-  const call = [
+  const httpLines = [
     `${method} ${path}`,
     `User-Agent: ${agent}`,
     `user: ${user ?? 'unknown'}`,
@@ -99,7 +101,7 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
     sheet: {
       lists: [
         { title: 'Timing', lines: times },
-        { title: 'HTTP request', lines: call.map(plain) },
+        { title: 'HTTP request', lines: httpLines.map(plain) },
         ...(written.length > 0 ? [{ title: 'Store transaction', lines: written }] : []),
         ...(defaulted.length > 0
           ? [{ title: 'Defaults and admission', lines: formatYamlDiff(defaulted) }]

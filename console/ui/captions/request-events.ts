@@ -4,10 +4,10 @@ import { isInteractive } from './client-kinds.js';
 import { formatStatusLine, keyOfRequest } from './http.js';
 import {
   added,
-  big,
+  largePanel,
   dim,
   diskTimingPanel,
-  inColumns,
+  columnsPanel,
   plain,
   errorLine,
   httpPanel,
@@ -46,8 +46,8 @@ function describeRead({ request }: RequestCaptionContext): string {
 function appliedPanel({ eventStore, request, revision }: RequestCaptionContext): DetailPanel {
   const key = request.txn?.key ?? '';
   const state = eventStore.key(key)?.states.find((each) => each.revision === revision);
-  if (state === undefined) return big(plain(key));
-  return big(
+  if (state === undefined) return largePanel(plain(key));
+  return largePanel(
     plain(key),
     state.isDeleted
       ? errorLine('deleted')
@@ -100,13 +100,13 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: () => 'Defaults and admission',
     description: () =>
       'Omitted fields get default values. Admission plugins can then change or reject the object.',
-    panel: ({ request }) => inColumns(formatYamlDiff(request.defaulted ?? [])),
+    panel: ({ request }) => columnsPanel(formatYamlDiff(request.defaulted ?? [])),
   },
   {
     scene: 'validation',
     headline: () => 'Validation',
     description: () => 'The API server checks that the object’s fields have allowed values.',
-    panel: ({ request }) => inColumns(formatYamlDiff(request.defaulted ?? [])),
+    panel: ({ request }) => columnsPanel(formatYamlDiff(request.defaulted ?? [])),
   },
   {
     scene: 'compare',
@@ -161,7 +161,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     headline: () => 'Watches receive an event.',
     description: () => 'A watch delivers each matching change, in revision order.',
     panel: ({ frame }) =>
-      big(
+      largePanel(
         ...frame.watchers.map(({ name, lastEvent }) =>
           lastEvent === '' ? dim(name) : plain(`${name}: ${lastEvent}`),
         ),
@@ -239,7 +239,7 @@ function describeTarget({ verb, plural, name }: RequestRecord): string {
  * commits.
  */
 function describeCommit({ eventStore, request, members, cue }: RequestCaptionContext): string {
-  const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
+  const index = eventStore.column(request.columnNumber ?? Infinity)?.index ?? Infinity;
   const disks = [...eventStore.members.values()].filter(
     ({ saved }) => (saved.whenReached(index) ?? Infinity) <= cue.at,
   );

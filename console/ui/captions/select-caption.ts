@@ -5,7 +5,7 @@ import type { Hello } from '../state/api-types.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
-import { big, dim, plain } from './detail-panel.js';
+import { largePanel, dim, plain } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { leaderOf, membersAt } from '../view-model/members.js';
 import { pluralize } from './format.js';
@@ -29,7 +29,7 @@ const introCaption = (frame: Frame, endpoints?: Endpoints): Caption => ({
     'A request passes through the API server into a key-value store that works like etcd. The store replicates each write through a Raft log.',
   panel:
     endpoints?.kubeconfig === undefined
-      ? big(dim(pluralize(frame.others.count + frame.rows.length, 'key')))
+      ? largePanel(dim(pluralize(frame.others.count + frame.rows.length, 'key')))
       : {
           size: 'commands',
           columns: [[plain(`$ ${exportCommand(endpoints)}`), plain(`$ ${firstCommand}`)]],
@@ -80,7 +80,7 @@ export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
     revision > oldest
       ? 'Later changes are not shown.'
       : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
-  panel: big(
+  panel: largePanel(
     dim('To read this revision with kubectl:'),
     plain(`$ eval "$(frontdesk at ${revision})"`),
   ),

@@ -6,9 +6,9 @@ import type { KeyResponse } from '../state/api-types.js';
 import { formatRequestLine } from './http.js';
 import {
   added,
-  big,
+  largePanel,
   dim,
-  inColumns,
+  columnsPanel,
   plain,
   errorLine,
   formatYamlDiff,
@@ -27,9 +27,9 @@ export interface SheetContent {
   /** Uses the large font, for tables that an audience reads. */
   readonly isBig?: boolean;
   /** The key's history, newest first. Each entry can be selected. */
-  readonly past?: readonly {
+  readonly historyEntries?: readonly {
     readonly revision: number;
-    readonly what: string;
+    readonly label: string;
     readonly lines: readonly PanelLine[];
   }[];
   readonly lists: readonly { readonly title: string; readonly lines: readonly PanelLine[] }[];
@@ -38,10 +38,12 @@ export interface SheetContent {
 export interface SelectionCaption extends Caption {
   readonly sheet?: SheetContent;
   /** Related items that can be selected next. */
-  readonly next?: readonly { readonly label: string; readonly selection: SelectedItem }[];
+  readonly relatedItems?: readonly { readonly label: string; readonly selection: SelectedItem }[];
 }
 
-const requestOf = (column: Column | undefined): NonNullable<SelectionCaption['next']> =>
+const requestLinkOf = (
+  column: Column | undefined,
+): NonNullable<SelectionCaption['relatedItems']> =>
   column?.request === undefined
     ? []
     : [{ label: 'Show the request', selection: { type: 'request', id: column.request } }];
@@ -69,7 +71,7 @@ const isCreation = ({ type, changes }: Change): boolean =>
 
 function describeRevision(eventStore: EventStore, revision: number): string {
   const { index, term = 0 } =
-    eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity) ?? {};
+    eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity) ?? {};
   const user = eventStore.authors.get(revision)?.user;
   const cause = causeOf(eventStore, revision);
   if (user === undefined && index === undefined) return 'Written before the page was opened.';
@@ -84,25 +86,28 @@ export function changeCaption(
   revision: number,
   details: KeyResponse | undefined,
 ): SelectionCaption {
-  const column = eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity);
-  const change = details?.history.find((past) => past.revision === revision);
-  const state = eventStore.key(key)?.states.find((past) => past.revision === revision);
+  const column = eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity);
+  const change = details?.history.find((entry) => entry.revision === revision);
+  const state = eventStore.key(key)?.states.find((entry) => entry.revision === revision);
   const lines = change && !isCreation(change) ? formatYamlDiff(change.changes) : [];
-  const known =
+  const diffLines =
     lines.length > 0
       ? lines
       : [plain(state?.isDeleted === true ? 'deleted' : `created: ${state?.summary ?? ''}`)];
-  const panel = inColumns([
-    ...known.slice(0, 11),
+  const panel = columnsPanel([
+    ...diffLines.slice(0, 11),
     dim(' '),
     plain(`$ etcdctl get --rev=${revision} ${shellQuote(key)}`),
   ]);
   return {
     headline: `${nameInKey(key)} at revision ${revision}`,
     description: describeRevision(eventStore, revision),
-    next: [{ label: 'Show the key', selection: { type: 'key', key } }, ...requestOf(column)],
+    relatedItems: [
+      { label: 'Show the key', selection: { type: 'key', key } },
+      ...requestLinkOf(column),
+    ],
     // A short diff uses one column, so that the command stays on one line.
-    panel: known.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
+    panel: diffLines.length > 5 ? panel : { ...panel, columns: [panel.columns.flat()] },
   };
 }
 
@@ -114,51 +119,51 @@ export function keyCaption(
   const headline = shortKey(key);
   if (details === undefined) return { headline, description: 'Loading…' };
   const { version, create, mod, bytes, lease, etcdctl, value, isHidden, history } = details;
-  const leased = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
+  const leaseNote = lease === undefined ? '' : ` It is attached to lease ${lease}.`;
   const attribution = (revision: number): string => {
     const writer = writerOf(eventStore, revision);
     return writer === undefined ? '' : ` by ${writer}`;
   };
-  const past = [...history].reverse().map(({ revision, type, changes }) => {
+  const historyEntries = [...history].reverse().map(({ revision, type, changes }) => {
     const isCreated = revision === create || isCreation({ type, changes });
-    const what = type === 'delete' ? 'deleted' : isCreated ? 'created' : 'changed';
-    const lines = what === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
-    return { revision, what: `${what}${attribution(revision)}`, lines };
+    const label = type === 'delete' ? 'deleted' : isCreated ? 'created' : 'changed';
+    const lines = label === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
+    return { revision, label: `${label}${attribution(revision)}`, lines };
   });
   // After a compaction, only the last change may be known.
-  if (past.length === 0)
-    past.push({
+  if (historyEntries.length === 0)
+    historyEntries.push({
       revision: mod,
-      what: mod === create ? 'created' : 'changed; earlier changes were compacted',
+      label: mod === create ? 'created' : 'changed; earlier changes were compacted',
       lines: [],
     });
   return {
     headline,
-    description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leased}`,
-    panel: big(plain(`$ ${etcdctl}`)),
+    description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leaseNote}`,
+    panel: largePanel(plain(`$ ${etcdctl}`)),
     sheet: {
       text:
         isHidden === true
           ? 'The value of a Secret is hidden until you ask for it.'
           : collapseVerboseFields(value ?? 'The key was deleted.'),
-      past,
+      historyEntries,
       lists: [],
     },
   };
 }
 
-export function columnCaption(eventStore: EventStore, place: number): SelectionCaption {
-  const column = eventStore.column(place);
+export function columnCaption(eventStore: EventStore, columnNumber: number): SelectionCaption {
+  const column = eventStore.column(columnNumber);
   const revision = column?.revision;
   const record = eventStore.revisions.get(revision ?? -1);
   const request = eventStore.requests.get(column?.request ?? '');
   const command = request ? [plain(formatRequestLine(request))] : [];
-  const signs = { put: added, delete: errorLine };
+  const lineByType = { put: added, delete: errorLine };
   const keys = (record?.changes ?? []).map(({ key, type, version }) =>
-    signs[type](`${type === 'delete' ? '-' : version === 1 ? '+' : '~'} ${shortKey(key)}`),
+    lineByType[type](`${type === 'delete' ? '-' : version === 1 ? '+' : '~'} ${shortKey(key)}`),
   );
   const rest = record && record.more > 0 ? [dim(`… ${record.more} more`)] : [];
-  const panel = inColumns([...command, ...keys, ...rest]);
+  const panel = columnsPanel([...command, ...keys, ...rest]);
   if (revision === undefined) {
     return {
       headline: `Entry ${column?.index ?? ''} changes no key.`,
@@ -169,6 +174,6 @@ export function columnCaption(eventStore: EventStore, place: number): SelectionC
     headline: `Revision ${revision}`,
     description: describeRevision(eventStore, revision),
     panel,
-    next: requestOf(column),
+    relatedItems: requestLinkOf(column),
   };
 }

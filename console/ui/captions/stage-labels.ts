@@ -13,8 +13,8 @@ const titles: Readonly<Record<RequestStage, string>> = {
   transaction: 'Store transaction',
 };
 
-export const stageTitle = (stage: RequestStage, active?: RequestPosition): string =>
-  stage === 'client' && active ? requesterName(active.request) : titles[stage];
+export const stageTitle = (stage: RequestStage, narrated?: RequestPosition): string =>
+  stage === 'client' && narrated ? requesterName(narrated.request) : titles[stage];
 
 export function stageNote(
   stage: RequestStage,

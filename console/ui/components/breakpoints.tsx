@@ -12,7 +12,10 @@ export interface BreakpointState {
   readonly label: string;
 }
 
-/** Returns none if the console is read-only, and no open ones before a lesson introduces them. */
+/**
+ * Returns the breakpoints to draw. A read-only console has none, and unset ones are hidden until a
+ * lesson introduces them.
+ */
 export function getBreakpointStates({
   app,
   layout,
@@ -25,13 +28,13 @@ export function getBreakpointStates({
   return breakpoints
     .filter((breakpoint) => memberYs.length >= minMembers[breakpoint])
     .map((breakpoint) => {
-      const isHeld = frame.active?.breakpoint === breakpoint;
+      const isHeld = frame.narrated?.breakpoint === breakpoint;
       const isArmed = app.armed.value.has(breakpoint);
       // Without a leader, no write gets past this point, even if no breakpoint is set.
-      const isClosed = breakpoint === 'disk' && hasNoLeader && frame.realTime > 0;
-      const isBlocking = isHeld || isArmed || isClosed;
-      const open = isClosed ? 'no leader' : 'hold here';
-      const label = isHeld ? 'release' : isArmed ? 'holds the next write' : open;
+      const waitsForLeader = breakpoint === 'disk' && hasNoLeader && frame.realTime > 0;
+      const isBlocking = isHeld || isArmed || waitsForLeader;
+      const unsetLabel = waitsForLeader ? 'no leader' : 'hold here';
+      const label = isHeld ? 'release' : isArmed ? 'holds the next write' : unsetLabel;
       return { breakpoint, isHeld, isBlocking, label };
     })
     .filter(({ isBlocking }) => isBlocking || app.controls.isVisible('hold'));

@@ -40,7 +40,7 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
     case 'help':
       return helpCaption;
     case 'column':
-      return columnCaption(eventStore, selection.place);
+      return columnCaption(eventStore, selection.columnNumber);
     case 'member':
       return memberCaption(eventStore, selection.name, app.frame.value.realTime);
     case 'request': {
@@ -61,10 +61,10 @@ function currentCaption(app: AppState): SelectionCaption {
   const selection = selectionCaption(app);
   if (selection) return selection;
   if (isControllerView(app)) return actionCaption(eventStore, app.currentAction.value);
-  const filter = app.filter.value;
+  const filter = app.keyFilter.value;
   if (filter !== undefined) {
-    const count = eventStore.registry.countAt(frame.revision).toLocaleString('en');
-    const below = app.registry.more(app.layout.value.keyRows);
+    const count = eventStore.keyHistories.countAt(frame.revision).toLocaleString('en');
+    const below = app.keyBrowser.rowsBelow(app.layout.value.keyRows);
     const scroll = below === 0 ? '' : ` Scroll for ${pluralize(below, 'more row')}.`;
     return {
       headline: `${count} keys at revision ${frame.revision}.`,
@@ -93,7 +93,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   const hasSheet =
     caption.sheet !== undefined || (!isTimeline && app.selection.value !== undefined);
   const showsFlow = app.isFlowView.value && !app.selection.value;
-  const isOpen = app.filter.value !== undefined;
+  const isKeyBrowserOpen = app.keyFilter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
   // marker.
   const captionWidth =
@@ -105,7 +105,8 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
     width: `${captionWidth}px`,
     height: `${end - 12 - top}px`,
   };
-  const hasPanel = app.selection.value !== undefined || (!isOpen && !showsFlow && !isNarrow);
+  const hasPanel =
+    app.selection.value !== undefined || (!isKeyBrowserOpen && !showsFlow && !isNarrow);
   return (
     <>
       <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
@@ -127,7 +128,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
             id="close"
             type="button"
             onClick={() => {
-              app.close();
+              app.closeSelection();
             }}
           >
             Close
@@ -145,7 +146,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
 function FlowDetailPanel({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
   const layout = app.layout.value;
   const { top, width, height } = computeFlowLayout(layout).panel;
-  const request = app.frame.value.active?.request;
+  const request = app.frame.value.narrated?.request;
   const command = request ? formatRequestLine(request) : '';
   const columns = panel.columns.map((lines) => lines.filter(({ text }) => text !== command));
   return (
@@ -217,10 +218,10 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
     );
   }
   const mayReplay = selection.type === 'request' && app.trackOf(selection.id) !== undefined;
-  if (selection.type !== 'request' && (caption.next ?? []).length === 0) return null;
+  if (selection.type !== 'request' && (caption.relatedItems ?? []).length === 0) return null;
   return (
     <div class="next">
-      {caption.next?.map(({ label, selection: other }) => (
+      {caption.relatedItems?.map(({ label, selection: other }) => (
         <button
           key={label}
           type="button"

@@ -44,7 +44,7 @@ export function ControllerView({ app }: { readonly app: AppState }) {
   const chart = app.controllerChart.value;
   const props = { app, chart, geometry: computeGeometry(app, chart) };
   const { keysTop, bottom } = props.geometry;
-  const frame = { left: pad - 12, right: width - pad + 12, fontSize: fontSize };
+  const regionProps = { left: pad - 12, right: width - pad + 12, fontSize };
   return (
     <svg
       id="diagram"
@@ -54,12 +54,12 @@ export function ControllerView({ app }: { readonly app: AppState }) {
       font-size={fontSize}
     >
       <Region
-        {...frame}
+        {...regionProps}
         title="Clients and controllers"
         top={captionHeight}
         bottom={keysTop - 12}
       />
-      <Region {...frame} title="Key-value store" top={keysTop} bottom={bottom} />
+      <Region {...regionProps} title="Key-value store" top={keysTop} bottom={bottom} />
       <UserRows {...props} />
       <KeyRows {...props} />
       {chart.actions.map((action, index) => (

@@ -2,7 +2,7 @@
 import type { AppState } from '../state/app-state.js';
 import type { PanelLine } from '../captions/detail-panel.js';
 import { getKeyDetails, reveal } from '../state/use-key-details.js';
-import type { SheetContent as Sheets } from '../captions/selection.js';
+import type { SheetContent } from '../captions/selection.js';
 
 export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
   <div>
@@ -14,7 +14,13 @@ export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
   </div>
 );
 
-export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly sheet: Sheets }) {
+export function DetailsSheet({
+  app,
+  sheet,
+}: {
+  readonly app: AppState;
+  readonly sheet: SheetContent;
+}) {
   const selection = app.selection.value;
   const isHidden = selection?.type === 'key' && getKeyDetails(selection.key)?.isHidden === true;
   const { text, isBig } = sheet;
@@ -37,10 +43,10 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
           )}
         </pre>
       )}
-      {sheet.past && (
+      {sheet.historyEntries && (
         <section>
           <h2>History</h2>
-          {sheet.past.map(({ revision, what, lines }) => (
+          {sheet.historyEntries.map(({ revision, label, lines }) => (
             <div key={revision} class="past-change">
               <button
                 type="button"
@@ -51,7 +57,7 @@ export function DetailsSheet({ app, sheet }: { readonly app: AppState; readonly 
               >
                 {revision}
               </button>{' '}
-              {what}
+              {label}
               <Lines lines={lines} />
             </div>
           ))}

@@ -19,8 +19,8 @@ export function FaultControls({ app, layout, frame }: TimelineContext) {
         const y = flow
           ? (flow.memberYs[n] ?? 0) + flow.entrySize / 2 + 18
           : (layout.memberYs[n] ?? 0);
-        const place = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.fontSize}px` };
-        return <MemberControls key={member.name} app={app} member={member} place={place} />;
+        const style = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.fontSize}px` };
+        return <MemberControls key={member.name} app={app} member={member} style={style} />;
       })}
     </>
   );
@@ -29,23 +29,23 @@ export function FaultControls({ app, layout, frame }: TimelineContext) {
 interface MemberControlsProps {
   readonly app: AppState;
   readonly member: MemberView;
-  readonly place: { readonly left: string; readonly top: string; readonly fontSize: string };
+  readonly style: { readonly left: string; readonly top: string; readonly fontSize: string };
 }
 
-function MemberControls({ app, member, place }: MemberControlsProps) {
+function MemberControls({ app, member, style }: MemberControlsProps) {
   const { name, state, role, silenceMs, electionTimeoutMs } = member;
   const isHealthy = state === 'running';
   if (isHealthy && silenceMs > 0) {
     const progress = Math.min(1, silenceMs / (electionTimeoutMs || 1000));
     return (
-      <div class="member-controls election-timer shown" style={place}>
+      <div class="member-controls election-timer shown" style={style}>
         no heartbeat
         <progress value={progress} max={1} aria-label={`Election timeout of ${name}`} />
       </div>
     );
   }
   return (
-    <div class={`member-controls ${role === 'leader' || !isHealthy ? 'shown' : ''}`} style={place}>
+    <div class={`member-controls ${role === 'leader' || !isHealthy ? 'shown' : ''}`} style={style}>
       <FaultButtons app={app} member={member} />
     </div>
   );
@@ -53,7 +53,7 @@ function MemberControls({ app, member, place }: MemberControlsProps) {
 
 const restartLabels = { down: 'restart', starting: 'starting…' } as const;
 
-export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>) {
+export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'style'>) {
   const { name, state } = member;
   const hello = app.hello.value;
   if (hello?.mayControl !== true) return null;
@@ -71,12 +71,12 @@ export function FaultButtons({ app, member }: Omit<MemberControlsProps, 'place'>
     );
   }
   if (!app.controls.isVisible('fault')) return null;
-  const possible = faults.filter(
+  const availableFaults = faults.filter(
     (fault) => hello.canKill || (fault !== 'kill' && fault !== 'pause'),
   );
   return (
     <>
-      {possible.map((fault) => (
+      {availableFaults.map((fault) => (
         <button
           key={fault}
           type="button"

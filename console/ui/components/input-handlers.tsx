@@ -15,20 +15,23 @@ const isHandledByInput = (target: EventTarget | null, key: string): boolean =>
 /**
  * Up and Down move between keys. Left and Right then move between the changes of the selected key.
  */
-function navigateChanges(app: AppState, pressed: string): boolean {
+function navigateChanges(app: AppState, pressedKey: string): boolean {
   const rows = app.frame.value.rows.filter(({ dots }) => dots.length > 0);
   const selection = app.selection.value;
-  const at = selection?.type === 'change' ? rows.findIndex(({ key }) => key === selection.key) : -1;
-  const down = { ArrowUp: -1, ArrowDown: 1 }[pressed];
-  const on = { ArrowLeft: -1, ArrowRight: 1 }[pressed];
-  if (down === undefined && (on === undefined || at < 0)) return false;
-  const row = rows[Math.min(rows.length - 1, Math.max(0, at < 0 ? 0 : at + (down ?? 0)))];
+  const rowIndex =
+    selection?.type === 'change' ? rows.findIndex(({ key }) => key === selection.key) : -1;
+  const rowStep = { ArrowUp: -1, ArrowDown: 1 }[pressedKey];
+  const dotStep = { ArrowLeft: -1, ArrowRight: 1 }[pressedKey];
+  if (rowStep === undefined && (dotStep === undefined || rowIndex < 0)) return false;
+  const row =
+    rows[Math.min(rows.length - 1, Math.max(0, rowIndex < 0 ? 0 : rowIndex + (rowStep ?? 0)))];
   if (row === undefined) return false;
-  const dot = row.dots.findIndex(
+  const dotIndex = row.dots.findIndex(
     ({ revision }) => selection?.type === 'change' && revision === selection.revision,
   );
   const last = row.dots.length - 1;
-  const next = row.dots[on === undefined ? last : Math.min(last, Math.max(0, dot + on))];
+  const next =
+    row.dots[dotStep === undefined ? last : Math.min(last, Math.max(0, dotIndex + dotStep))];
   if (next === undefined) return false;
   app.isPlaying.value = false;
   app.selection.value = { type: 'change', key: row.key, revision: next.revision };
@@ -39,22 +42,22 @@ function navigateChanges(app: AppState, pressed: string): boolean {
  * In the key browser, Up and Down move between rows, even while the filter has focus. Enter opens
  * the row.
  */
-function navigateKeyBrowser(app: AppState, pressed: string): boolean {
-  const { registry, frame } = app;
+function navigateKeyBrowser(app: AppState, pressedKey: string): boolean {
+  const { keyBrowser, frame } = app;
   const rows = frame.value.rows;
-  const marked = rows.findIndex(({ key }) => key === registry.marked.value);
-  if (pressed === 'Enter') {
-    const row = rows[marked];
+  const currentIndex = rows.findIndex(({ key }) => key === keyBrowser.highlightedKey.value);
+  if (pressedKey === 'Enter') {
+    const row = rows[currentIndex];
     if (row) app.openKey(row.key);
     return row !== undefined;
   }
-  const step = { ArrowUp: -1, ArrowDown: 1 }[pressed];
+  const step = { ArrowUp: -1, ArrowDown: 1 }[pressedKey];
   if (step === undefined) return false;
-  const next = marked + step;
-  if (next < 0 || next >= rows.length) app.scroll(step);
+  const next = currentIndex + step;
+  if (next < 0 || next >= rows.length) app.scrollKeyBrowser(step);
   const last = app.frame.value.rows.length - 1;
-  const line = Math.min(last, Math.max(0, next));
-  registry.marked.value = app.frame.value.rows[line]?.key;
+  const highlightedIndex = Math.min(last, Math.max(0, next));
+  keyBrowser.highlightedKey.value = app.frame.value.rows[highlightedIndex]?.key;
   return true;
 }
 
@@ -81,7 +84,7 @@ const keyActions: Readonly<Record<string, (app: AppState) => void>> = {
     app.select({ type: 'help' });
   },
   '/': (app) => {
-    app.open('');
+    app.openKeyBrowser('');
   },
   Enter: (app) => {
     const selection = app.selection.value;
@@ -94,12 +97,12 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     const { key, target } = event;
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (key === 'Escape') {
-      if (app.selection.value) app.close();
+      if (app.selection.value) app.closeSelection();
       else if (app.isFlowView.value) app.isFlowView.value = false;
-      else app.open(undefined);
+      else app.openKeyBrowser(undefined);
       return;
     }
-    if (app.filter.value !== undefined && !app.selection.value && navigateKeyBrowser(app, key)) {
+    if (app.keyFilter.value !== undefined && !app.selection.value && navigateKeyBrowser(app, key)) {
       event.preventDefault();
       return;
     }
@@ -139,7 +142,7 @@ export function installPointerHandlers(app: AppState): void {
   });
   addEventListener('pointerup', () => {
     if (drag?.isDragging === true) app.scrollToColumn(Math.round(position()));
-    else if (drag) app.close();
+    else if (drag) app.closeSelection();
     drag = undefined;
   });
   addEventListener(
@@ -148,7 +151,8 @@ export function installPointerHandlers(app: AppState): void {
       if (!isInTimeline(event.target)) return;
       event.preventDefault();
       const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      if (app.filter.value !== undefined && !isSideways) app.scroll(Math.sign(event.deltaY) * 3);
+      if (app.keyFilter.value !== undefined && !isSideways)
+        app.scrollKeyBrowser(Math.sign(event.deltaY) * 3);
       else
         app.scrollToColumn(
           position() + (isSideways ? event.deltaX : event.deltaY) / wheelDeltaPerColumn,

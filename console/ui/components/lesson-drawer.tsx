@@ -1,7 +1,7 @@
 // The lesson drawer, which shows the list of lessons or the steps of one lesson. The user runs each
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
-import { lessons as all } from '../../lessons/lessons.js';
+import { lessons as allLessons } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import {
@@ -19,13 +19,13 @@ interface DrawerProps {
 
 export function LessonDrawer({ app, lessons }: DrawerProps) {
   const content = useRef<HTMLDivElement>(null);
-  const now = lessons.current.value;
+  const openLesson = lessons.current.value;
   const isOpen = lessons.isOpen.value;
   useEffect(() => {
     // Start at the result of the last step, which the next instruction follows.
     const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
     content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
-  }, [isOpen, now?.progress, now?.step]);
+  }, [isOpen, openLesson?.progress, openLesson?.step]);
 
   if (!isOpen) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -42,11 +42,11 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
       onKeyDown={onKeyDown}
     >
       <DrawerNav lessons={lessons} />
-      <h2>{now?.progress.lesson.title ?? 'Lessons'}</h2>
+      <h2>{openLesson?.progress.lesson.title ?? 'Lessons'}</h2>
       <div class="content" ref={content}>
-        {now ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
+        {openLesson ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
       </div>
-      {now?.progress.lesson.measures && <LatencyTable lessons={lessons} />}
+      {openLesson?.progress.lesson.showsLatency && <LatencyTable lessons={lessons} />}
     </aside>
   );
 }
@@ -86,7 +86,7 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
       second terminal and paste the lines that were printed with the address of this page.
     </p>
     <ol>
-      {all.map(({ title, minutes }, n) => (
+      {allLessons.map(({ title, minutes }, n) => (
         <li key={title}>
           <button
             type="button"
@@ -106,10 +106,10 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
 );
 
 function LessonView({ app, lessons }: DrawerProps) {
-  const now = lessons.current.value;
-  if (now === undefined) return null;
-  const { lesson } = now.progress;
-  const next = lesson.steps[now.step];
+  const openLesson = lessons.current.value;
+  if (openLesson === undefined) return null;
+  const { lesson } = openLesson.progress;
+  const next = lesson.steps[openLesson.step];
   const { canKill = false, members = [] } = app.hello.value ?? {};
   const isUnsupported = lesson.needs !== undefined && !(canKill && members.length >= 3);
   return (
@@ -118,15 +118,15 @@ function LessonView({ app, lessons }: DrawerProps) {
         <b>Goal:</b> {lesson.goal}
       </p>
       <p>
-        <InlineMarkdown text={lesson.about} />
+        <InlineMarkdown text={lesson.introduction} />
       </p>
-      {lesson.steps.slice(0, now.step).map((step, n) => (
+      {lesson.steps.slice(0, openLesson.step).map((step, n) => (
         <FinishedStep
           key={n}
           step={step}
-          choice={now.choice}
-          isLast={n === now.step - 1}
-          isSkipped={now.skipped.includes(n)}
+          choice={openLesson.choice}
+          isLast={n === openLesson.step - 1}
+          isSkipped={openLesson.skipped.includes(n)}
         />
       ))}
       {isUnsupported && (
@@ -135,7 +135,7 @@ function LessonView({ app, lessons }: DrawerProps) {
         </p>
       )}
       {!isUnsupported && next && (
-        <CurrentStep key={now.step} app={app} lessons={lessons} step={next} />
+        <CurrentStep key={openLesson.step} app={app} lessons={lessons} step={next} />
       )}
       {next === undefined && <LessonEnd lessons={lessons} />}
     </>
@@ -144,7 +144,7 @@ function LessonView({ app, lessons }: DrawerProps) {
 
 function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
   const lesson = lessons.current.value?.progress.lesson;
-  const next = all[all.findIndex((each) => each === lesson) + 1];
+  const next = allLessons[allLessons.findIndex((each) => each === lesson) + 1];
   return (
     <section>
       {lesson && (

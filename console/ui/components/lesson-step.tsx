@@ -14,7 +14,7 @@ interface CurrentStepProps {
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
-  const { control, command, before, prediction } = step;
+  const { control, command, instruction, prediction } = step;
   if (lessons.unrevealed.value.length > 0) return <RunningStep app={app} step={step} />;
   const choice = lessons.current.value?.choice;
   const isAsking = prediction !== undefined && choice === undefined;
@@ -24,7 +24,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   return (
     <section aria-live="polite">
       <p>
-        <InlineMarkdown text={before} />
+        <InlineMarkdown text={instruction} />
       </p>
       {prediction && <Question lessons={lessons} prediction={prediction} />}
       {showsCommand && !isAsking && <CopyableCommand text={command} />}
@@ -57,7 +57,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
 const RunningStep = ({ app, step }: Omit<CurrentStepProps, 'lessons'>) => (
   <section class="running">
     <p>
-      <InlineMarkdown text={step.before} />
+      <InlineMarkdown text={step.instruction} />
     </p>
     <pre class="summary">▸ {step.command}</pre>
     <p class="step-actions">
@@ -126,7 +126,7 @@ export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepPr
         <InlineMarkdown text={describeAnswer(step.prediction, choice)} />
       </p>
     )}
-    <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.after} />}</p>
+    <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.explanation} />}</p>
     {isLast && step.etcdctl && (
       <>
         <p>{step.etcdctl.purpose}</p>

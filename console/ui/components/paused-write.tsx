@@ -6,13 +6,13 @@ import { breakpointNames } from '../../events.js';
 import { breakpointAt } from '../view-model/request-position.js';
 
 export function PausedWriteControls({ app }: { readonly app: AppState }) {
-  const { active } = app.frame.value;
+  const { narrated } = app.frame.value;
   const mayControl = app.hello.value?.mayControl === true;
   // When playback is in the past, it may show a write that has since been released.
-  const isOpen =
-    active && breakpointAt(app.scheduler.eventStore, active.request, Infinity) !== undefined;
-  const breakpoint = isOpen === true ? active.breakpoint : undefined;
-  if (!mayControl || app.selection.value || app.filter.value !== undefined) return null;
+  const isStillPaused =
+    narrated && breakpointAt(app.scheduler.eventStore, narrated.request, Infinity) !== undefined;
+  const breakpoint = isStillPaused === true ? narrated.breakpoint : undefined;
+  if (!mayControl || app.selection.value || app.keyFilter.value !== undefined) return null;
   if (breakpoint !== undefined) {
     return (
       <div class="hold-controls">

@@ -14,9 +14,9 @@ const icons = {
   next: 'M13 3h2v12h-2zM3 3v12l9-6z',
 };
 
-const Icon = ({ is }: { readonly is: keyof typeof icons }) => (
+const Icon = ({ name }: { readonly name: keyof typeof icons }) => (
   <svg viewBox="0 0 18 18" aria-hidden="true">
-    <path d={icons[is]} />
+    <path d={icons[name]} />
   </svg>
 );
 
@@ -46,7 +46,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
           app.play();
         }}
       >
-        <Icon is={isPlaying ? 'pause' : 'play'} />
+        <Icon name={isPlaying ? 'pause' : 'play'} />
       </button>
       <span class="steps">
         <button
@@ -56,7 +56,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
             app.step(-1);
           }}
         >
-          <Icon is="back" />
+          <Icon name="back" />
         </button>
         <button
           type="button"
@@ -65,7 +65,7 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
             app.step(1);
           }}
         >
-          <Icon is="next" />
+          <Icon name="next" />
         </button>
       </span>
       <TimeSlider app={app} />
@@ -112,8 +112,8 @@ const ViewButton = ({ app, view, label }: ViewButtonProps) => (
     type="button"
     aria-pressed={app.view.value === view}
     onClick={() => {
-      app.close();
-      app.open(undefined);
+      app.closeSelection();
+      app.openKeyBrowser(undefined);
       app.view.value = app.view.value === view ? 'timeline' : view;
     }}
   >
@@ -179,11 +179,11 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   const { schedule, eventStore } = app.scheduler;
   const playbackTime = app.playbackTime.value;
   const end = Math.max(schedule.end, schedule.start + 1);
-  const older = Math.min(
+  const earlierColumns = Math.min(
     30,
-    Math.max(0, (schedule.shifts[0]?.place ?? 0) - eventStore.firstPlace - 1),
+    Math.max(0, (schedule.scrolls[0]?.columnNumber ?? 0) - eventStore.firstColumnNumber - 1),
   );
-  const first = schedule.start - older;
+  const first = schedule.start - earlierColumns;
   const toPercent = (at: number): string => `${(Math.max(0, at - first) / (end - first)) * 100}%`;
   const { fontSize, isNarrow } = app.layout.value;
   const slider = useRef<HTMLDivElement>(null);

@@ -239,8 +239,12 @@ function Changes({ app, id }: { readonly app: AppState; readonly id: number }) {
   );
 }
 
-const formatField = ({ path, old, new: now }: RequestChange['fields'][number]): PanelLine[] => [
+const formatField = ({
+  path,
+  old,
+  new: newValue,
+}: RequestChange['fields'][number]): PanelLine[] => [
   dim(`${path}:`),
   ...(old === undefined ? [] : [errorLine(`- ${old}`)]),
-  ...(now === undefined ? [] : [added(`+ ${now}`)]),
+  ...(newValue === undefined ? [] : [added(`+ ${newValue}`)]),
 ];

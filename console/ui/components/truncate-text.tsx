@@ -15,16 +15,16 @@ function measureText(text: string, font: string): number {
   return width;
 }
 
-const family = (): string => getComputedStyle(document.body).fontFamily;
-let sans = '';
+const readFontFamily = (): string => getComputedStyle(document.body).fontFamily;
+let fontFamily = '';
 
 /**
  * Truncates the end with an ellipsis. `size` is for the sans-serif font; monospace text is slightly
  * wider.
  */
 export function truncateToWidth(text: string, width: number, size: number, weight = 400): string {
-  sans ||= family();
-  const font = `${weight} ${size}px ${sans}`;
+  fontFamily ||= readFontFamily();
+  const font = `${weight} ${size}px ${fontFamily}`;
   if (measureText(text, font) <= width) return text;
   let length = Math.max(1, Math.floor((text.length * width) / measureText(text, font)));
   while (length > 1 && measureText(`${text.slice(0, length)}…`, font) > width) length--;
@@ -33,18 +33,22 @@ export function truncateToWidth(text: string, width: number, size: number, weigh
 
 /** Fits a key as a prefix and a name. The prefix is shortened first. */
 export function truncateKey(key: string, width: number, size: number): readonly [string, string] {
-  sans ||= family();
+  fontFamily ||= readFontFamily();
   // The name of a key prefix includes its trailing slash.
-  const at = key.lastIndexOf('/', key.length - 2) + 1;
-  const [prefix, name] = [key.slice(0, at), truncateToWidth(key.slice(at), width, size, 600)];
-  const remainingWidth = width - measureText(name, `600 ${size}px ${sans}`);
-  const font = `400 ${size}px ${sans}`;
+  const nameStart = key.lastIndexOf('/', key.length - 2) + 1;
+  const [prefix, name] = [
+    key.slice(0, nameStart),
+    truncateToWidth(key.slice(nameStart), width, size, 600),
+  ];
+  const remainingWidth = width - measureText(name, `600 ${size}px ${fontFamily}`);
+  const font = `400 ${size}px ${fontFamily}`;
   if (measureText(prefix, font) <= remainingWidth) return [prefix, name];
   // Shorten `deployments/default/` to `deployments/…/`, because the resource matters more than the
   // namespace.
-  // The key of a custom resource has its API group first.
-  const kind = prefix.split('/').find((segment) => segment !== '' && !segment.includes('.')) ?? '';
-  for (const shorter of [`${kind}/…/`, `${kind.slice(0, 6)}…/`, '…/']) {
+  // A custom resource's key starts with its API group, which is skipped.
+  const resource =
+    prefix.split('/').find((segment) => segment !== '' && !segment.includes('.')) ?? '';
+  for (const shorter of [`${resource}/…/`, `${resource.slice(0, 6)}…/`, '…/']) {
     if (measureText(shorter, font) <= remainingWidth) return [shorter, name];
   }
   return ['', name];
@@ -52,6 +56,6 @@ export function truncateKey(key: string, width: number, size: number): readonly 
 
 /** Returns the width of a name that was truncated to `max`. */
 export function widthOf(name: string, max: number, size: number): number {
-  sans ||= family();
-  return Math.min(max, measureText(name, `600 ${size}px ${sans}`));
+  fontFamily ||= readFontFamily();
+  return Math.min(max, measureText(name, `600 ${size}px ${fontFamily}`));
 }

@@ -15,42 +15,42 @@ export const easedProgress = (now: number, from: number, to: number): number =>
 const scrollSeconds = 0.8;
 
 /**
- * Returns the column position at `now`, which is fractional while the timeline scrolls. Before the
+ * Returns the column position at the `now` line, which is fractional while the timeline scrolls. Before the
  * first event, one column takes one second.
  */
-export function positionAt({ shifts, start }: Schedule, playbackTime: number): number {
-  const last = lastIndexAtMost(shifts, playbackTime, ({ from }) => from);
-  const opening = shifts[0]?.place ?? 0;
-  if (last < 0) return opening + Math.min(0, playbackTime - start);
+export function positionAt({ scrolls, start }: Schedule, playbackTime: number): number {
+  const last = lastIndexAtMost(scrolls, playbackTime, ({ from }) => from);
+  const initialPosition = scrolls[0]?.columnNumber ?? 0;
+  if (last < 0) return initialPosition + Math.min(0, playbackTime - start);
   let position = 0;
   let index = last;
   for (; index > 0; index--) {
-    const shift = shifts[index];
-    const before = shifts[index - 1];
-    if (shift === undefined || before === undefined || shift.from < playbackTime - scrollSeconds)
+    const scroll = scrolls[index];
+    const before = scrolls[index - 1];
+    if (scroll === undefined || before === undefined || scroll.from < playbackTime - scrollSeconds)
       break;
-    const fraction = easedProgress(playbackTime, shift.from, shift.from + scrollSeconds);
-    position += (shift.place - before.place) * fraction;
+    const fraction = easedProgress(playbackTime, scroll.from, scroll.from + scrollSeconds);
+    position += (scroll.columnNumber - before.columnNumber) * fraction;
   }
-  return position + (shifts[index]?.place ?? opening);
+  return position + (scrolls[index]?.columnNumber ?? initialPosition);
 }
 
-/** The inverse of `positionAt`: returns the playback time at which a column reaches `now`. */
-export function playbackTimeOfColumn(schedule: Schedule, place: number): number {
-  const { shifts, start, end } = schedule;
-  const opening = shifts[0]?.place ?? 0;
-  if (place < opening) return start - (opening - place);
+/** The inverse of `positionAt`: returns the playback time at which a column is at `now`. */
+export function playbackTimeOfColumn(schedule: Schedule, columnNumber: number): number {
+  const { scrolls, start, end } = schedule;
+  const initialPosition = scrolls[0]?.columnNumber ?? 0;
+  if (columnNumber < initialPosition) return start - (initialPosition - columnNumber);
   let [before, after] = [start, end];
   while (after - before > 0.001) {
     const middle = (before + after) / 2;
-    if (positionAt(schedule, middle) < place - 0.001) before = middle;
+    if (positionAt(schedule, middle) < columnNumber - 0.001) before = middle;
     else after = middle;
   }
   return after;
 }
 
 const windowSeconds = 3;
-const calmColumnsPerSecond = 2.5;
+const maxReadableColumnsPerSecond = 2.5;
 
 /**
  * Returns how many columns share the width of one. It exceeds 1 when columns arrive too fast to
@@ -61,5 +61,5 @@ export function densityAt(schedule: Schedule, playbackTime: number): number {
     positionAt(schedule, playbackTime) - positionAt(schedule, playbackTime - windowSeconds);
   return playbackTime < schedule.start
     ? 1
-    : Math.max(1, moved / windowSeconds / calmColumnsPerSecond);
+    : Math.max(1, moved / windowSeconds / maxReadableColumnsPerSecond);
 }

@@ -10,7 +10,7 @@ import type { Action } from './schedule.js';
 
 const maxActions = 10_000;
 const displaySeconds = 2.4;
-/** Most updates of an owner only count its Pods, and need less time. */
+/** An update of a workload usually changes only the Pod counts in its status, so it is shown briefly. */
 const statusDisplaySeconds = 0.9;
 
 export class ControllerNarrator {
@@ -24,7 +24,7 @@ export class ControllerNarrator {
     this.#cursor = cursor;
   }
 
-  changed({ revision, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
+  onChanged({ revision, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
     const author = this.#eventStore.authors.get(revision);
     const change = changes.find(({ key }) => key === author?.key) ?? changes[0];
     if (change === undefined || this.#eventStore.isHidden(change)) return;
@@ -32,20 +32,20 @@ export class ControllerNarrator {
     const isByUser = author !== undefined && !isBuiltInUser(author.user);
     if (isByUser || isWorkloadKey(key) || isCustomResourceKey(key))
       this.#cursor.offerRow(key, isByUser ? 'user' : 'controller');
-    // The API server's upkeep of its own objects has nothing to do with the user's.
+    // The API server's writes to its own objects are left out, because no user caused them.
     else if (author === undefined || author.user === 'system:apiserver') return;
     const isStatus = version > 1 && resourceInKey(key) !== 'pods';
     this.#add({ type: 'write', key, revision }, isStatus ? statusDisplaySeconds : displaySeconds);
   }
 
-  responded({ id, code }: Extract<ConsoleEvent, { type: 'response' }>): void {
+  onResponse({ id, code }: Extract<ConsoleEvent, { type: 'response' }>): void {
     const request = this.#eventStore.requests.get(id);
     if (code !== 409 || request === undefined || isBackgroundNoise(request)) return;
     const key = request.txn?.key ?? keyOfRequest(request);
     this.#add({ type: 'conflict', key, revision: 0, request: id }, displaySeconds);
   }
 
-  arrivedLate({ id, revision }: Extract<ConsoleEvent, { type: 'late' }>): void {
+  onLateEvent({ id, revision }: Extract<ConsoleEvent, { type: 'late' }>): void {
     const { requests, revisions } = this.#eventStore;
     const changes = revisions.get(revision)?.changes ?? [];
     const change = changes.find(({ key }) => resourceInKey(key) === requests.get(id)?.plural);

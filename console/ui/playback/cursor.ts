@@ -89,14 +89,14 @@ export class PlaybackCursor {
   }
 
   /** Scrolls the timeline until this column is at `now`. */
-  shiftTo(place: number): void {
-    const { shifts } = this.schedule;
-    const last = shifts.at(-1);
-    if (last?.place === place) return;
+  scrollTo(columnNumber: number): void {
+    const { scrolls } = this.schedule;
+    const last = scrolls.at(-1);
+    if (last?.columnNumber === columnNumber) return;
     // Merge scrolls that follow each other closely into one movement.
-    if (last && this.playbackTime - last.from < keyframeIntervalMs / 1000 && shifts.length > 1)
-      shifts.pop();
-    shifts.push({ from: this.playbackTime, place });
+    if (last && this.playbackTime - last.from < keyframeIntervalMs / 1000 && scrolls.length > 1)
+      scrolls.pop();
+    scrolls.push({ from: this.playbackTime, columnNumber });
   }
 
   /** Extends the schedule to `now`, even though no event has arrived. */

@@ -42,7 +42,11 @@ export const diskDisplaySeconds = (detailLevel?: DetailLevel): number =>
   detailLevel === 'first' || detailLevel === 'later' || detailLevel === 'raft' ? 0.35 : 0.12;
 /** The fraction of the display time that is used at the `brief` level. */
 const briefFactor = 0.4;
-const maxBacklogSeconds = { whole: 12, program: 16, brief: 25 };
+/**
+ * As the backlog grows, narration first shortens users' requests (`full`), then leaves out those of
+ * controllers (`controller`), and then stops (`any`).
+ */
+const maxBacklogSeconds = { full: 12, controller: 16, any: 25 };
 /**
  * A read that the same client follows with another request within this time is part of the same
  * command.
@@ -95,7 +99,7 @@ export function getDisplayTime(
 export interface NarrationContext {
   readonly eventStore: EventStore;
   /** The seconds of playback that are scheduled but not yet shown. */
-  readonly behind: number;
+  readonly backlogSeconds: number;
   /** The keys that have their own row. */
   readonly rows: readonly string[];
   readonly isBusy: boolean;
@@ -107,40 +111,41 @@ export interface NarrationContext {
 /** Returns undefined if the request should not be narrated. */
 export function chooseDetailLevel(
   request: RequestRecord,
-  now: NarrationContext,
+  context: NarrationContext,
 ): DetailLevel | undefined {
-  const { behind, isBusy, rows, isFirst, focus } = now;
-  if (behind > maxBacklogSeconds.brief || isBackgroundNoise(request) || request.plural === '')
+  const { backlogSeconds, isBusy, rows, isFirst, focus } = context;
+  if (backlogSeconds > maxBacklogSeconds.any || isBackgroundNoise(request) || request.plural === '')
     return undefined;
   // ControllerNarrator describes the writes of these lessons.
   if (focus === 'controllers') return undefined;
-  if (!isWrite(request)) return shouldNarrateRead(request, now) && !isBusy ? 'read' : undefined;
+  if (!isWrite(request)) return shouldNarrateRead(request, context) && !isBusy ? 'read' : undefined;
   if (!isInteractive(request)) {
-    const isKnown = rows.some((key) => key.endsWith(`/${request.name}`));
-    return behind < maxBacklogSeconds.program && isKnown && !isBusy ? 'brief' : undefined;
+    const hasRow = rows.some((key) => key.endsWith(`/${request.name}`));
+    return backlogSeconds < maxBacklogSeconds.controller && hasRow && !isBusy ? 'brief' : undefined;
   }
   if (isBusy) return 'brief';
   if (focus === 'election') return 'raft';
   if (focus !== undefined) return focus === 'api-server' && isFirst ? 'first' : focus;
-  if (behind > maxBacklogSeconds.whole) return 'hurried';
+  if (backlogSeconds > maxBacklogSeconds.full) return 'hurried';
   return isFirst ? 'first' : 'later';
 }
 
 function shouldNarrateRead(
   request: RequestRecord,
-  { eventStore, behind }: NarrationContext,
+  { eventStore, backlogSeconds }: NarrationContext,
 ): boolean {
-  if (!isInteractive(request) || behind > maxBacklogSeconds.whole) return false;
+  if (!isInteractive(request) || backlogSeconds > maxBacklogSeconds.full) return false;
   for (const other of eventStore.requests.values()) {
-    const isSame = other.agent === request.agent && other.member === request.member;
-    const after = other.at - request.at;
+    const isSameClient = other.agent === request.agent && other.member === request.member;
+    const laterByMs = other.at - request.at;
     // `kubectl delete` reads the object afterwards, to wait until it is gone.
     const sinceResponse = request.at - (other.response?.at ?? Infinity);
     const isAfterDelete =
       other.verb === 'delete' && sinceResponse >= 0 && sinceResponse < afterDeleteMs;
-    if (isSame && isAfterDelete && other.plural === request.plural && request.name !== '')
+    if (isSameClient && isAfterDelete && other.plural === request.plural && request.name !== '')
       return false;
-    if (isSame && after > 0 && after < sameCommandMs && other.plural !== '') return false;
+    if (isSameClient && laterByMs > 0 && laterByMs < sameCommandMs && other.plural !== '')
+      return false;
   }
   return true;
 }

@@ -9,7 +9,7 @@ import type { PlaybackCursor } from './cursor.js';
 /** Shorter heartbeat delays are normal on a busy machine and are not narrated. */
 const minSilenceMs = 250;
 /** Slows playback during missed heartbeats, so that the election timers can be followed. */
-const silenceStretch = 3;
+const silenceSlowdown = 3;
 const maxSilenceSeconds = 4;
 /** The minimum lag, in entries, for narrating that a member catches up. */
 const minLagEntries = 1;
@@ -22,8 +22,8 @@ export class MemberNarrator {
   #term = 0;
   #leader: string | undefined;
   #isSilent = false;
-  #silentUntil: Time = 0;
-  #silenceShown = 0;
+  #electionNarratedUntil: Time = 0;
+  #silenceShownSeconds = 0;
   /** Maps each recovering member to the last index that it missed. */
   readonly #recovering = new Map<string, number>();
 
@@ -58,13 +58,13 @@ export class MemberNarrator {
     return record?.states.findLast(({ at }) => at <= this.#cursor.now)?.state ?? 'running';
   }
 
-  raftStatus({ role, term, member, at }: MemberStatus): void {
+  onRaftStatus({ role, term, member, at }: MemberStatus): void {
     if (role === 'leader') {
       const isFirst = this.#term === 0;
       this.#term = term;
       this.#leader = member;
       this.#isSilent = false;
-      this.#silenceShown = 0;
+      this.#silenceShownSeconds = 0;
       if (!isFirst && this.narratesElections) this.#narrate('elected', member, 2.6);
       return;
     }
@@ -75,20 +75,20 @@ export class MemberNarrator {
       return;
     }
     if (role === 'candidate') {
-      if (this.#silentUntil < at) this.#narrate('election', member, 2.4);
-      this.#silentUntil = at + 1000;
+      if (this.#electionNarratedUntil < at) this.#narrate('election', member, 2.4);
+      this.#electionNarratedUntil = at + 1000;
       return;
     }
     if (!this.#isSilent) {
       this.#isSilent = true;
       this.#narrate('no heartbeat', member, 1.6);
-    } else if (this.#silenceShown < maxSilenceSeconds) {
-      this.#silenceShown += 0.1 * silenceStretch;
-      this.#cursor.showFor(0.1 * silenceStretch);
+    } else if (this.#silenceShownSeconds < maxSilenceSeconds) {
+      this.#silenceShownSeconds += 0.1 * silenceSlowdown;
+      this.#cursor.showFor(0.1 * silenceSlowdown);
     }
   }
 
-  state(event: Extract<ConsoleEvent, { type: 'state' }>): void {
+  onStateChange(event: Extract<ConsoleEvent, { type: 'state' }>): void {
     const { state, member } = event;
     if (state === 'down' && member === this.#leader) this.#leader = undefined;
     const earlier = this.#eventStore.member(member).states.filter(({ at }) => at < event.at);
@@ -105,8 +105,8 @@ export class MemberNarrator {
     }
     this.#narrate('recovered', member, 2.8);
     const newest = Math.max(...this.#persistedIndexes().map((saved) => saved ?? 0));
-    const own = this.#eventStore.member(member).saved.valueAt(this.#cursor.now) ?? 0;
-    if (newest - own >= minLagEntries) this.#recovering.set(member, newest);
+    const savedIndex = this.#eventStore.member(member).saved.valueAt(this.#cursor.now) ?? 0;
+    if (newest - savedIndex >= minLagEntries) this.#recovering.set(member, newest);
   }
 
   #persistedIndexes(): (number | undefined)[] {
@@ -114,7 +114,7 @@ export class MemberNarrator {
     return members.map(({ saved }) => saved.valueAt(this.#cursor.now));
   }
 
-  log(event: Extract<ConsoleEvent, { index: number }>): void {
+  onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
     if (event.type !== 'saved') return;
     const missed = this.#recovering.get(event.by);
     if (missed === undefined || event.index < missed) return;

@@ -21,7 +21,7 @@ export class PlaybackState {
     playbackSpeeds[0] ?? { label: 'Narrated', relativeTo: 'narration', factor: 1 },
   );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
-  #at = 0;
+  #exactTime = 0;
   #stopAt = Infinity;
   /** True if playback is paused only while a selection is open. */
   #shouldResume = false;
@@ -32,14 +32,14 @@ export class PlaybackState {
    */
   run(schedule: Schedule, seconds: number, catchesUp: boolean): boolean {
     const mode = { speed: this.speed.value, isLive: catchesUp && this.isLive.value };
-    const next = advancePlayback(schedule, this.#at, seconds, mode);
+    const next = advancePlayback(schedule, this.#exactTime, seconds, mode);
     if (next >= this.#stopAt) {
       this.#seek(this.#stopAt);
       this.#stopAt = Infinity;
       this.isPlaying.value = false;
       return false;
     }
-    this.#at = next;
+    this.#exactTime = next;
     this.playbackTime.value = reducedMotion.matches
       ? Math.max(next, stepForward(schedule, next))
       : next;
@@ -66,8 +66,9 @@ export class PlaybackState {
   }
 
   goTo({ schedule, eventStore }: PlaybackSource, playbackTime: number, isPlaying: boolean): void {
-    const older = (schedule.shifts[0]?.place ?? 0) - eventStore.firstPlace - 1;
-    const first = schedule.start - Math.max(0, older);
+    const earlierColumns =
+      (schedule.scrolls[0]?.columnNumber ?? 0) - eventStore.firstColumnNumber - 1;
+    const first = schedule.start - Math.max(0, earlierColumns);
     this.#seek(Math.min(schedule.end, Math.max(first, playbackTime)));
     this.isLive.value = isPlaying && playbackTime >= schedule.end;
     this.play(isPlaying);
@@ -87,7 +88,7 @@ export class PlaybackState {
   }
 
   #seek(playbackTime: number): void {
-    this.#at = playbackTime;
+    this.#exactTime = playbackTime;
     this.playbackTime.value = playbackTime;
   }
 }

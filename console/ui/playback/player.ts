@@ -46,14 +46,17 @@ export function advancePlayback(
 /**
  * Steps stop this long before the next caption, when everything in the current one has happened.
  */
-const beforeNext = 0.05;
+const stepMarginSeconds = 0.05;
 
 /** Returns the end of the current caption, or of the next one if playback is already there. */
 export function stepForward({ cues, end }: Schedule, playbackTime: number): number {
   const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
-  const endOf = (cue: number): number => Math.max(0, (cues[cue + 1]?.from ?? end) - beforeNext);
-  const here = endOf(index);
-  return here - playbackTime > beforeNext ? here : endOf(Math.min(index + 1, cues.length - 1));
+  const endOf = (cue: number): number =>
+    Math.max(0, (cues[cue + 1]?.from ?? end) - stepMarginSeconds);
+  const currentEnd = endOf(index);
+  return currentEnd - playbackTime > stepMarginSeconds
+    ? currentEnd
+    : endOf(Math.min(index + 1, cues.length - 1));
 }
 
 /** Returns the end of the previous caption. Before the first caption, it steps back one column. */
@@ -61,5 +64,5 @@ export function stepBack({ cues, start }: Schedule, playbackTime: number): numbe
   const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
   const from = cues[index]?.from;
   if (from === undefined) return playbackTime <= start ? Math.ceil(playbackTime - 1.001) : start;
-  return from - beforeNext;
+  return from - stepMarginSeconds;
 }

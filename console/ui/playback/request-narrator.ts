@@ -47,8 +47,8 @@ export class RequestNarrator {
   }
 
   /** The column of the narrated request. It stays at `now` until the response is shown. */
-  get place(): number | undefined {
-    return this.#current?.request.place;
+  get columnNumber(): number | undefined {
+    return this.#current?.request.columnNumber;
   }
 
   /**
@@ -63,14 +63,14 @@ export class RequestNarrator {
 
   begin(id: string, isBusy: boolean): void {
     const request = this.#eventStore.requests.get(id);
-    const isOwnWrite = request !== undefined && isInteractive(request) && isWrite(request);
+    const isUserWrite = request !== undefined && isInteractive(request) && isWrite(request);
     // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
     const isOver = this.#closesAt < Infinity;
-    if (isOwnWrite && (isOver || this.#current?.detailLevel === 'read')) this.#close();
+    if (isUserWrite && (isOver || this.#current?.detailLevel === 'read')) this.#close();
     if (request === undefined || this.#current !== undefined) return;
     const detailLevel = chooseDetailLevel(request, {
       eventStore: this.#eventStore,
-      behind: this.#cursor.backlogSeconds,
+      backlogSeconds: this.#cursor.backlogSeconds,
       rows: this.#cursor.schedule.rows.at(-1)?.keys ?? [],
       isBusy,
       isFirst: !this.#hasNarratedWrite,
@@ -87,13 +87,13 @@ export class RequestNarrator {
 
   #showListedKeys(request: RequestRecord): void {
     const prefix = keyOfRequest(request);
-    for (const { key, exists } of this.#eventStore.registry.keys.values())
+    for (const { key, exists } of this.#eventStore.keyHistories.keys.values())
       if (exists && key.startsWith(prefix)) this.#cursor.offerRow(key, 'narrated');
   }
 
   #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
     const { playbackTime } = this.#cursor;
-    const path: RequestTrack['path'] = [{ from: playbackTime, place: 'client' }];
+    const path: RequestTrack['path'] = [{ from: playbackTime, location: 'client' }];
     const showsFlow = flowLevels.includes(detailLevel) && this.#focus !== 'election';
     const track: RequestTrack = {
       request: request.id,
@@ -143,14 +143,14 @@ export class RequestNarrator {
       case 'passed': {
         const next = nextLocation[event.stage];
         if (next === undefined || detailLevel === 'read') return;
-        const [place] = next;
+        const [location, scene] = next;
         if (
-          (place === 'admission' || place === 'transaction') &&
-          isPausedAt(request, place, this.#cursor.now)
+          (location === 'admission' || location === 'transaction') &&
+          isPausedAt(request, location, this.#cursor.now)
         )
           return;
-        this.#moveTo(next[0]);
-        this.#narrate(next[1]);
+        this.#moveTo(location);
+        this.#narrate(scene);
         return;
       }
       case 'txn':
@@ -193,7 +193,7 @@ export class RequestNarrator {
     this.#moveTo('key');
     this.#cursor.showFor(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
     const members = membersAt(this.#eventStore, this.#cursor.now);
-    const writtenAt = this.#eventStore.column(this.place ?? Infinity)?.at ?? Infinity;
+    const writtenAt = this.#eventStore.column(this.columnNumber ?? Infinity)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
     if (this.#eventStore.hasLog && !leaderOf(members) && !isSoon) this.#showWaiting('no leader');
   }
@@ -206,8 +206,8 @@ export class RequestNarrator {
   }
 
   /** Called when the request's entry first appears in a log. */
-  written(): void {
-    const last = this.#current?.track.path.at(-1)?.place;
+  onAppended(): void {
+    const last = this.#current?.track.path.at(-1)?.location;
     if (last === 'log') return;
     this.#moveTo('log');
     this.#narrate('appended');
@@ -222,30 +222,31 @@ export class RequestNarrator {
     if (!hasQuorum(members)) this.#showWaiting('no quorum');
   }
 
-  saved(by: string): void {
-    if (this.#isDone(by)) return;
+  onSaved(by: string): void {
+    if (!this.#markNarrated(by)) return;
     this.#cursor.showFor(diskDisplaySeconds(this.#current?.detailLevel));
   }
 
-  committed(): void {
-    if (!this.#isDone('committed')) this.#narrate('committed');
+  onCommitted(): void {
+    if (this.#markNarrated('committed')) this.#narrate('committed');
   }
 
-  applied(): void {
-    if (this.#isDone('applied')) return;
+  onApplied(): void {
+    if (!this.#markNarrated('applied')) return;
     this.#moveTo('key');
     this.#narrate('revision');
   }
 
-  deliveredToWatchers(): void {
-    if (!this.#isDone('delivered')) this.#narrate('delivered');
+  onDelivered(): void {
+    if (this.#markNarrated('delivered')) this.#narrate('delivered');
   }
 
-  #isDone(step: string): boolean {
+  /** Returns true only the first time that the narrated request reaches this step. */
+  #markNarrated(step: string): boolean {
     const done = this.#current?.done;
-    if (done === undefined || done.has(step)) return true;
+    if (done === undefined || done.has(step)) return false;
     done.add(step);
-    return false;
+    return true;
   }
 
   #onResponse({ code, at }: Extract<ConsoleEvent, { type: 'response' }>): void {
@@ -264,7 +265,7 @@ export class RequestNarrator {
         this.#moveTo('key');
       }
       track.rejectedFrom = playbackTime + (isRead ? 0 : 0.8);
-      track.path.push({ from: playbackTime + (isRead ? 1 : 3), place: 'client' });
+      track.path.push({ from: playbackTime + (isRead ? 1 : 3), location: 'client' });
       this.#cursor.addCue({ scene: 'rejected', request: track.request });
       this.#cursor.showFor(isRead ? 3 : 4);
     }
@@ -291,9 +292,10 @@ export class RequestNarrator {
     this.#closesAt = Infinity;
   }
 
-  #moveTo(place: MarkerLocation): void {
+  #moveTo(location: MarkerLocation): void {
     const path = this.#current?.track.path;
-    if (path && path.at(-1)?.place !== place) path.push({ from: this.#cursor.playbackTime, place });
+    if (path && path.at(-1)?.location !== location)
+      path.push({ from: this.#cursor.playbackTime, location });
   }
 
   #narrate(scene: Scene): void {

@@ -22,7 +22,7 @@ export interface RequestTrack {
   readonly from: number;
   /** The playback time at which the narration ends, or Infinity while it is in progress. */
   until: number;
-  readonly path: { readonly from: number; readonly place: MarkerLocation }[];
+  readonly path: { readonly from: number; readonly location: MarkerLocation }[];
   /** The playback time from which the request is drawn as rejected. */
   rejectedFrom?: number;
   /** True if the request flow view opens for this request. */
@@ -95,10 +95,10 @@ export interface Action {
   readonly request?: string;
 }
 
-interface Shift {
+interface Scroll {
   readonly from: number;
   /** The column position that scrolls to `now`. */
-  readonly place: number;
+  readonly columnNumber: number;
 }
 
 interface Rows {
@@ -117,7 +117,7 @@ export const currentOf = <T extends { readonly from: number }>(
 export class Schedule {
   readonly cues: CaptionCue[] = [];
   readonly tracks: RequestTrack[] = [];
-  readonly shifts: Shift[] = [];
+  readonly scrolls: Scroll[] = [];
   readonly actions: Action[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];

@@ -13,7 +13,7 @@ import { MemberNarrator } from './member-narrator.js';
 
 /**
  * Members send events in batches, so only events older than this are known to be in order. The
- * delay also reveals a command's next request.
+ * delay also shows whether a read is followed by another request of the same command.
  */
 export const lookAheadMs = 120;
 /** How long playback stays in busy mode after a `rate` event. */
@@ -27,11 +27,12 @@ export class PlaybackScheduler {
   readonly #requestNarrator: RequestNarrator;
   readonly #memberNarrator: MemberNarrator;
   readonly #controllerNarrator: ControllerNarrator;
+  readonly #highestIndexes = new Map<string, number>();
   #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
   #compacted: number | undefined;
-  /** The position after the last applied column. */
-  #next: number | undefined;
+  /** The number of the column after the last applied one. */
+  #nextColumnNumber: number | undefined;
 
   constructor(eventStore: EventStore) {
     this.eventStore = eventStore;
@@ -102,14 +103,14 @@ export class PlaybackScheduler {
         this.#onLogEvent(event);
         return;
       case 'changed':
-        this.#controllerNarrator.changed(event);
+        this.#controllerNarrator.onChanged(event);
         if (!this.eventStore.hasLog)
-          this.#onColumnApplied(this.eventStore.placeOfRevision(event.revision));
+          this.#onColumnApplied(this.eventStore.columnNumberOfRevision(event.revision));
         return;
       case 'delivered': {
-        const place = this.eventStore.placeOfRevision(event.revision);
-        if (place !== undefined && place === this.#requestNarrator.place)
-          this.#requestNarrator.deliveredToWatchers();
+        const columnNumber = this.eventStore.columnNumberOfRevision(event.revision);
+        if (columnNumber !== undefined && columnNumber === this.#requestNarrator.columnNumber)
+          this.#requestNarrator.onDelivered();
         return;
       }
       case 'rate':
@@ -117,11 +118,11 @@ export class PlaybackScheduler {
         this.#busyUntil = event.at + busyMs;
         return;
       case 'state':
-        this.#memberNarrator.state(event);
+        this.#memberNarrator.onStateChange(event);
         if (event.state === 'down') this.#requestNarrator.onMemberLost(event.member);
         return;
       case 'status':
-        this.#memberNarrator.raftStatus(event);
+        this.#memberNarrator.onRaftStatus(event);
         return;
       case 'snapshot':
         this.#announce({ scene: 'snapshot', member: event.member, revision: event.revision });
@@ -130,14 +131,14 @@ export class PlaybackScheduler {
         this.#announce({ scene: 'restored', restore: event });
         return;
       case 'late':
-        this.#controllerNarrator.arrivedLate(event);
+        this.#controllerNarrator.onLateEvent(event);
         return;
       case 'written':
       case 'reconciled':
       case 'armed':
         return;
       default:
-        if (event.type === 'response') this.#controllerNarrator.responded(event);
+        if (event.type === 'response') this.#controllerNarrator.onResponse(event);
         this.#requestNarrator.handleEvent(event);
     }
   }
@@ -161,22 +162,26 @@ export class PlaybackScheduler {
   }
 
   #onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
-    const { place } = this.#requestNarrator;
-    const own = place === undefined ? undefined : this.eventStore.column(place);
-    const isNew = this.#isFirstReport(event);
-    if (own?.index !== undefined && event.index >= own.index && isNew) {
-      if (event.type === 'entry' && event.index === own.index) {
-        this.#cursor.shiftTo(own.place);
-        this.#requestNarrator.written();
-      } else if (event.type === 'saved') this.#requestNarrator.saved(event.by);
-      else if (event.type === 'committed') this.#requestNarrator.committed();
-      else if (event.type === 'applied') this.#requestNarrator.applied();
+    const { columnNumber } = this.#requestNarrator;
+    const narratedColumn =
+      columnNumber === undefined ? undefined : this.eventStore.column(columnNumber);
+    const isFirstReport = this.#isFirstReport(event);
+    if (
+      narratedColumn?.index !== undefined &&
+      event.index >= narratedColumn.index &&
+      isFirstReport
+    ) {
+      if (event.type === 'entry' && event.index === narratedColumn.index) {
+        this.#cursor.scrollTo(narratedColumn.columnNumber);
+        this.#requestNarrator.onAppended();
+      } else if (event.type === 'saved') this.#requestNarrator.onSaved(event.by);
+      else if (event.type === 'committed') this.#requestNarrator.onCommitted();
+      else if (event.type === 'applied') this.#requestNarrator.onApplied();
     }
-    if (event.type === 'applied') this.#onColumnApplied(this.eventStore.placeOfEntry(event.index));
-    this.#memberNarrator.log(event);
+    if (event.type === 'applied')
+      this.#onColumnApplied(this.eventStore.columnNumberOfEntry(event.index));
+    this.#memberNarrator.onLogEvent(event);
   }
-
-  readonly #highestIndexes = new Map<string, number>();
 
   /**
    * Every member reports the same log progress, and only the first report is shown. Persistence is
@@ -193,11 +198,15 @@ export class PlaybackScheduler {
    * Advances the timeline past an applied column. If a narrated write is in progress, this is
    * deferred until its response.
    */
-  #onColumnApplied(place: number | undefined): void {
-    if (place === undefined || (this.#next !== undefined && place < this.#next)) return;
-    this.#next = place + 1;
-    if (this.#requestNarrator.place !== undefined) return;
-    this.#cursor.shiftTo(this.#next);
+  #onColumnApplied(columnNumber: number | undefined): void {
+    if (
+      columnNumber === undefined ||
+      (this.#nextColumnNumber !== undefined && columnNumber < this.#nextColumnNumber)
+    )
+      return;
+    this.#nextColumnNumber = columnNumber + 1;
+    if (this.#requestNarrator.columnNumber !== undefined) return;
+    this.#cursor.scrollTo(this.#nextColumnNumber);
     if (
       this.#cursor.backlogSeconds < 1 &&
       !this.#isBusy &&
@@ -207,8 +216,8 @@ export class PlaybackScheduler {
   }
 
   #advanceTimeline(): void {
-    if (this.#next === undefined) return;
-    this.#cursor.shiftTo(this.#next);
+    if (this.#nextColumnNumber === undefined) return;
+    this.#cursor.scrollTo(this.#nextColumnNumber);
     this.#cursor.showFor(0.9);
   }
 }

@@ -51,8 +51,9 @@ export class AppState {
   /** Shows Events and Lease renewals. A change takes effect with the next event stream. */
   readonly showsBackground = signal(false);
   #backgroundFilter: BackgroundFilter | undefined;
-  readonly registry = new KeyBrowserState();
-  readonly filter = this.registry.filter;
+  readonly keyBrowser = new KeyBrowserState();
+  /** The filter of the key browser. It is undefined while the key browser is closed. */
+  readonly keyFilter = this.keyBrowser.filter;
   readonly isProjector = signal(false);
   readonly isDark = signal(false);
   /** The subject of the open lesson. */
@@ -81,7 +82,7 @@ export class AppState {
       ...this.window.value,
       memberCount: this.#memberCount.value,
       isProjector: this.isProjector.value,
-      isKeyBrowserOpen: this.filter.value !== undefined,
+      isKeyBrowserOpen: this.keyFilter.value !== undefined,
     }),
   );
 
@@ -94,7 +95,9 @@ export class AppState {
       columns: (nowX - left) / columnWidth,
       rows: keyRows - 1,
       watchers: watcherYs.length,
-      ...(this.filter.value !== undefined && { listed: this.#listed(playbackTime, keyRows) }),
+      ...(this.keyFilter.value !== undefined && {
+        listed: this.#visibleKeyRows(playbackTime, keyRows),
+      }),
     });
   });
 
@@ -109,21 +112,22 @@ export class AppState {
     this.controllerChart.value.actions.at(this.pointedAction.value ?? -1),
   );
 
-  #listed(playbackTime: number, rows: number): readonly KeyListItem[] {
+  #visibleKeyRows(playbackTime: number, rows: number): readonly KeyListItem[] {
     const { eventStore, schedule } = this.scheduler;
-    const place = Math.round(positionAt(schedule, playbackTime)) - 1;
-    return this.registry.lines(eventStore, eventStore.revisionUpTo(place), rows);
+    const columnNumber = Math.round(positionAt(schedule, playbackTime)) - 1;
+    return this.keyBrowser.visibleRows(eventStore, eventStore.revisionUpTo(columnNumber), rows);
   }
 
-  scroll(lines: number): void {
-    this.registry.scroll(lines, this.layout.peek().keyRows);
+  scrollKeyBrowser(lines: number): void {
+    this.keyBrowser.scroll(lines, this.layout.peek().keyRows);
   }
 
-  open(filter: string | undefined): void {
+  /** Opens the key browser with this filter. `undefined` closes it. */
+  openKeyBrowser(filter: string | undefined): void {
     this.selection.value = undefined;
     this.isFlowView.value = false;
     if (filter !== undefined) this.view.value = 'timeline';
-    this.registry.open(filter);
+    this.keyBrowser.open(filter);
   }
 
   select(selection: SelectedItem): void {
@@ -131,14 +135,14 @@ export class AppState {
     this.selection.value = selection;
   }
 
-  close(): void {
+  closeSelection(): void {
     this.selection.value = undefined;
     this.#playback.resume();
   }
 
   /** Opens a key prefix, a key, or one change to a key. */
   openKey(key: string, revision?: number): void {
-    if (key.endsWith('/')) this.open(shortKey(key));
+    if (key.endsWith('/')) this.openKeyBrowser(shortKey(key));
     else if (revision === undefined) this.select({ type: 'key', key });
     else this.select({ type: 'change', key, revision });
   }
@@ -158,7 +162,7 @@ export class AppState {
     // Only `frontdesk learn` introduces the controls step by step.
     if (this.hello.value === undefined) {
       this.controls.showsAll.value = !hello.canKill;
-      if (hello.opensOn === 'keys') this.open('');
+      if (hello.opensOn === 'keys') this.openKeyBrowser('');
       else if (hello.opensOn === 'requests' && hello.hasRequests) this.view.value = 'requests';
     }
     this.hello.value = hello;
@@ -168,11 +172,11 @@ export class AppState {
     this.isLive.value = true;
   }
 
-  list({ keys }: ListedKeys): void {
+  addListedKeys({ keys }: ListedKeys): void {
     // The key list must not hide the details of earlier revisions that have already arrived.
     this.#releaseEvents();
     const { eventStore, schedule } = this.scheduler;
-    eventStore.list(keys.flat());
+    eventStore.addListedKeys(keys.flat());
     schedule.rows[0] = { from: -Infinity, keys: initialRows(eventStore, 5) };
     this.#version.value++;
   }
@@ -232,9 +236,9 @@ export class AppState {
     this.#followWrite();
     // Keep rendering at the end of playback while a timer is displayed, as for a paused write or a
     // silent leader.
-    const { active, members } = this.frame.value;
+    const { narrated, members } = this.frame.value;
     const hasTimer =
-      active?.track.until === Infinity || members.some(({ silenceMs }) => silenceMs > 0);
+      narrated?.track.until === Infinity || members.some(({ silenceMs }) => silenceMs > 0);
     if (!isAtEnd || !hasTimer || at - this.#lastTickAt < tickMs) return;
     this.#lastTickAt = at;
     this.#version.value++;
@@ -242,13 +246,13 @@ export class AppState {
 
   /** Opens the request flow view for a single or paused write, until its narration ends. */
   #followWrite(): void {
-    const { active, playbackTime } = this.frame.value;
+    const { narrated, playbackTime } = this.frame.value;
     // At real-time speeds, only a paused write lasts long enough to be seen.
     const isSlow =
-      this.speed.value.relativeTo === 'narration' || (active?.request.holds.length ?? 0) > 0;
+      this.speed.value.relativeTo === 'narration' || (narrated?.request.holds.length ?? 0) > 0;
     const isFollowed =
-      active?.track.showsFlow === true && playbackTime < active.track.until && isSlow;
-    const id = isFollowed ? active.request.id : undefined;
+      narrated?.track.showsFlow === true && playbackTime < narrated.track.until && isSlow;
+    const id = isFollowed ? narrated.request.id : undefined;
     if (id === this.#flowRequestId) return;
     this.#flowRequestId = id;
     if (this.isFlowTemporary) this.isFlowView.value = false;
@@ -256,7 +260,7 @@ export class AppState {
       isFollowed &&
       !this.isFlowView.value &&
       this.view.value === 'timeline' &&
-      this.filter.value === undefined;
+      this.keyFilter.value === undefined;
     if (this.isFlowTemporary) this.isFlowView.value = true;
   }
 
@@ -266,14 +270,14 @@ export class AppState {
   }
 
   trackOf(request: string): RequestTrack | undefined {
-    return this.scheduler.schedule.tracks.findLast((active) => active.request === request);
+    return this.scheduler.schedule.tracks.findLast((track) => track.request === request);
   }
 
   /** Replays a request from its start in the request flow view. */
   follow(request: string): void {
-    const active = this.trackOf(request);
-    if (active === undefined) return;
-    this.goTo(active.from, true);
+    const track = this.trackOf(request);
+    if (track === undefined) return;
+    this.goTo(track.from, true);
     this.isFlowView.value = true;
   }
 
@@ -287,15 +291,17 @@ export class AppState {
   }
 
   /** Scrolls the timeline to a column position. */
-  scrollToColumn(place: number): void {
-    this.goTo(playbackTimeOfColumn(this.scheduler.schedule, place));
+  scrollToColumn(columnNumber: number): void {
+    this.goTo(playbackTimeOfColumn(this.scheduler.schedule, columnNumber));
   }
 
   /** Jumps to a revision and keeps the selected key. */
   goToRevision(revision: number): void {
     const { eventStore } = this.scheduler;
     const selection = this.selection.value;
-    this.scrollToColumn((eventStore.placeOfRevision(revision) ?? eventStore.firstPlace) + 1);
+    this.scrollToColumn(
+      (eventStore.columnNumberOfRevision(revision) ?? eventStore.firstColumnNumber) + 1,
+    );
     this.selection.value =
       selection && 'key' in selection ? { type: 'key', key: selection.key } : undefined;
   }
@@ -307,9 +313,9 @@ export class AppState {
 
   /** Releases the write that is paused at this breakpoint, or else toggles the breakpoint. */
   async toggleBreakpoint(breakpoint: Breakpoint): Promise<void> {
-    const active = this.frame.value.active;
-    if (active?.breakpoint === breakpoint)
-      await this.sendCommand({ type: 'release', id: active.request.id });
+    const narrated = this.frame.value.narrated;
+    if (narrated?.breakpoint === breakpoint)
+      await this.sendCommand({ type: 'release', id: narrated.request.id });
     else {
       this.goLive();
       await this.controls.toggle(breakpoint);

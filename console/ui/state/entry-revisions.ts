@@ -9,8 +9,8 @@ export function revisionsIn(eventStore: EventStore, column: Column): readonly Re
   const { revision, firstRevision = revision } = column;
   const records: RevisionRecord[] = [];
   for (let each = firstRevision ?? 0; each <= (revision ?? -1); each++) {
-    const one = eventStore.revisions.get(each);
-    if (one) records.push(one);
+    const record = eventStore.revisions.get(each);
+    if (record) records.push(record);
   }
   return records;
 }
@@ -18,9 +18,9 @@ export function revisionsIn(eventStore: EventStore, column: Column): readonly Re
 /** Returns the revision that the request wrote. */
 export function revisionOf(
   eventStore: EventStore,
-  { place, txn }: RequestRecord,
+  { columnNumber, txn }: RequestRecord,
 ): RevisionRecord | undefined {
-  const column = eventStore.column(place ?? Infinity);
+  const column = eventStore.column(columnNumber ?? Infinity);
   const records = column ? revisionsIn(eventStore, column) : [];
   return (
     records.find(({ changes }) => changes.some(({ key }) => key === txn?.key)) ?? records.at(-1)

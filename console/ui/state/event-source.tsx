@@ -41,5 +41,5 @@ export function connectEventSource(app: AppState, lessons: LessonsState): () => 
 
 async function loadKeys(app: AppState): Promise<void> {
   const response = await fetch('keys');
-  if (response.ok) app.list((await response.json()) as ListedKeys);
+  if (response.ok) app.addListedKeys((await response.json()) as ListedKeys);
 }

@@ -28,20 +28,20 @@ export class EventStore {
   readonly watches: RequestRecord[] = [];
   readonly members = new Map<string, MemberRecord>();
   readonly revisions = new Map<number, RevisionRecord>();
-  readonly registry = new KeyHistoryIndex();
+  readonly keyHistories = new KeyHistoryIndex();
   readonly authors = new AuthorIndex();
   readonly #hidesBackground: boolean;
   /** The last revision of an applied entry that has no column. */
   #hiddenRevision = 0;
-  readonly #placeOfIndex = new Map<number, number>();
-  readonly #placeOfRevision = new Map<number, number>();
+  readonly #columnByIndex = new Map<number, number>();
+  readonly #columnByRevision = new Map<number, number>();
   /** Rate events in arrival order. */
   readonly rates: Extract<ConsoleEvent, { type: 'rate' }>[] = [];
   #columns: Column[] = [];
-  /** The position of the first element of `#columns`. */
-  #firstPlace = 0;
+  /** The column number of the first element of `#columns`. */
+  #columnsStart = 0;
   /** Columns from before the first event, newest first. */
-  #older: Column[] = [];
+  #earlierColumns: Column[] = [];
   /** True if Raft log events are available. They are not for an external etcd. */
   hasLog = false;
 
@@ -77,8 +77,8 @@ export class EventStore {
   }
 
   /** Adds the initial key list, whose revisions become columns to the left of the first event. */
-  list(keys: readonly ListedKey[]): void {
-    this.registry.list(keys);
+  addListedKeys(keys: readonly ListedKey[]): void {
+    this.keyHistories.addListedKeys(keys);
     const first = this.#columns.find(({ revision }) => revision !== undefined)?.revision;
     const isUnknown = (revision: number): boolean =>
       !this.revisions.has(revision) && revision < (first ?? Infinity);
@@ -86,51 +86,54 @@ export class EventStore {
     const past = [...this.revisions.keys()].filter(
       (revision) =>
         revision < (first ?? Infinity) &&
-        !this.#placeOfRevision.has(revision) &&
+        !this.#columnByRevision.has(revision) &&
         !this.#isHiddenRevision(revision),
     );
     const older = past.sort((a, b) => b - a).slice(0, maxColumns);
-    this.#older = older.map((revision, n) => {
-      const place = this.#firstPlace - 1 - n;
-      this.#placeOfRevision.set(revision, place);
-      return { place, revision, term: 0, bytes: 0, at: 0, appliedAt: 0 };
+    this.#earlierColumns = older.map((revision, n) => {
+      const columnNumber = this.#columnsStart - 1 - n;
+      this.#columnByRevision.set(revision, columnNumber);
+      return { columnNumber, revision, term: 0, bytes: 0, at: 0, appliedAt: 0 };
     });
   }
 
-  column(place: number): Column | undefined {
-    return place >= this.#firstPlace
-      ? this.#columns[place - this.#firstPlace]
-      : this.#older[this.#firstPlace - 1 - place];
+  column(columnNumber: number): Column | undefined {
+    return columnNumber >= this.#columnsStart
+      ? this.#columns[columnNumber - this.#columnsStart]
+      : this.#earlierColumns[this.#columnsStart - 1 - columnNumber];
   }
 
-  get firstPlace(): number {
-    return this.#firstPlace - this.#older.length;
+  get firstColumnNumber(): number {
+    return this.#columnsStart - this.#earlierColumns.length;
   }
 
-  /** The position of the next column. */
-  get nextPlace(): number {
-    return this.#firstPlace + this.#columns.length;
+  get nextColumnNumber(): number {
+    return this.#columnsStart + this.#columns.length;
   }
 
-  placeOfRevision(revision: number): number | undefined {
-    return this.#placeOfRevision.get(revision);
+  columnNumberOfRevision(revision: number): number | undefined {
+    return this.#columnByRevision.get(revision);
   }
 
   /** Returns the last revision that was written at or before this column. */
-  revisionUpTo(place: number): number {
-    for (let at = Math.min(place, this.nextPlace - 1); at >= this.firstPlace; at--) {
-      const revision = this.column(at)?.revision;
+  revisionUpTo(columnNumber: number): number {
+    for (
+      let each = Math.min(columnNumber, this.nextColumnNumber - 1);
+      each >= this.firstColumnNumber;
+      each--
+    ) {
+      const revision = this.column(each)?.revision;
       if (revision !== undefined) return revision;
     }
     return 0;
   }
 
-  placeOfEntry(index: number): number | undefined {
-    return this.#placeOfIndex.get(index);
+  columnNumberOfEntry(index: number): number | undefined {
+    return this.#columnByIndex.get(index);
   }
 
   key(key: string): KeyRecord | undefined {
-    return this.registry.keys.get(key);
+    return this.keyHistories.keys.get(key);
   }
 
   handleEvent(event: ConsoleEvent): void {
@@ -142,10 +145,10 @@ export class EventStore {
         this.#onLogEntry(event);
         return;
       case 'saved':
-        this.member(event.by).saved.reach(event.index, event.at);
+        this.member(event.by).saved.record(event.index, event.at);
         return;
       case 'committed':
-        this.member(event.member).committed.reach(event.index, event.at);
+        this.member(event.member).committed.record(event.index, event.at);
         return;
       case 'applied':
         this.#onApplied(event);
@@ -201,8 +204,8 @@ export class EventStore {
     member,
   }: Extract<ConsoleEvent, { type: 'entry' }>): void {
     this.hasLog = true;
-    this.member(member).received.reach(index, at);
-    const known = this.column(this.#placeOfIndex.get(index) ?? Infinity);
+    this.member(member).received.record(index, at);
+    const known = this.column(this.#columnByIndex.get(index) ?? Infinity);
     // A lagging member may report entries from before the first event. The initial key list already
     // covers those.
     if (known === undefined && index < (this.#columns[0]?.index ?? 0)) return;
@@ -215,33 +218,33 @@ export class EventStore {
     if (first !== undefined) column.request = first;
     for (const id of ids) {
       const request = this.requests.get(id);
-      if (request) request.place = column.place;
+      if (request) request.columnNumber = column.columnNumber;
     }
   }
 
-  #addColumn(fields: Omit<Column, 'place'>): Column {
-    const column: Column = { ...fields, place: this.nextPlace };
+  #addColumn(fields: Omit<Column, 'columnNumber'>): Column {
+    const column: Column = { ...fields, columnNumber: this.nextColumnNumber };
     this.#columns.push(column);
-    if (column.index !== undefined) this.#placeOfIndex.set(column.index, column.place);
+    if (column.index !== undefined) this.#columnByIndex.set(column.index, column.columnNumber);
     if (this.#columns.length > maxColumns) this.#evictColumns(maxColumns >> 2);
     return column;
   }
 
   #evictColumns(count: number): void {
     for (const { index, revision } of this.#columns.slice(0, count)) {
-      if (index !== undefined) this.#placeOfIndex.delete(index);
+      if (index !== undefined) this.#columnByIndex.delete(index);
       if (revision === undefined) continue;
-      this.#placeOfRevision.delete(revision);
+      this.#columnByRevision.delete(revision);
       this.revisions.delete(revision);
     }
     this.#columns = this.#columns.slice(count);
-    this.#firstPlace += count;
-    this.#older = [];
+    this.#columnsStart += count;
+    this.#earlierColumns = [];
   }
 
   #onApplied({ index, revision, at, member }: Extract<ConsoleEvent, { type: 'applied' }>): void {
-    this.member(member).applied.reach(index, at);
-    const column = this.column(this.#placeOfIndex.get(index) ?? Infinity);
+    this.member(member).applied.record(index, at);
+    const column = this.column(this.#columnByIndex.get(index) ?? Infinity);
     if (column === undefined) {
       this.#hiddenRevision = Math.max(this.#hiddenRevision, revision ?? 0);
       return;
@@ -249,13 +252,13 @@ export class EventStore {
     column.appliedAt = Math.min(at, column.appliedAt ?? at);
     if (revision === undefined || column.revision !== undefined) return;
     const hidden = this.#hiddenRevision <= revision ? this.#hiddenRevision : 0;
-    const before = Math.max(this.revisionUpTo(column.place - 1), hidden);
+    const before = Math.max(this.revisionUpTo(column.columnNumber - 1), hidden);
     // The entry changed no key.
     if (revision === before) return;
     column.revision = revision;
     column.firstRevision = firstRevisionOfEntry(before, revision);
     for (let each = column.firstRevision; each <= revision; each++)
-      this.#placeOfRevision.set(each, column.place);
+      this.#columnByRevision.set(each, column.columnNumber);
   }
 
   #onChanged(event: Extract<ConsoleEvent, { type: 'changed' }>): void {
@@ -268,15 +271,15 @@ export class EventStore {
       return;
     }
     this.revisions.set(revision, { ...known, ...event });
-    for (const change of changes) this.registry.change(revision, change);
-    if (this.hasLog || this.#placeOfRevision.has(revision) || this.#isHiddenRevision(revision))
+    for (const change of changes) this.keyHistories.addChange(revision, change);
+    if (this.hasLog || this.#columnByRevision.has(revision) || this.#isHiddenRevision(revision))
       return;
     const column = this.#addColumn({ revision, term: 0, bytes: 0, at, appliedAt: at });
-    this.#placeOfRevision.set(revision, column.place);
+    this.#columnByRevision.set(revision, column.columnNumber);
     if (id === undefined) return;
     column.request = id;
     const request = this.requests.get(id);
-    if (request) request.place = column.place;
+    if (request) request.columnNumber = column.columnNumber;
   }
 
   #onWatchDelivery({

@@ -10,38 +10,40 @@ export class KeyBrowserState {
   /** Undefined while the key browser is closed. */
   readonly filter = signal<string | undefined>(undefined);
   /** The index of the first visible row. */
-  readonly scrolled = signal(0);
+  readonly firstVisibleRow = signal(0);
   /** The row that has the keyboard cursor. */
-  readonly marked = signal<string | undefined>(undefined);
+  readonly highlightedKey = signal<string | undefined>(undefined);
   #cache = { id: '', filter: '', at: -Infinity, list: [] as readonly KeyListItem[] };
 
   /**
    * Returns the visible rows. For an unchanged filter, the list is recomputed at most every 400 ms.
    */
-  lines(eventStore: EventStore, revision: number, rows: number): readonly KeyListItem[] {
+  visibleRows(eventStore: EventStore, revision: number, rows: number): readonly KeyListItem[] {
     const filter = this.filter.value ?? '';
-    const id = `${filter} ${revision} ${eventStore.registry.keys.size}`;
+    const id = `${filter} ${revision} ${eventStore.keyHistories.keys.size}`;
     const isFresh = performance.now() - this.#cache.at < refreshIntervalMs;
     if (this.#cache.id !== id && !(isFresh && this.#cache.filter === filter)) {
       const list = listMatchingKeys(eventStore, revision, filter);
       this.#cache = { id, filter, at: performance.now(), list };
     }
-    return this.#cache.list.slice(this.scrolled.value, this.scrolled.value + rows);
+    return this.#cache.list.slice(this.firstVisibleRow.value, this.firstVisibleRow.value + rows);
   }
 
   /** Returns the number of rows below the visible ones. */
-  more(rows: number): number {
-    return Math.max(0, this.#cache.list.length - this.scrolled.value - rows);
+  rowsBelow(rows: number): number {
+    return Math.max(0, this.#cache.list.length - this.firstVisibleRow.value - rows);
   }
 
   scroll(lines: number, rows: number): void {
     const last = Math.max(0, this.#cache.list.length - rows);
-    this.scrolled.value = Math.round(Math.max(0, Math.min(last, this.scrolled.value + lines)));
+    this.firstVisibleRow.value = Math.round(
+      Math.max(0, Math.min(last, this.firstVisibleRow.value + lines)),
+    );
   }
 
   open(filter: string | undefined): void {
-    this.scrolled.value = 0;
-    this.marked.value = undefined;
+    this.firstVisibleRow.value = 0;
+    this.highlightedKey.value = undefined;
     this.filter.value = filter;
   }
 }

@@ -17,7 +17,7 @@ export class KeyHistoryIndex {
   readonly #creations: number[] = [];
   readonly #deletions: number[] = [];
 
-  list(listed: readonly ListedKey[]): void {
+  addListedKeys(listed: readonly ListedKey[]): void {
     for (const { key, create, mod, version, bytes, summary } of listed) {
       const known = this.keys.get(key);
       if (known && (known.states[0]?.revision ?? Infinity) <= mod) continue;
@@ -33,13 +33,13 @@ export class KeyHistoryIndex {
     this.#creations.sort((a, b) => a - b);
   }
 
-  change(revision: number, { key, type, version, bytes, summary }: KeyChange): void {
+  addChange(revision: number, { key, type, version, bytes, summary }: KeyChange): void {
     const history: KeyRecord = this.keys.get(key) ?? { key, states: [], exists: false };
     this.keys.set(key, history);
     const isDeleted = type === 'delete';
-    const at = lastIndexAtMost(history.states, revision, revisionOf) + 1;
-    if (history.states[at - 1]?.revision === revision) return;
-    history.states.splice(at, 0, { revision, isDeleted, version, bytes, summary });
+    const insertAt = lastIndexAtMost(history.states, revision, revisionOf) + 1;
+    if (history.states[insertAt - 1]?.revision === revision) return;
+    history.states.splice(insertAt, 0, { revision, isDeleted, version, bytes, summary });
     if (history.states.length > maxStatesPerKey) history.states.splice(0, maxStatesPerKey >> 1);
     // A key that existed before its first event counts as created at revision 0.
     if (!history.exists) insert(this.#creations, version === 1 && !isDeleted ? revision : 0);

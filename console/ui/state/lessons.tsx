@@ -19,6 +19,7 @@ interface SavedLessons {
   readonly done: readonly string[];
   /** The types of the control commands that a step has offered. */
   readonly introduced: readonly string[];
+  /** The lesson that is open. */
   readonly now?: (OpenLesson & { readonly title: string }) | undefined;
   /** The cluster in which the steps of the open lesson were made. */
   readonly cluster?: Pick<Hello, 'kubeconfig' | 'startedAt'> | undefined;
@@ -52,7 +53,7 @@ export class LessonsState {
   #latency = new WriteLatencyTracker();
   #cluster: SavedLessons['cluster'];
   /** The time of the newest event, in the members' clock. */
-  #latest = 0;
+  #latestEventAt = 0;
 
   constructor() {
     const { done, introduced, now, cluster } = load();
@@ -75,11 +76,12 @@ export class LessonsState {
   /** Resets the detectors, because the server replays its buffered events on every connection. */
   begin({ now = 0, canKill, kubeconfig = '', startedAt = 0 }: Hello): void {
     // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
-    if (canKill && this.#latest === 0) this.isOpen.value = true;
-    this.#latest = Math.max(this.#latest, now);
+    if (canKill && this.#latestEventAt === 0) this.isOpen.value = true;
+    this.#latestEventAt = Math.max(this.#latestEventAt, now);
     this.#detector = new ActionDetector();
     this.#latency = new WriteLatencyTracker();
-    const [before, open] = [this.#cluster, this.current.value];
+    const before = this.#cluster;
+    const open = this.current.value;
     this.#cluster = { kubeconfig, startedAt };
     if (open === undefined || before?.startedAt === startedAt) return;
     const { lesson, position: saved } = open.progress;
@@ -99,7 +101,7 @@ export class LessonsState {
   handleEvents(events: readonly ConsoleEvent[]): void {
     const progress = this.current.value?.progress;
     for (const event of events) {
-      this.#latest = Math.max(this.#latest, event.at);
+      this.#latestEventAt = Math.max(this.#latestEventAt, event.at);
       this.#latency.handleEvent(event);
       for (const action of this.#detector.handleEvent(event)) {
         if (progress?.handleAction(action) !== true) continue;
@@ -133,11 +135,15 @@ export class LessonsState {
   /** Opens a lesson, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
-    const progress = lesson && LessonProgress.begin(lesson, this.#latest);
+    const progress = lesson && LessonProgress.begin(lesson, this.#latestEventAt);
     this.#latency = new WriteLatencyTracker();
     this.measured.value = [];
     this.unrevealed.value = [];
-    this.current.value = progress && { ...progress.position, beganAt: this.#latest, progress };
+    this.current.value = progress && {
+      ...progress.position,
+      beganAt: this.#latestEventAt,
+      progress,
+    };
     this.#update({});
   }
 
@@ -147,14 +153,14 @@ export class LessonsState {
 
   skip(): void {
     const progress = this.current.value?.progress;
-    progress?.skip(this.#latest);
+    progress?.skip(this.#latestEventAt);
     this.#update(progress?.position ?? {});
   }
 
   #update(changes: Partial<OpenLesson>): void {
-    const now = this.current.value && { ...this.current.value, ...changes };
-    this.current.value = now;
-    const control = now?.progress.lesson.steps[now.step]?.control;
+    const openLesson = this.current.value && { ...this.current.value, ...changes };
+    this.current.value = openLesson;
+    const control = openLesson?.progress.lesson.steps[openLesson.step]?.control;
     if (control) this.introduced.value = new Set([...this.introduced.value, control.type]);
     this.#save();
   }

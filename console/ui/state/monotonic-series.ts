@@ -36,7 +36,7 @@ export class MonotonicSeries {
    * Records a value. A repeated or lower value is ignored, except that a repeat can move the last
    * timestamp earlier.
    */
-  reach(value: number, at: number): void {
+  record(value: number, at: number): void {
     const last = this.#samples.at(-1);
     if (last === undefined || value > last.value) {
       this.#samples.push({ at: Math.max(at, last?.at ?? at), value });

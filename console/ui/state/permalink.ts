@@ -5,7 +5,7 @@ import { playbackTimeOfColumn } from '../playback/animation.js';
 import type { Frame, PlaybackData } from '../view-model/frame.js';
 
 const appliedAtOf = (eventStore: EventStore, revision: number): number | undefined =>
-  eventStore.column(eventStore.placeOfRevision(revision) ?? Infinity)?.appliedAt;
+  eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity)?.appliedAt;
 
 /** Returns a query such as `revision=118&t=3.402`, or an empty string if no revision is known. */
 export function buildPermalink(eventStore: EventStore, { revision, realTime }: Frame): string {
@@ -26,9 +26,9 @@ export function resolvePermalink(
   const at = Number(query.get('at'));
   if (at > 0) return schedule.playbackTimeAt(at);
   const revision = Number(query.get('revision'));
-  const place = eventStore.placeOfRevision(revision);
-  if (place === undefined) return undefined;
+  const columnNumber = eventStore.columnNumberOfRevision(revision);
+  if (columnNumber === undefined) return undefined;
   const appliedAt = appliedAtOf(eventStore, revision);
-  if (!appliedAt) return playbackTimeOfColumn(schedule, place + 1);
+  if (!appliedAt) return playbackTimeOfColumn(schedule, columnNumber + 1);
   return schedule.playbackTimeAt(appliedAt + Number(query.get('t') ?? 0));
 }

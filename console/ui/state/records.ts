@@ -11,16 +11,16 @@ export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   defaulted?: readonly FieldChange[];
   txn?: EventOfType<'txn'>;
   readonly holds: { readonly breakpoint: Breakpoint; readonly from: Time; to?: Time }[];
-  /** The position of the column that the request wrote. */
-  place?: number;
+  /** The column that the request wrote. */
+  columnNumber?: number;
   response?: EventOfType<'response'>;
   endedAt?: Time;
 }
 
 /** One Raft log entry. Without a log, or before the first event, a column is one revision. */
 export interface Column {
-  /** The position, numbered from left to right. It is negative before the first event. */
-  readonly place: number;
+  /** Columns are numbered from left to right. Those from before the first event are negative. */
+  readonly columnNumber: number;
   readonly index?: number;
   term: number;
   bytes: number;
@@ -112,9 +112,9 @@ export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatu
   if (raftStatuses.length > 2 * maxStatuses) raftStatuses.splice(0, maxStatuses);
   // The status also covers progress from before recording began.
   // The last entry of a later status may still be on its way to the disk.
-  saved.reach(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, savedAt);
-  committed.reach(raftStatus.committed, raftStatus.at);
-  applied.reach(raftStatus.applied, raftStatus.at);
+  saved.record(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, savedAt);
+  committed.record(raftStatus.committed, raftStatus.at);
+  applied.record(raftStatus.applied, raftStatus.at);
 }
 
 /** A key as returned by GET /keys. */

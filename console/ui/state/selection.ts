@@ -6,5 +6,5 @@ export type SelectedItem =
   /** The objects under a key prefix. */
   | { readonly type: 'table'; readonly prefix: string }
   | { readonly type: 'member'; readonly name: string }
-  | { readonly type: 'column'; readonly place: number }
+  | { readonly type: 'column'; readonly columnNumber: number }
   | { readonly type: 'request'; readonly id: string };

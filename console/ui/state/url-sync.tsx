@@ -7,11 +7,11 @@ const updateIntervalMs = 300;
 
 /** Builds the URL fragment. It includes the point in time only while playback is paused. */
 function buildFragment(app: AppState): string {
-  const { selection, filter, isFlowView, isPlaying, scheduler, frame } = app;
+  const { selection, keyFilter, isFlowView, isPlaying, scheduler, frame } = app;
   const query = new URLSearchParams(
     isPlaying.value ? '' : buildPermalink(scheduler.eventStore, frame.value),
   );
-  if (filter.value !== undefined) query.set('open', filter.value);
+  if (keyFilter.value !== undefined) query.set('open', keyFilter.value);
   if (selection.value?.type === 'key') query.set('key', selection.value.key);
   if (isFlowView.value && !app.isFlowTemporary) query.set('follow', '1');
   return `#${query.toString()}`;
@@ -26,20 +26,21 @@ export function restoreFromUrl(app: AppState, link: string): void {
   const linked = resolvePermalink(app.scheduler, link);
   if (linked !== undefined) app.goTo(linked);
   const [open, key] = [query.get('open'), query.get('key')];
-  if (open !== null) app.open(open);
+  if (open !== null) app.openKeyBrowser(open);
   if (key !== null) app.select({ type: 'key', key });
   app.isFlowView.value = query.get('follow') === '1';
 }
 
 /** Returns a function that updates the URL. It is meant to be called on every animation frame. */
 export function createUrlUpdater(app: AppState): (at: number) => void {
-  let [written, next] = [location.hash, 0];
+  let lastFragment = location.hash;
+  let nextUpdateAt = 0;
   return (at) => {
-    if (at < next || !app.isConnected.value) return;
-    next = at + updateIntervalMs;
+    if (at < nextUpdateAt || !app.isConnected.value) return;
+    nextUpdateAt = at + updateIntervalMs;
     const fragment = buildFragment(app);
-    if (fragment === written) return;
-    written = fragment;
+    if (fragment === lastFragment) return;
+    lastFragment = fragment;
     history.replaceState(undefined, '', fragment);
   };
 }

@@ -29,15 +29,15 @@ async function fetchDetails(
   const url = `${path}?${new URLSearchParams(query).toString()}`;
   latestUrl = url;
   const response = await fetch(url).catch(() => undefined);
-  // Safe because the server is ours.
+  // Safe because the server shares these types.
   const body = (await response?.json()) as
     (FetchedDetails['body'] & Partial<FetchError>) | undefined;
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.
   if (latestUrl !== url) return;
-  const isRead = response?.ok === true && body !== undefined;
+  const isOk = response?.ok === true && body !== undefined;
   const { message = 'The server is not responding.', oldest } = body ?? {};
-  detailsError.value = isRead ? undefined : { message, ...(oldest !== undefined && { oldest }) };
-  details.value = isRead ? { subject, body } : undefined;
+  detailsError.value = isOk ? undefined : { message, ...(oldest !== undefined && { oldest }) };
+  details.value = isOk ? { subject, body } : undefined;
 }
 
 function fetchSelection(

@@ -1,5 +1,5 @@
 // Computes the controller view: the latest actions, with one row per user and one per key. Both are
-// sorted by first appearance, which is the order of cause.
+// sorted by first appearance, so that a cause is above its effects.
 import type { Time } from '../../events.js';
 import { requesterName } from '../captions/format.js';
 import { resourceInKey } from '../captions/key-kinds.js';

@@ -20,15 +20,21 @@ export interface FlowPosition extends Point {
   readonly reachedX: number;
 }
 
-const isStop = (place: MarkerLocation, { stops }: FlowLayout): place is FlowStop => place in stops;
+const isStop = (location: MarkerLocation, { stops }: FlowLayout): location is FlowStop =>
+  location in stops;
 
 /**
  * The `key` location is drawn at the transaction before the write, and at the revision after it.
  */
-function pointOf(flow: FlowLayout, frame: Frame, place: MarkerLocation, isWritten: boolean): Point {
+function pointOf(
+  flow: FlowLayout,
+  frame: Frame,
+  location: MarkerLocation,
+  isWritten: boolean,
+): Point {
   const { y, stops, nextEntryX, revisionX, memberYs } = flow;
-  if (place === 'key') return { x: isWritten ? revisionX : stops.transaction, y };
-  if (isStop(place, flow)) return { x: stops[place], y };
+  if (location === 'key') return { x: isWritten ? revisionX : stops.transaction, y };
+  if (isStop(location, flow)) return { x: stops[location], y };
   const leader = frame.members.findIndex(({ role }) => role === 'leader');
   return { x: nextEntryX, y: memberYs[Math.max(0, leader)] ?? y };
 }
@@ -36,18 +42,18 @@ function pointOf(flow: FlowLayout, frame: Frame, place: MarkerLocation, isWritte
 export function getFlowPosition(
   flow: FlowLayout,
   frame: Frame,
-  active: RequestPosition,
+  narrated: RequestPosition,
 ): FlowPosition {
-  const { from, to, progress, visited, hasResponse, isRejected } = active;
+  const { from, to, progress, visited, hasResponse, isRejected } = narrated;
   const wasWritten = visited.has('log') || (flow.memberYs.length === 0 && hasResponse);
   const start = pointOf(flow, frame, from, wasWritten && to !== 'log');
   const end = pointOf(flow, frame, to, wasWritten);
-  const at = { x: lerp(start.x, end.x, progress), y: lerp(start.y, end.y, progress) };
-  const farthest = [...visited].map((place) => pointOf(flow, frame, place, false).x);
+  const point = { x: lerp(start.x, end.x, progress), y: lerp(start.y, end.y, progress) };
+  const farthest = [...visited].map((location) => pointOf(flow, frame, location, false).x);
   const isSmall = to === 'log' || (wasWritten && to === 'key') || (hasResponse && !isRejected);
   return {
-    ...at,
+    ...point,
     expansion: isSmall ? clamp(from === 'log' || hasResponse ? 0 : 1 - progress) : 1,
-    reachedX: hasResponse ? at.x : Math.max(at.x, ...farthest),
+    reachedX: hasResponse ? point.x : Math.max(point.x, ...farthest),
   };
 }

@@ -8,15 +8,16 @@ import { densityAt, positionAt } from '../playback/animation.js';
 import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { Column } from '../state/records.js';
-import type { ColumnView, EntryState, View } from './types.js';
+import type { ColumnView, EntryState, ViewCapacity } from './types.js';
 import { throughputAt, type Throughput } from './throughput.js';
 import { requestPositionAt, type RequestPosition } from './request-position.js';
 import { watchersAt, type WatcherView } from './watchers.js';
 
 export interface MemberDeath {
+  /** The member's index in `Frame.members`. */
   readonly member: number;
   /** A position between two columns. */
-  readonly place: number;
+  readonly columnNumber: number;
 }
 
 export interface Frame {
@@ -24,9 +25,10 @@ export interface Frame {
   readonly realTime: Time;
   /** The column position at `now`, which is fractional while the timeline scrolls. */
   readonly position: number;
+  /** The number of columns that share the width of one. */
   readonly density: number;
   /** The number of columns that are drawn as one. */
-  readonly step: number;
+  readonly groupSize: number;
   /** The last applied revision. */
   readonly revision: number;
   /** The history before this revision is compacted. 0 if there has been no compaction. */
@@ -38,9 +40,10 @@ export interface Frame {
   readonly watcherCount: number;
   readonly members: readonly MemberView[];
   readonly deaths: readonly MemberDeath[];
-  readonly active: RequestPosition | undefined;
+  /** The request that is being narrated. */
+  readonly narrated: RequestPosition | undefined;
   /** Aggregate throughput, set when there are too many requests to show individually. */
-  readonly stream: Throughput | undefined;
+  readonly throughput: Throughput | undefined;
   readonly cue: CaptionCue | undefined;
 }
 
@@ -51,30 +54,40 @@ export interface PlaybackData {
 
 /** Above this density, columns are drawn in groups whose size is a power of two. */
 const maxUngroupedDensity = 5;
-const stepFor = (density: number): number =>
+const groupSizeFor = (density: number): number =>
   2 ** Math.max(0, Math.ceil(Math.log2(density / maxUngroupedDensity)));
 
 export function computeFrame(
   { eventStore, schedule }: PlaybackData,
   playbackTime: number,
-  view: View,
+  view: ViewCapacity,
 ): Frame {
   const realTime = playbackTime < schedule.start ? 0 : schedule.realTimeAt(playbackTime);
   const position = positionAt(schedule, playbackTime);
   const density = densityAt(schedule, playbackTime);
-  const step = stepFor(density);
-  const first = Math.max(eventStore.firstPlace, Math.floor(position - view.columns * density));
-  const active = requestPositionAt(eventStore, schedule, playbackTime);
+  const groupSize = groupSizeFor(density);
+  const first = Math.max(
+    eventStore.firstColumnNumber,
+    Math.floor(position - view.columns * density),
+  );
+  const narrated = requestPositionAt(eventStore, schedule, playbackTime);
   const members = membersAt(eventStore, realTime);
   const columns = columnsAt(eventStore, {
     first,
     position,
     realTime,
-    step,
-    own: active?.request.place,
+    groupSize,
+    narratedColumn: narrated?.request.columnNumber,
   });
   const revision = revisionAt(eventStore, Math.ceil(position), realTime);
-  const rows = rowsAt(eventStore, schedule, { playbackTime, revision, first, view, active, step });
+  const rows = rowsAt(eventStore, schedule, {
+    playbackTime,
+    revision,
+    first,
+    view,
+    narrated,
+    groupSize,
+  });
   const { watchers, count } = watchersAt(eventStore, {
     realTime,
     columns,
@@ -86,16 +99,16 @@ export function computeFrame(
     realTime,
     position,
     density,
-    step,
+    groupSize,
     revision,
     columns,
     ...rows,
     watchers,
     members,
-    active,
+    narrated,
     compacted: compactedAt(eventStore, realTime),
     watcherCount: count,
-    stream: throughputAt(eventStore, realTime),
+    throughput: throughputAt(eventStore, realTime),
     deaths: deathsAt(eventStore, columns, realTime),
     cue: currentOf(schedule.cues, playbackTime),
   };
@@ -113,55 +126,59 @@ interface ColumnRange {
   readonly first: number;
   readonly position: number;
   readonly realTime: Time;
-  readonly own: number | undefined;
-  readonly step: number;
+  readonly narratedColumn: number | undefined;
+  readonly groupSize: number;
 }
 
 function columnsAt(
   eventStore: EventStore,
-  { first, position, realTime, own, step }: ColumnRange,
+  { first, position, realTime, narratedColumn, groupSize }: ColumnRange,
 ): ColumnView[] {
   const columns: ColumnView[] = [];
   const last = Math.floor(position + 0.999);
   const members = [...eventStore.members.values()];
-  // A group is represented by its last column. Groups are aligned to multiples of `step`, so that
+  // A group is represented by its last column. Groups are aligned to multiples of `groupSize`, so that
   // they scroll without flickering.
-  for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = eventStore.column(place);
+  for (
+    let columnNumber = first - (first % groupSize) + groupSize - 1;
+    columnNumber <= last;
+    columnNumber += groupSize
+  ) {
+    const column = eventStore.column(columnNumber);
     if (column === undefined || (column.at > realTime && column.at > 0)) continue;
     const { index } = column;
     const isApplied = isAppliedAt(column, realTime);
     // Hide another request's entry at the `now` line, where it would be mistaken for the narrated
     // request.
     if (
-      place > position - 0.5 &&
-      place !== own &&
-      (!isApplied || place > position || realTime === 0)
+      columnNumber > position - 0.5 &&
+      columnNumber !== narratedColumn &&
+      (!isApplied || columnNumber > position || realTime === 0)
     )
       continue;
     const isCommitted = members.some(
       ({ committed }) => index !== undefined && (committed.valueAt(realTime) ?? 0) >= index,
     );
-    const squares = members.map(({ received, saved }): EntryState | undefined => {
+    const entryStates = members.map(({ received, saved }): EntryState | undefined => {
       // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
       if ((saved.valueAt(realTime) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
       return (received.valueAt(realTime) ?? 0) >= index ? 'sent' : undefined;
     });
 
-    columns.push({ column, isApplied, isNew: place === own, squares });
+    columns.push({ column, isApplied, isNarrated: columnNumber === narratedColumn, entryStates });
   }
   return columns;
 }
 
-const isAppliedAt = ({ appliedAt = Infinity, place }: Column, realTime: Time): boolean =>
-  appliedAt <= realTime || (realTime === 0 && place < 0);
+const isAppliedAt = ({ appliedAt = Infinity, columnNumber }: Column, realTime: Time): boolean =>
+  appliedAt <= realTime || (realTime === 0 && columnNumber < 0);
 
 function revisionAt(eventStore: EventStore, from: number, realTime: Time): number {
   // Columns from before the first event have an order but no timestamps.
-  let place = realTime === 0 ? from - 1 : from + 1;
-  for (; place >= eventStore.firstPlace; place--) {
-    const column = eventStore.column(place);
+  let columnNumber = realTime === 0 ? from - 1 : from + 1;
+  for (; columnNumber >= eventStore.firstColumnNumber; columnNumber--) {
+    const column = eventStore.column(columnNumber);
     if (column?.revision !== undefined && (realTime === 0 || isAppliedAt(column, realTime))) {
       return column.revision;
     }
@@ -177,12 +194,12 @@ function deathsAt(
   const deaths: MemberDeath[] = [];
   const [first] = columns;
   if (first === undefined) return deaths;
-  const next = (columns.at(-1)?.column.place ?? 0) + 1;
+  const next = (columns.at(-1)?.column.columnNumber ?? 0) + 1;
   for (const [member, { states }] of [...eventStore.members.values()].entries()) {
     for (const { state, at } of states) {
       if (state !== 'down' || at > realTime || at < first.column.at) continue;
-      const after = columns.find(({ column }) => column.at > at)?.column.place ?? next;
-      deaths.push({ member, place: after - 0.5 });
+      const after = columns.find(({ column }) => column.at > at)?.column.columnNumber ?? next;
+      deaths.push({ member, columnNumber: after - 0.5 });
     }
   }
   return deaths;

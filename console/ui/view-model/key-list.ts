@@ -23,7 +23,7 @@ export function listMatchingKeys(
   filter: string,
 ): readonly KeyListItem[] {
   const found: KeyListItem[] = [];
-  for (const history of eventStore.registry.keys.values()) {
+  for (const history of eventStore.keyHistories.keys.values()) {
     const last = history.states.at(-1);
     const state =
       last !== undefined && last.revision <= revision ? last : stateAt(history, revision);

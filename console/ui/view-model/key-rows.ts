@@ -5,7 +5,7 @@ import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
 import { formatBytes } from '../captions/format.js';
 import { isCustomResourceKey } from '../captions/key-kinds.js';
-import type { View } from './types.js';
+import type { ViewCapacity } from './types.js';
 import type { KeyListItem } from './key-list.js';
 import type { Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';
@@ -14,7 +14,7 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { RequestPosition } from './request-position.js';
 
 export interface Dot {
-  readonly place: number;
+  readonly columnNumber: number;
   readonly revision: number;
   readonly isDeletion: boolean;
 }
@@ -34,7 +34,7 @@ export interface OtherKeysRow {
   /** The most recently changed key. */
   readonly last: string;
   readonly dots: readonly {
-    readonly place: number;
+    readonly columnNumber: number;
     readonly revision: number;
     readonly changes: number;
   }[];
@@ -44,18 +44,18 @@ interface RowContext {
   readonly playbackTime: number;
   readonly revision: number;
   readonly first: number;
-  readonly view: View;
-  readonly active: RequestPosition | undefined;
-  readonly step: number;
+  readonly view: ViewCapacity;
+  readonly narrated: RequestPosition | undefined;
+  readonly groupSize: number;
 }
 
 const growSeconds = 0.7;
 
 export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowContext) {
-  const { playbackTime, revision, first, view, step } = context;
+  const { playbackTime, revision, first, view, groupSize } = context;
   const sizes = sizesAt(schedule, playbackTime, view);
   const pendingKey =
-    context.active?.comparesFor === undefined ? '' : context.active.request.txn?.key;
+    context.narrated?.secondsSinceSubmit === undefined ? '' : context.narrated.request.txn?.key;
   const rows = view.listed
     ? view.listed.map((listed) =>
         listed.key.endsWith('/')
@@ -68,28 +68,35 @@ export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowC
         .filter(
           ({ state, dots, key }) => state !== undefined || dots.length > 0 || key === pendingKey,
         );
-  const own = new Set(rows.map(({ key }) => key));
+  const keysWithRow = new Set(rows.map(({ key }) => key));
   const existingCount = rows.filter(({ state }) => state !== undefined).length;
-  return { rows, others: othersAt(eventStore, own, { revision, first, existingCount, step }) };
+  return {
+    rows,
+    others: othersAt(eventStore, keysWithRow, { revision, first, existingCount, groupSize }),
+  };
 }
 
-/** An object is created after the one that caused it, so this also sorts owners before dependents. */
+/** Sorts keys by their creation, which also puts owners before their dependents. */
 function byCreation(eventStore: EventStore): (one: string, other: string) => number {
   const createdAt = (key: string): number =>
     eventStore.key(key)?.states[0]?.revision ?? Number.MAX_SAFE_INTEGER;
   return (one, other) => createdAt(one) - createdAt(other) || (one < other ? -1 : 1);
 }
 
-function sizesAt({ rows }: Schedule, playbackTime: number, view: View): Map<string, number> {
+function sizesAt(
+  { rows }: Schedule,
+  playbackTime: number,
+  view: ViewCapacity,
+): Map<string, number> {
   const index = lastIndexAtMost(rows, playbackTime, ({ from }) => from);
-  const now = rows[index] ?? { from: 0, keys: [] };
-  const before = rows[index - 1]?.keys ?? now.keys;
-  const grown = easedProgress(playbackTime, now.from, now.from + growSeconds);
+  const current = rows[index] ?? { from: 0, keys: [] };
+  const before = rows[index - 1]?.keys ?? current.keys;
+  const growth = easedProgress(playbackTime, current.from, current.from + growSeconds);
   const sizes = new Map<string, number>();
-  const shownKeys = now.keys.slice(0, view.rows);
+  const shownKeys = current.keys.slice(0, view.rows);
   const oldKeys = before.slice(0, view.rows);
-  for (const key of shownKeys) sizes.set(key, oldKeys.includes(key) ? 1 : grown);
-  if (grown < 1) for (const key of oldKeys) if (!sizes.has(key)) sizes.set(key, 1 - grown);
+  for (const key of shownKeys) sizes.set(key, oldKeys.includes(key) ? 1 : growth);
+  if (growth < 1) for (const key of oldKeys) if (!sizes.has(key)) sizes.set(key, 1 - growth);
   return sizes;
 }
 
@@ -97,7 +104,7 @@ function rowOf(
   eventStore: EventStore,
   key: string,
   size: number,
-  { revision, first, step }: RowContext,
+  { revision, first, groupSize }: RowContext,
 ): TimelineRow {
   const history = eventStore.key(key);
   if (history === undefined) return { key, size, state: undefined, dots: [], spans: [] };
@@ -109,20 +116,20 @@ function rowOf(
   for (let index = last; index >= 0; index--) {
     const state = history.states[index];
     if (state === undefined) break;
-    const place = eventStore.placeOfRevision(state.revision) ?? -Infinity;
-    if (place >= first) {
+    const columnNumber = eventStore.columnNumberOfRevision(state.revision) ?? -Infinity;
+    if (columnNumber >= first) {
       // Skip dots that would be too close to distinguish.
-      const next = dots[0]?.place ?? Infinity;
-      if (next - place >= step)
-        dots.unshift({ place, revision: state.revision, isDeletion: state.isDeleted });
+      const next = dots[0]?.columnNumber ?? Infinity;
+      if (next - columnNumber >= groupSize)
+        dots.unshift({ columnNumber, revision: state.revision, isDeletion: state.isDeleted });
       continue;
     }
     if (!state.isDeleted) from = -Infinity;
     break;
   }
-  for (const { place, isDeletion } of dots) {
-    if (isDeletion && from !== undefined) spans.push([from, place]);
-    from = isDeletion ? undefined : (from ?? place);
+  for (const { columnNumber, isDeletion } of dots) {
+    if (isDeletion && from !== undefined) spans.push([from, columnNumber]);
+    from = isDeletion ? undefined : (from ?? columnNumber);
   }
   if (from !== undefined) spans.push([from, Infinity]);
   return { key, size, state: stateAt(history, revision), dots, spans };
@@ -132,17 +139,21 @@ function rowOf(
 function prefixRow(
   eventStore: EventStore,
   { key, count, bytes }: KeyListItem,
-  { revision, first, step }: RowContext,
+  { revision, first, groupSize }: RowContext,
 ): TimelineRow {
   const dots: Dot[] = [];
-  const last = eventStore.placeOfRevision(revision) ?? first;
-  for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = eventStore.column(place);
-    const at = column?.revision;
-    if (column === undefined || at === undefined) continue;
+  const last = eventStore.columnNumberOfRevision(revision) ?? first;
+  for (
+    let columnNumber = first - (first % groupSize) + groupSize - 1;
+    columnNumber <= last;
+    columnNumber += groupSize
+  ) {
+    const column = eventStore.column(columnNumber);
+    const columnRevision = column?.revision;
+    if (column === undefined || columnRevision === undefined) continue;
     const { changes } = changesIn(eventStore, column);
     if (changes.some((change) => change.key.startsWith(key))) {
-      dots.push({ place, revision: at, isDeletion: false });
+      dots.push({ columnNumber, revision: columnRevision, isDeletion: false });
     }
   }
   const summary = `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}${bytes === 0 ? '' : `, ${formatBytes(bytes)}`}`;
@@ -152,31 +163,36 @@ function prefixRow(
 
 function othersAt(
   eventStore: EventStore,
-  own: ReadonlySet<string>,
+  keysWithRow: ReadonlySet<string>,
   {
     revision,
     first,
     existingCount,
-    step,
-  }: { revision: number; first: number; existingCount: number; step: number },
+    groupSize,
+  }: { revision: number; first: number; existingCount: number; groupSize: number },
 ): OtherKeysRow {
-  const dots: { place: number; revision: number; changes: number }[] = [];
+  const dots: { columnNumber: number; revision: number; changes: number }[] = [];
   let lastKey = '';
-  const last = eventStore.placeOfRevision(revision) ?? first;
-  for (let place = first - (first % step) + step - 1; place <= last; place += step) {
-    const column = eventStore.column(place);
-    const at = column?.revision;
-    if (column === undefined || at === undefined) continue;
+  const last = eventStore.columnNumberOfRevision(revision) ?? first;
+  for (
+    let columnNumber = first - (first % groupSize) + groupSize - 1;
+    columnNumber <= last;
+    columnNumber += groupSize
+  ) {
+    const column = eventStore.column(columnNumber);
+    const columnRevision = column?.revision;
+    if (column === undefined || columnRevision === undefined) continue;
     const written = changesIn(eventStore, column);
     const others = written.changes.filter(
-      (change) => !own.has(change.key) && !eventStore.isHidden(change),
+      (change) => !keysWithRow.has(change.key) && !eventStore.isHidden(change),
     );
     const changes = written.more + others.length;
     lastKey = others[0]?.key ?? lastKey;
-    if (changes > 0) dots.push({ place, revision: at, changes: changes * step });
+    if (changes > 0)
+      dots.push({ columnNumber, revision: columnRevision, changes: changes * groupSize });
   }
   return {
-    count: Math.max(0, eventStore.registry.countAt(revision) - existingCount),
+    count: Math.max(0, eventStore.keyHistories.countAt(revision) - existingCount),
     last: lastKey,
     dots,
   };
@@ -187,10 +203,10 @@ function othersAt(
  * kinds in the default namespace.
  */
 export function initialRows(eventStore: EventStore, max: number): readonly string[] {
-  const names =
+  const commonKeys =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
-  return [...eventStore.registry.keys.values()]
-    .filter(({ key, exists }) => exists && (names.test(key) || isCustomResourceKey(key)))
+  return [...eventStore.keyHistories.keys.values()]
+    .filter(({ key, exists }) => exists && (commonKeys.test(key) || isCustomResourceKey(key)))
     .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
     .map(({ key }) => key)
     .sort((a, b) => Number(isCustomResourceKey(b)) - Number(isCustomResourceKey(a)))

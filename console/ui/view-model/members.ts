@@ -28,11 +28,11 @@ export const lateHeartbeatFraction = 0.85;
 
 function memberAt(member: MemberRecord, at: Time): MemberView {
   const { name, raftStatuses, states, saved } = member;
-  const change = lastIndexAtMost(states, at, (item) => item.at);
-  const state = states[change]?.state ?? 'running';
+  const stateIndex = lastIndexAtMost(states, at, (item) => item.at);
+  const state = states[stateIndex]?.state ?? 'running';
   const last = raftStatuses[lastIndexAtMost(raftStatuses, at, (item) => item.at)];
   // Ignore a status that the member reported before it was restarted.
-  const lastDeath = states.findLast((item, n) => n <= change && item.state === 'down');
+  const lastDeath = states.findLast((item, n) => n <= stateIndex && item.state === 'down');
   const raftStatus = state !== 'down' && last && last.at < (lastDeath?.at ?? 0) ? undefined : last;
   const isSilent =
     raftStatus !== undefined && raftStatus.sinceHeartbeatMs > 0 && raftStatus.role !== 'leader';

@@ -33,7 +33,7 @@ export interface RequestPosition {
    * The seconds of playback since the transaction was submitted, which animate the revision
    * comparison.
    */
-  readonly comparesFor: number | undefined;
+  readonly secondsSinceSubmit: number | undefined;
   readonly playbackTime: number;
 }
 
@@ -55,34 +55,34 @@ export function requestPositionAt(
   const request = eventStore.requests.get(track.request);
   if (request === undefined) return undefined;
   const { path } = track;
-  const at = lastIndexAtMost(path, playbackTime, ({ from }) => from);
-  const here = path[at] ?? { from: track.from, place: 'client' as const };
-  const before = path[at - 1] ?? here;
+  const pathIndex = lastIndexAtMost(path, playbackTime, ({ from }) => from);
+  const current = path[pathIndex] ?? { from: track.from, location: 'client' as const };
+  const previous = path[pathIndex - 1] ?? current;
   const { response } = request;
   const realTime = schedule.realTimeAt(playbackTime);
   const end = response === undefined ? realTime : Math.min(realTime, response.at);
-  const visited = new Set(path.slice(0, at + 1).map(({ place }) => place));
+  const visited = new Set(path.slice(0, pathIndex + 1).map(({ location }) => location));
   // A stale resourceVersion is detected before admission runs.
   if (response?.code === 409 && request.passed.admission === undefined) visited.delete('admission');
-  const submittedAt = path.find(({ place }) => place === 'key')?.from;
+  const submittedAt = path.find(({ location }) => location === 'key')?.from;
   return {
     track,
     request,
     playbackTime,
-    from: before.place,
-    to: here.place,
-    progress: easedProgress(playbackTime, here.from, here.from + moveSeconds),
+    from: previous.location,
+    to: current.location,
+    progress: easedProgress(playbackTime, current.from, current.from + moveSeconds),
     visited,
     ms: Math.max(0, end - request.at),
     breakpoint: breakpointAt(eventStore, request, realTime),
     isRejected: track.rejectedFrom !== undefined && playbackTime >= track.rejectedFrom,
-    hasResponse: at > 0 && here.place === 'client',
+    hasResponse: pathIndex > 0 && current.location === 'client',
     opacity:
       easedProgress(playbackTime, track.from - 0.3, track.from) *
       (track.until === Infinity || isPinned
         ? 1
         : 1 - easedProgress(playbackTime, track.until, track.until + fadeSeconds)),
-    comparesFor:
+    secondsSinceSubmit:
       submittedAt === undefined || playbackTime < submittedAt
         ? undefined
         : playbackTime - submittedAt,
@@ -103,7 +103,7 @@ export function breakpointAt(
   if (hold === undefined || (request.response?.at ?? Infinity) < realTime) return undefined;
   if (hold.breakpoint !== 'followers')
     return (hold.to ?? Infinity) >= realTime ? hold.breakpoint : undefined;
-  const index = eventStore.column(request.place ?? Infinity)?.index ?? Infinity;
+  const index = eventStore.column(request.columnNumber ?? Infinity)?.index ?? Infinity;
   const isCommitted = [...eventStore.members.values()].some(
     ({ committed }) => (committed.valueAt(realTime) ?? 0) >= index,
   );

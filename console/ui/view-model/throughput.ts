@@ -9,7 +9,7 @@ export interface Throughput {
   readonly perSecond: number;
   readonly writesPerSecond: number;
   /** Median latencies in milliseconds. */
-  readonly medians: Partial<Record<RequestStage | 'answer', number>>;
+  readonly medians: Partial<Record<RequestStage | 'response', number>>;
 }
 
 /** Servers report their rate once per second. */
@@ -24,8 +24,8 @@ export function throughputAt(eventStore: EventStore, realTime: Time): Throughput
     newest.set(member, { requests: requests / seconds, writes: writes / seconds });
   }
   if (newest.size === 0) return undefined;
-  const sum = (of: 'requests' | 'writes'): number =>
-    Math.round([...newest.values()].reduce((all, each) => all + each[of], 0));
+  const sum = (field: 'requests' | 'writes'): number =>
+    Math.round([...newest.values()].reduce((all, each) => all + each[field], 0));
   return {
     perSecond: sum('requests'),
     writesPerSecond: sum('writes'),
@@ -34,9 +34,9 @@ export function throughputAt(eventStore: EventStore, realTime: Time): Throughput
 }
 
 function mediansOf(samples: readonly RequestRecord[]): Throughput['medians'] {
-  const medians: Partial<Record<RequestStage | 'answer', number>> = {};
+  const medians: Partial<Record<RequestStage | 'response', number>> = {};
   for (const stage of requestStages) {
-    const found = median(
+    const medianMs = median(
       samples.flatMap(({ passed }) => {
         const at = passed[stage];
         const before = requestStages
@@ -46,12 +46,12 @@ function mediansOf(samples: readonly RequestRecord[]): Throughput['medians'] {
         return at === undefined || before === undefined ? [] : [at - before];
       }),
     );
-    if (found !== undefined) medians[stage] = found;
+    if (medianMs !== undefined) medians[stage] = medianMs;
   }
-  const answer = median(
+  const responseMs = median(
     samples.flatMap(({ at, response }) => (response ? [response.at - at] : [])),
   );
-  if (answer !== undefined) medians.answer = answer;
+  if (responseMs !== undefined) medians.response = responseMs;
   return medians;
 }
 

@@ -56,19 +56,19 @@ export const layoutFor = (window: Viewport): Layout =>
   window.width < narrowBreakpoint ? narrowLayout(window) : wideLayout(window);
 
 const stagePositions = (
-  client: number,
-  auth: number,
+  clientY: number,
+  authY: number,
   spacing: number,
-  disk: number,
+  diskY: number,
 ): Layout['markerYs'] => ({
-  client,
-  auth,
-  'before:admission': auth + spacing * 0.5,
-  admission: auth + spacing,
-  validation: auth + spacing * 2,
-  'before:transaction': auth + spacing * 2.5,
-  transaction: auth + spacing * 3,
-  'before:disk': disk,
+  client: clientY,
+  auth: authY,
+  'before:admission': authY + spacing * 0.5,
+  admission: authY + spacing,
+  validation: authY + spacing * 2,
+  'before:transaction': authY + spacing * 2.5,
+  transaction: authY + spacing * 3,
+  'before:disk': diskY,
 });
 
 function fontSizes(
@@ -96,14 +96,17 @@ function fontSizes(
 }
 
 function wideLayout({
-  width: outer,
+  width: outerWidth,
   height: outerHeight,
   memberCount,
   isProjector,
   isKeyBrowserOpen,
 }: Viewport): Layout {
-  const scale = Math.min(outerHeight / clamp(outerHeight, minHeight, maxHeight), outer / minWidth);
-  const width = outer / scale;
+  const scale = Math.min(
+    outerHeight / clamp(outerHeight, minHeight, maxHeight),
+    outerWidth / minWidth,
+  );
+  const width = outerWidth / scale;
   const height = outerHeight / scale;
   const tallness = clamp((height - minHeight) / (maxHeight - minHeight));
   const byHeight = (from: number, to: number): number => Math.round(lerp(from, to, tallness));
@@ -112,15 +115,15 @@ function wideLayout({
   const nowX = Math.min(Math.round(width * 0.67), width - pad - (isProjector ? 400 : 320));
   const left = pad + (isProjector ? byHeight(312, 330) : byHeight(248, 268));
   const stageHeight = byHeight(42, 50);
-  const client = byHeight(36, 48);
-  const auth = client + byHeight(76, 86);
+  const clientY = byHeight(36, 48);
+  const authY = clientY + byHeight(76, 86);
   const barY = height - byHeight(60, 78);
   const memberHeight =
     memberCount > 3 ? byHeight(25, 32) : isProjector ? byHeight(33, 38) : byHeight(28, 34);
   const firstMemberY = barY - byHeight(66, 74) - memberHeight * (memberCount - 1);
   const logY = memberCount === 0 ? barY - 20 : firstMemberY - byHeight(27, 32);
   const breakpointY = logY - byHeight(31, 33);
-  const rulerY = isKeyBrowserOpen ? client + byHeight(100, 116) : byHeight(336, 404);
+  const rulerY = isKeyBrowserOpen ? clientY + byHeight(100, 116) : byHeight(336, 404);
   const keysY = rulerY + byHeight(isProjector ? 38 : 34, isProjector ? 44 : 40);
   const keyHeight = isProjector ? byHeight(36, 42) : byHeight(29, 35);
   return {
@@ -135,7 +138,7 @@ function wideLayout({
     columnWidth: (nowX - left) / 9.4,
     ...fontSizes(isProjector, isCompact, byHeight),
     dotRadius: byHeight(8, 9),
-    markerYs: stagePositions(client, auth, stageHeight, breakpointY),
+    markerYs: stagePositions(clientY, authY, stageHeight, breakpointY),
     watcherYs: isKeyBrowserOpen
       ? []
       : isProjector
@@ -164,8 +167,8 @@ function narrowLayout({
   const firstMemberY = barY - 50 - memberHeight * (memberCount - 1);
   const logY = memberCount === 0 ? barY - 20 : firstMemberY - 36;
   const stageHeight = 28;
-  const client = isKeyBrowserOpen ? 96 : Math.max(170, Math.min(190, logY - 430));
-  const watchersY = client + stageHeight * 5 + 18;
+  const clientY = isKeyBrowserOpen ? 96 : Math.max(170, Math.min(190, logY - 430));
+  const watchersY = clientY + stageHeight * 5 + 18;
   const rulerY = isKeyBrowserOpen ? 130 : watchersY + 64;
   const keysY = rulerY + 38;
   return {
@@ -185,7 +188,7 @@ function narrowLayout({
     descriptionSize: 15,
     codeSize: 12,
     terminalSize: 13,
-    markerYs: stagePositions(client, client + stageHeight, stageHeight, logY - 14),
+    markerYs: stagePositions(clientY, clientY + stageHeight, stageHeight, logY - 14),
     watcherYs: isKeyBrowserOpen ? [] : [watchersY, watchersY + 30],
     rulerY,
     keysY,

@@ -10,15 +10,15 @@ export interface ColumnView {
   /** True once the entry has been applied to the store. */
   readonly isApplied: boolean;
   /** True if the column belongs to the narrated request. */
-  readonly isNew: boolean;
+  readonly isNarrated: boolean;
 
   /**
    * The entry's state on each member, in member order. Undefined if that member does not have it.
    */
-  readonly squares: readonly (EntryState | undefined)[];
+  readonly entryStates: readonly (EntryState | undefined)[];
 }
 
-export interface View {
+export interface ViewCapacity {
   /** The number of columns that fit between the left edge and `now`. */
   readonly columns: number;
   readonly rows: number;

@@ -15,7 +15,7 @@ export interface WatcherView {
   readonly name: string;
   readonly description: string;
   /** The columns that were delivered to the watch. */
-  readonly delivered: readonly { readonly place: number; readonly at: Time }[];
+  readonly delivered: readonly { readonly columnNumber: number; readonly at: Time }[];
   /** The last event that was delivered. */
   readonly lastEvent: string;
 }
@@ -30,7 +30,7 @@ interface WatcherContext {
 interface Group {
   readonly first: RequestRecord;
   readonly ids: Set<string>;
-  readonly weight: number;
+  readonly priority: number;
 }
 
 export function watchersAt(eventStore: EventStore, context: WatcherContext) {
@@ -43,15 +43,17 @@ export function watchersAt(eventStore: EventStore, context: WatcherContext) {
       groups.set(name, {
         first: watch,
         ids: new Set([watch.id]),
-        weight: weightOf(watch, context),
+        priority: priorityOf(watch, context),
       });
   }
-  const selection = [...groups.values()].sort((a, b) => b.weight - a.weight).slice(0, context.max);
-  const watchers = selection.map((group) => watcherOf(eventStore, group, context));
+  const shownGroups = [...groups.values()]
+    .sort((a, b) => b.priority - a.priority)
+    .slice(0, context.max);
+  const watchers = shownGroups.map((group) => watcherOf(eventStore, group, context));
   return { watchers, count: groups.size };
 }
 
-function weightOf(watch: RequestRecord, { rows }: WatcherContext): number {
+function priorityOf(watch: RequestRecord, { rows }: WatcherContext): number {
   const isShown = rows.some(({ key }) => key.includes(`/${watch.plural}/`));
   return (isInteractive(watch) ? 2 : 0) + (isShown ? 1 : 0);
 }
@@ -61,14 +63,14 @@ function watcherOf(
   { first, ids }: Group,
   { columns, realTime }: WatcherContext,
 ): WatcherView {
-  const delivered: { place: number; at: Time }[] = [];
+  const delivered: { columnNumber: number; at: Time }[] = [];
   let lastEvent = '';
   for (const { column } of columns) {
     const record = revisionsIn(eventStore, column).find((each) =>
       [...ids].some((id) => each.delivered?.ids.has(id) === true),
     );
     if (record?.delivered === undefined || record.delivered.at > realTime) continue;
-    delivered.push({ place: column.place, at: record.delivered.at });
+    delivered.push({ columnNumber: column.columnNumber, at: record.delivered.at });
     const change = record.changes.find(({ key }) => key.includes(`/${first.plural}/`));
     if (change === undefined) continue;
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';

@@ -9,10 +9,15 @@ const lessonOf = (...wanted: readonly ActionMatcher[]): Lesson => ({
   title: 'One',
   minutes: 1,
   goal: '',
-  about: '',
+  introduction: '',
   recap: '',
   realCluster: '',
-  steps: wanted.map((until) => ({ before: '', command: '', after: '', until })),
+  steps: wanted.map((completesOn) => ({
+    instruction: '',
+    command: '',
+    explanation: '',
+    completesOn,
+  })),
 });
 
 /** Returns the number of steps that the events complete. */
@@ -40,7 +45,7 @@ describe('a lesson step', () => {
 
   it('is not completed by earlier or replayed events', () => {
     expect(countCompletedSteps(lesson, [put(5, '/registry/pods/default/any')], 5)).toBe(0);
-    const twice = lessonOf(...lesson.steps.map(({ until }) => until), { type: 'put' });
+    const twice = lessonOf(...lesson.steps.map(({ completesOn }) => completesOn), { type: 'put' });
     const putEvent = put(1, '/registry/pods/default/any');
     expect(countCompletedSteps(twice, [putEvent, putEvent])).toBe(1);
     expect(countCompletedSteps(twice, [putEvent, put(2, '/registry/pods/default/any', 2)])).toBe(2);

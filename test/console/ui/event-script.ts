@@ -141,11 +141,11 @@ export class EventScript {
   begin(write: Write): string {
     const id = `r${++this.#id}`;
     const { who, agent, method, verb, plural, name, query = '', subresource = '' } = write;
-    const place = `/namespaces/default/${plural}${verb === 'create' ? '' : `/${name}`}${subresource}`;
+    const columnNumber = `/namespaces/default/${plural}${verb === 'create' ? '' : `/${name}`}${subresource}`;
     const group = plural === 'deployments' ? '/apis/apps/v1' : '/api/v1';
     const about = {
       method,
-      path: group + place + query,
+      path: group + columnNumber + query,
       agent,
       verb,
       plural,

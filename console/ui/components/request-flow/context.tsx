@@ -5,5 +5,6 @@ import type { FlowLayout } from '../../view-model/flow-layout.js';
 
 export interface FlowContext extends TimelineContext {
   readonly flow: FlowLayout;
-  readonly at: FlowPosition | undefined;
+  /** The position of the narrated request, if there is one. */
+  readonly marker: FlowPosition | undefined;
 }

@@ -10,8 +10,8 @@ const titles = ['revision', 'version', 'size'] as const;
 /** The column spacing, in multiples of the font size. */
 const columnSpacing = 5.4;
 
-export function FlowKeyTable(all: FlowContext) {
-  const { flow, frame, layout } = all;
+export function FlowKeyTable(context: FlowContext) {
+  const { flow, frame, layout } = context;
   const { y, rows } = flow.table;
   if (layout.isNarrow || rows < 2) return null;
   const right = flow.width - flow.pad;
@@ -31,7 +31,7 @@ export function FlowKeyTable(all: FlowContext) {
         </text>
       ))}
       {frame.rows.slice(0, rows - 1).map((row, n) => (
-        <KeyTableRow key={row.key} {...all} row={row} y={y + rowHeight * (n + 1)} />
+        <KeyTableRow key={row.key} {...context} row={row} y={y + rowHeight * (n + 1)} />
       ))}
     </g>
   );
@@ -47,10 +47,10 @@ function KeyTableRow({
   const { key, state } = row;
   const { fontSize, width, pad, table } = flow;
   const right = width - pad;
-  const { active, revision } = frame;
-  const isOwn = key === active?.request.txn?.key && active.visited.has('log');
-  const tone = isOwn && state?.revision === revision ? 'active' : '';
-  const [parents, name] = truncateKey(
+  const { narrated, revision } = frame;
+  const isNarratedKey = key === narrated?.request.txn?.key && narrated.visited.has('log');
+  const tone = isNarratedKey && state?.revision === revision ? 'active' : '';
+  const [prefix, name] = truncateKey(
     shortKey(key),
     right - 2.7 * columnSpacing * fontSize - table.x,
     fontSize,
@@ -66,7 +66,7 @@ function KeyTableRow({
       }}
     >
       <text x={table.x + 6} y={y} font-size={fontSize}>
-        <tspan class="muted">{parents}</tspan>
+        <tspan class="muted">{prefix}</tspan>
         <tspan class={`strong ${tone}`}>{name}</tspan>
       </text>
       {cells.map((cell, n) => (

@@ -13,22 +13,31 @@ const cellTones: Readonly<Record<EntryState, string>> = {
   committed: 'committed',
 };
 
-export function FlowRaftLogs(all: FlowContext) {
-  const { layout, flow, frame } = all;
+export function FlowRaftLogs(context: FlowContext) {
+  const { layout, flow, frame } = context;
   if (layout.memberYs.length === 0) return null;
-  const own = frame.columns.find(({ isNew }) => isNew);
-  const squares = own?.squares ?? [];
+  const narratedColumn = frame.columns.find(({ isNarrated }) => isNarrated);
+  const entryStates = narratedColumn?.entryStates ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
-  const areRepliesParked = frame.active?.breakpoint === 'followers';
-  const disks = squares.filter((square) => square !== undefined && square !== 'sent').length;
-  const saved = areRepliesParked ? Math.min(1, disks) : disks;
-  const hasQuorum = saved >= quorumSize(frame.members.length) && squares.includes('committed');
-  const opacity = frame.active?.opacity ?? 0;
-  const half = 12 + 9 * frame.members.length;
+  const areRepliesParked = frame.narrated?.breakpoint === 'followers';
+  const savedCount = entryStates.filter(
+    (entryState) => entryState !== undefined && entryState !== 'sent',
+  ).length;
+  const acknowledgedCount = areRepliesParked ? Math.min(1, savedCount) : savedCount;
+  const hasQuorum =
+    acknowledgedCount >= quorumSize(frame.members.length) && entryStates.includes('committed');
+  const opacity = frame.narrated?.opacity ?? 0;
+  const quorumHalfHeight = 12 + 9 * frame.members.length;
   return (
     <g>
-      {frame.members.map((member, n) => (
-        <Track key={member.name} {...all} member={member} n={n} own={own} />
+      {frame.members.map((member, memberIndex) => (
+        <MemberLog
+          key={member.name}
+          {...context}
+          member={member}
+          memberIndex={memberIndex}
+          narratedColumn={narratedColumn}
+        />
       ))}
       <line class="path" x1={flow.quorumX} x2={flow.revisionX} y1={flow.y} y2={flow.y} />
       {hasQuorum && (
@@ -44,45 +53,49 @@ export function FlowRaftLogs(all: FlowContext) {
       <rect
         class="quorum"
         x={flow.quorumX - 12}
-        y={flow.y - half}
+        y={flow.y - quorumHalfHeight}
         width={24}
-        height={2 * half}
+        height={2 * quorumHalfHeight}
         rx={12}
       />
       {frame.members.map(({ name }, n) => (
         <circle
           key={name}
-          class={n < saved && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
+          class={n < acknowledgedCount && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
           cx={flow.quorumX}
           cy={flow.y + (n - (frame.members.length - 1) / 2) * 18}
           r={5}
         />
       ))}
-      {own && opacity > 0.2 && (
+      {narratedColumn && opacity > 0.2 && (
         <text
           class={hasQuorum ? 'active strong' : 'muted'}
           x={flow.quorumX - 12}
-          y={flow.y + half + 18}
+          y={flow.y + quorumHalfHeight + 18}
           font-size={flow.smallFontSize}
         >
-          {`${saved} of ${frame.members.length}`}
+          {`${acknowledgedCount} of ${frame.members.length}`}
         </text>
       )}
     </g>
   );
 }
 
-type TrackProps = FlowContext & { member: MemberView; n: number; own: ColumnView | undefined };
+type MemberLogProps = FlowContext & {
+  member: MemberView;
+  memberIndex: number;
+  narratedColumn: ColumnView | undefined;
+};
 
-function Track(all: TrackProps) {
-  const { flow, frame, member, n, own } = all;
-  const y = flow.memberYs[n] ?? flow.y;
+function MemberLog(context: MemberLogProps) {
+  const { flow, frame, member, memberIndex, narratedColumn } = context;
+  const y = flow.memberYs[memberIndex] ?? flow.y;
   const [status, tone] = memberStatusLabel(member);
   const isDead = tone === 'error';
-  const square = own?.squares[n];
-  const isAcknowledged = frame.active?.breakpoint !== 'followers' || member.role === 'leader';
-  const isCounted = isAcknowledged && (square === 'committed' || square === 'on disk');
-  const end = `M${flow.logTo} ${y}C${flow.logTo + 34} ${y} ${flow.quorumX - 30} ${flow.y} ${flow.quorumX} ${flow.y}`;
+  const entryState = narratedColumn?.entryStates[memberIndex];
+  const isAcknowledged = frame.narrated?.breakpoint !== 'followers' || member.role === 'leader';
+  const isCounted = isAcknowledged && (entryState === 'committed' || entryState === 'on disk');
+  const pathToQuorum = `M${flow.logTo} ${y}C${flow.logTo + 34} ${y} ${flow.quorumX - 30} ${flow.y} ${flow.quorumX} ${flow.y}`;
   const size = flow.entrySize;
   return (
     <g>
@@ -93,23 +106,25 @@ function Track(all: TrackProps) {
         y1={y}
         y2={y}
       />
-      <path class={`path ${isDead ? 'dead' : ''}`} d={end} />
-      {isCounted && <path class="path active" d={end} opacity={frame.active?.opacity ?? 0} />}
+      <path class={`path ${isDead ? 'dead' : ''}`} d={pathToQuorum} />
+      {isCounted && (
+        <path class="path active" d={pathToQuorum} opacity={frame.narrated?.opacity ?? 0} />
+      )}
       <text
         class="clickable"
         x={flow.logFrom + 6}
         y={y - size / 2 - 17}
         font-size={flow.fontSize}
         onClick={() => {
-          all.app.select({ type: 'member', name: member.name });
+          context.app.select({ type: 'member', name: member.name });
         }}
       >
         <tspan class="strong">{member.name}</tspan>
         <tspan class={tone}>{` ${status}`}</tspan>
         {member.term > 0 && !isDead && <tspan class="muted">{`, term ${member.term}`}</tspan>}
       </text>
-      <Cells {...all} y={y} />
-      {square === undefined && !isDead && (
+      <Cells {...context} y={y} />
+      {entryState === undefined && !isDead && (
         <rect
           class="free"
           x={flow.nextEntryX - size / 2}
@@ -124,21 +139,24 @@ function Track(all: TrackProps) {
 }
 
 /** Renders one log's entries, which scroll left with the timeline position. */
-function Cells({ flow, frame, n, y }: TrackProps & { readonly y: number }) {
+function Cells({ flow, frame, memberIndex, y }: MemberLogProps & { readonly y: number }) {
   const size = flow.entrySize;
   const shift = frame.position;
   return (
     <>
-      {frame.columns.map(({ column, squares, isNew }) => {
-        const square = squares[n];
-        const x = flow.nextEntryX - (shift - column.place) * flow.entrySpacing;
-        if (square === undefined || x < flow.logFrom) return null;
-        const isFresh = isNew && (frame.active?.opacity ?? 0) > 0.2;
-        const look = isFresh || square !== 'committed' ? cellTones[square] : '';
+      {frame.columns.map(({ column, entryStates, isNarrated }) => {
+        const entryState = entryStates[memberIndex];
+        const x = flow.nextEntryX - (shift - column.columnNumber) * flow.entrySpacing;
+        if (entryState === undefined || x < flow.logFrom) return null;
+        const isFresh = isNarrated && (frame.narrated?.opacity ?? 0) > 0.2;
+        const cellTone = isFresh || entryState !== 'committed' ? cellTones[entryState] : '';
         return (
-          <g key={column.place} opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}>
+          <g
+            key={column.columnNumber}
+            opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}
+          >
             <rect
-              class={`cell ${look}`}
+              class={`cell ${cellTone}`}
               x={x - size / 2}
               y={y - size / 2}
               width={size}
@@ -146,7 +164,7 @@ function Cells({ flow, frame, n, y }: TrackProps & { readonly y: number }) {
               rx={4}
             />
             <text
-              class={look === 'committed' ? 'on strong' : 'strong'}
+              class={cellTone === 'committed' ? 'on strong' : 'strong'}
               x={x}
               y={y}
               font-size={

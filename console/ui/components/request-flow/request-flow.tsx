@@ -26,50 +26,50 @@ const titles: Readonly<Record<RequestStage, string>> = {
 };
 
 export function RequestFlow({ app }: { readonly app: AppState }) {
-  const all = createTimelineContext(app);
-  const { layout, frame } = all;
+  const context = createTimelineContext(app);
+  const { layout, frame } = context;
   const flow = computeFlowLayout(layout);
-  const { active } = frame;
-  const at = active && getFlowPosition(flow, frame, active);
-  const flowContext: FlowContext = { ...all, flow, at };
+  const { narrated } = frame;
+  const marker = narrated && getFlowPosition(flow, frame, narrated);
+  const flowContext: FlowContext = { ...context, flow, marker };
   const { width, height } = layout;
   // On a narrow screen, pan to keep the request visible.
-  const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - flow.width), 0);
+  const pan = clamp(width * 0.45 - (marker?.x ?? 0), Math.min(0, width - flow.width), 0);
   const end = layout.memberYs.length === 0 ? flow.revisionX - 30 : flow.logFrom;
   return (
     <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
       <g transform={`translate(${pan})`}>
         {!layout.isNarrow && <Regions {...flowContext} />}
         <line class="path" x1={flow.stops.client} x2={end} y1={flow.y} y2={flow.y} />
-        {frame.stream && (
+        {frame.throughput && (
           <line
             class="stream"
             x1={flow.stops.client}
             x2={end}
             y1={flow.y}
             y2={flow.y}
-            stroke-width={throughputStrokeWidth(frame.stream)}
+            stroke-width={throughputStrokeWidth(frame.throughput)}
           />
         )}
         <FlowRaftLogs {...flowContext} />
         <FlowResult {...flowContext} />
-        {active && at && (
+        {narrated && marker && (
           <line
-            class={`path ${active.isRejected ? 'error' : 'active'}`}
+            class={`path ${narrated.isRejected ? 'error' : 'active'}`}
             x1={flow.stops.client}
-            x2={Math.min(at.reachedX, end)}
+            x2={Math.min(marker.reachedX, end)}
             y1={flow.y}
             y2={flow.y}
-            opacity={active.opacity}
+            opacity={narrated.opacity}
           />
         )}
         {requestStages.map((stage) => (
           <FlowStage key={stage} {...flowContext} stage={stage} />
         ))}
         <FlowBreakpoints {...flowContext} />
-        {active && at && <Capsule {...flowContext} active={active} at={at} />}
+        {narrated && marker && <FlowMarker {...flowContext} narrated={narrated} marker={marker} />}
       </g>
-      <Command {...flowContext} />
+      <RequestLine {...flowContext} />
     </svg>
   );
 }
@@ -113,9 +113,9 @@ function Regions({ flow }: FlowContext) {
   );
 }
 
-function Command({ app, layout, flow, frame }: FlowContext) {
-  const { active } = frame;
-  const request = active?.request;
+function RequestLine({ app, layout, flow, frame }: FlowContext) {
+  const { narrated } = frame;
+  const request = narrated?.request;
   const { pad, width, isNarrow, terminalSize } = layout;
   const maxWidth = (isNarrow ? width : flow.logFrom - 20) - pad;
   const text = request ? formatRequestLine(request) : '';
@@ -146,31 +146,31 @@ function stageDurationMs(
   realTime: number,
 ): number | undefined {
   const { passed, txn } = request;
-  const left = stage === 'transaction' ? txn?.at : passed[stage];
-  if (left === undefined || left > realTime || !visited.has(stage)) return undefined;
+  const endedAt = stage === 'transaction' ? txn?.at : passed[stage];
+  if (endedAt === undefined || endedAt > realTime || !visited.has(stage)) return undefined;
   const before = requestStages
     .slice(0, requestStages.indexOf(stage))
     .map((earlier) => passed[earlier])
-    .findLast((at) => at !== undefined && at <= left);
-  return left - (before ?? request.at);
+    .findLast((at) => at !== undefined && at <= endedAt);
+  return endedAt - (before ?? request.at);
 }
 
 function FlowStage({ app, flow, frame, stage }: FlowContext & { readonly stage: RequestStage }) {
-  const { active } = frame;
+  const { narrated } = frame;
   const [x, y] = [flow.stops[stage], flow.y];
-  const isReached = active?.visited.has(stage) === true;
+  const isReached = narrated?.visited.has(stage) === true;
   const isHere =
     isReached &&
-    (active.to === stage ||
-      (stage === 'transaction' && active.to === 'key' && !active.visited.has('log')));
-  const tone = !isReached ? 'rest' : active.isRejected ? 'error' : 'active';
-  const ms = active && stageDurationMs(active, stage, frame.realTime);
+    (narrated.to === stage ||
+      (stage === 'transaction' && narrated.to === 'key' && !narrated.visited.has('log')));
+  const tone = !isReached ? 'rest' : narrated.isRejected ? 'error' : 'active';
+  const ms = narrated && stageDurationMs(narrated, stage, frame.realTime);
   return (
     <g
-      class={active ? 'clickable' : ''}
+      class={narrated ? 'clickable' : ''}
       text-anchor="middle"
       onClick={() => {
-        if (active) app.select({ type: 'request', id: active.request.id });
+        if (narrated) app.select({ type: 'request', id: narrated.request.id });
       }}
     >
       <circle class={`stage ${tone}`} cx={x} cy={y} r={8} />
@@ -186,18 +186,18 @@ function FlowStage({ app, flow, frame, stage }: FlowContext & { readonly stage: 
   );
 }
 
-function FlowBreakpoints(all: FlowContext) {
-  const { app, flow } = all;
+function FlowBreakpoints(context: FlowContext) {
+  const { app, flow } = context;
 
   return (
     <>
-      {getBreakpointStates(all).map((breakpoint) => {
-        const isLast = breakpoint.breakpoint === 'followers';
-        // Safe because the other breakpoints are stops.
-        const x = isLast
+      {getBreakpointStates(context).map((breakpoint) => {
+        const isFollowers = breakpoint.breakpoint === 'followers';
+        // Safe because `flow.stops` has a position before every other breakpoint.
+        const x = isFollowers
           ? flow.logTo + 16
           : flow.stops[`before:${breakpoint.breakpoint}` as FlowStop];
-        const ys = isLast ? flow.memberYs : [flow.y];
+        const ys = isFollowers ? flow.memberYs : [flow.y];
         const top = Math.min(...ys);
         return (
           <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
@@ -219,47 +219,49 @@ function FlowBreakpoints(all: FlowContext) {
   );
 }
 
-const capsuleHeight = 32;
+const markerHeight = 32;
 
-function Capsule({
+function FlowMarker({
   flow,
   frame,
-  active,
-  at,
-}: FlowContext & { active: RequestPosition; at: FlowPosition }) {
-  const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
+  narrated,
+  marker,
+}: FlowContext & { narrated: RequestPosition; marker: FlowPosition }) {
+  const isWaiting = narrated.breakpoint !== undefined || narrated.to === 'before:disk';
   const name = truncateToWidth(
-    nameOf(active.request) || active.request.plural,
+    nameOf(narrated.request) || narrated.request.plural,
     96,
     flow.fontSize,
     600,
   );
-  const label = isWaiting ? `${name} ${formatDuration(active.ms)}` : name;
-  const full = widthOf(label, 200, flow.fontSize) + 26;
-  const width = 16 + (full - 16) * at.expansion;
-  const height = 16 + (capsuleHeight - 16) * at.expansion;
-  const tone = active.isRejected ? 'error' : 'active';
+  const label = isWaiting ? `${name} ${formatDuration(narrated.ms)}` : name;
+  const fullWidth = widthOf(label, 200, flow.fontSize) + 26;
+  const width = 16 + (fullWidth - 16) * marker.expansion;
+  const height = 16 + (markerHeight - 16) * marker.expansion;
+  const tone = narrated.isRejected ? 'error' : 'active';
   // Draw a paused request in front of the breakpoint instead of on top of it.
-  const before = isWaiting && at.expansion > 0.9 ? at.x - width / 2 - 8 : at.x;
-  const x = Math.max(before, flow.pad + width / 2);
+  const preferredX = isWaiting && marker.expansion > 0.9 ? marker.x - width / 2 - 8 : marker.x;
+  const x = Math.max(preferredX, flow.pad + width / 2);
   const isEntry =
-    frame.columns.some(({ isNew }) => isNew) && active.to === 'log' && active.progress > 0.9;
+    frame.columns.some(({ isNarrated }) => isNarrated) &&
+    narrated.to === 'log' &&
+    narrated.progress > 0.9;
   if (isEntry) return null;
   return (
-    <g class="marker" opacity={active.opacity}>
+    <g class="marker" opacity={narrated.opacity}>
       <rect
         class={isWaiting ? 'waiting' : `fill-${tone}`}
         x={x - width / 2}
-        y={at.y - height / 2}
+        y={marker.y - height / 2}
         width={width}
         height={height}
         rx={height / 2}
       />
-      {at.expansion > 0.6 && (
+      {marker.expansion > 0.6 && (
         <text
           class={isWaiting ? `strong ${tone}` : 'on strong'}
           x={x}
-          y={at.y}
+          y={marker.y}
           font-size={flow.fontSize}
           text-anchor="middle"
         >

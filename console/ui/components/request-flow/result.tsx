@@ -5,18 +5,18 @@ import { FlowKeyTable } from './keys.js';
 import { truncateToWidth } from '../truncate-text.js';
 import { easedProgress, lerp } from '../../playback/animation.js';
 
-const flySeconds = 0.7;
+const deliverySeconds = 0.7;
 
-export function FlowResult(all: FlowContext) {
-  const { flow, frame } = all;
-  const isNew = frame.columns.some((each) => each.isNew && each.isApplied);
-  const isShown = isNew && (frame.active?.opacity ?? 0) > 0.2;
+export function FlowResult(context: FlowContext) {
+  const { flow, frame } = context;
+  const hasNewRevision = frame.columns.some((each) => each.isNarrated && each.isApplied);
+  const isShown = hasNewRevision && (frame.narrated?.opacity ?? 0) > 0.2;
   const digits = String(frame.revision).length;
   const radius = Math.max(26, digits * flow.fontSize * 0.36 + 8);
   return (
     <g>
       {frame.watchers.map((_, n) => (
-        <path key={n} class="path" d={toWatcher(all, n)} />
+        <path key={n} class="path" d={pathToWatcher(context, n)} />
       ))}
       <circle
         class={`revision ${isShown ? 'active' : ''}`}
@@ -42,13 +42,13 @@ export function FlowResult(all: FlowContext) {
       >
         {frame.revision}
       </text>
-      <Watchers {...all} />
-      <FlowKeyTable {...all} />
+      <Watchers {...context} />
+      <FlowKeyTable {...context} />
     </g>
   );
 }
 
-const toWatcher = ({ flow }: FlowContext, n: number): string => {
+const pathToWatcher = ({ flow }: FlowContext, n: number): string => {
   const [x, y] = [flow.watchersX - 14, flow.watcherYs[n] ?? flow.y];
   return `M${flow.revisionX} ${flow.y}C${flow.revisionX + 44} ${flow.y} ${x - 46} ${y} ${x} ${y}`;
 };
@@ -62,8 +62,11 @@ function Watchers({ app, layout, flow, frame }: FlowContext) {
         const y = flow.watcherYs[n] ?? flow.y;
         const newest = delivered.at(-1);
         const from = newest ? schedule.playbackTimeAt(newest.at) : Infinity;
-        const progress = newest ? easedProgress(frame.playbackTime, from, from + flySeconds) : 0;
-        const isFresh = newest !== undefined && newest.place === frame.active?.request.place;
+        const progress = newest
+          ? easedProgress(frame.playbackTime, from, from + deliverySeconds)
+          : 0;
+        const isFresh =
+          newest !== undefined && newest.columnNumber === frame.narrated?.request.columnNumber;
         return (
           <g key={id}>
             {isFresh && progress > 0 && (
@@ -72,7 +75,7 @@ function Watchers({ app, layout, flow, frame }: FlowContext) {
                 cx={lerp(flow.revisionX, flow.watchersX - 14, progress)}
                 cy={lerp(flow.y, y, progress)}
                 r={8}
-                opacity={frame.active.opacity}
+                opacity={frame.narrated.opacity}
               />
             )}
             <text class="strong" x={flow.watchersX} y={y - 10} font-size={layout.fontSize + 1}>

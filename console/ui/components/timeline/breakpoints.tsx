@@ -6,8 +6,8 @@ import type { Throughput } from '../../view-model/throughput.js';
 /** Draws a high request rate as a single line whose width reflects the rate. */
 export function ThroughputIndicator({ layout, frame }: TimelineContext) {
   const { nowX, markerYs, logY, fontSize } = layout;
-  const { stream } = frame;
-  if (stream === undefined) return null;
+  const { throughput } = frame;
+  if (throughput === undefined) return null;
   return (
     <g>
       <line
@@ -16,7 +16,7 @@ export function ThroughputIndicator({ layout, frame }: TimelineContext) {
         x2={nowX}
         y1={markerYs.client}
         y2={logY + 12}
-        stroke-width={throughputStrokeWidth(stream)}
+        stroke-width={throughputStrokeWidth(throughput)}
       />
       <text
         class="halo strong active"
@@ -25,7 +25,7 @@ export function ThroughputIndicator({ layout, frame }: TimelineContext) {
         font-size={fontSize}
         text-anchor="end"
       >
-        {stream.perSecond.toLocaleString('en')} req/s
+        {throughput.perSecond.toLocaleString('en')} req/s
       </text>
     </g>
   );
@@ -38,18 +38,18 @@ export const throughputStrokeWidth = ({ perSecond }: Throughput): number =>
  * Draws each breakpoint as a barrier that is open or closed. The disk breakpoint also closes while
  * there is no leader.
  */
-export function TimelineBreakpoints(all: TimelineContext) {
-  const { app, layout, frame } = all;
+export function TimelineBreakpoints(context: TimelineContext) {
+  const { app, layout, frame } = context;
   const { nowX, fontSize, isNarrow, markerYs, memberYs } = layout;
-  if (isNarrow || app.filter.value !== undefined) return null;
+  if (isNarrow || app.keyFilter.value !== undefined) return null;
   // There is no space for breakpoint labels while the stages show notes.
-  const isQuiet = frame.stream === undefined && (frame.active?.opacity ?? 0) < 0.3;
+  const showsLabels = frame.throughput === undefined && (frame.narrated?.opacity ?? 0) < 0.3;
   return (
     <g>
-      {getBreakpointStates(all).map((breakpoint) => {
-        const isLast = breakpoint.breakpoint === 'followers';
-        // Safe because the others have positions.
-        const y = isLast
+      {getBreakpointStates(context).map((breakpoint) => {
+        const isFollowers = breakpoint.breakpoint === 'followers';
+        // Safe because `markerYs` has a position before every other breakpoint.
+        const y = isFollowers
           ? (memberYs.at(-1) ?? 0) + 20
           : markerYs[`before:${breakpoint.breakpoint}` as 'before:disk'];
         const gap = breakpoint.isBlocking ? 0 : 8;
@@ -58,9 +58,9 @@ export function TimelineBreakpoints(all: TimelineContext) {
             <rect class="hit-area" x={nowX - 24} y={y - 11} width={150} height={22} />
             <line x1={nowX - 15} x2={nowX - gap} y1={y} y2={y} />
             <line x1={nowX + gap} x2={nowX + 15} y1={y} y2={y} />
-            {(isQuiet || y > markerYs.transaction) && (
+            {(showsLabels || y > markerYs.transaction) && (
               <text
-                class={`halo ${isQuiet ? 'visible' : ''}`}
+                class={`halo ${showsLabels ? 'visible' : ''}`}
                 x={nowX + 32}
                 y={y}
                 font-size={fontSize - 1}

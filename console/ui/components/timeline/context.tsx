@@ -9,18 +9,19 @@ export interface TimelineContext {
   readonly layout: Layout;
   readonly frame: Frame;
   /** Returns the x coordinate of a column. */
-  readonly x: (place: number) => number;
+  readonly x: (columnNumber: number) => number;
   /** Returns a column's opacity. Columns fade out at the left edge and are hidden beyond `now`. */
-  readonly fade: (place: number) => number;
+  readonly fade: (columnNumber: number) => number;
 }
 
 export function createTimelineContext(app: AppState): TimelineContext {
   const layout = app.layout.value;
   const frame = app.frame.value;
   const width = layout.columnWidth / frame.density;
-  const x = (place: number): number => layout.nowX - (frame.position - place) * width;
-  const fade = (place: number): number =>
-    clamp((x(place) - layout.left + 14) / 22) * clamp((layout.nowX + 14 - x(place)) / 12);
+  const x = (columnNumber: number): number => layout.nowX - (frame.position - columnNumber) * width;
+  const fade = (columnNumber: number): number =>
+    clamp((x(columnNumber) - layout.left + 14) / 22) *
+    clamp((layout.nowX + 14 - x(columnNumber)) / 12);
   return { app, layout, frame, x, fade };
 }
 
@@ -34,9 +35,9 @@ export function labelInterval({ layout, frame }: TimelineContext): number {
 }
 
 /** Returns the revision that a rejected write conflicted with. */
-export function conflictingRevision({ active, rows }: Frame): number | undefined {
-  if (active?.request.response?.code !== 409) return undefined;
-  const { name, plural } = active.request;
+export function conflictingRevision({ narrated, rows }: Frame): number | undefined {
+  if (narrated?.request.response?.code !== 409) return undefined;
+  const { name, plural } = narrated.request;
   return rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.state
     ?.revision;
 }

@@ -19,14 +19,16 @@ export function rowY({ layout, frame }: TimelineContext, key: string | undefined
   return y;
 }
 
-export function TimelineKeys(all: TimelineContext) {
-  const { frame } = all;
+export function TimelineKeys(context: TimelineContext) {
+  const { frame } = context;
   return (
     <g>
       {frame.rows.map((row) => (
-        <KeyRow key={row.key} {...all} row={row} y={rowY(all, row.key)} />
+        <KeyRow key={row.key} {...context} row={row} y={rowY(context, row.key)} />
       ))}
-      {all.app.filter.value === undefined && <OtherKeys {...all} y={rowY(all, undefined)} />}
+      {context.app.keyFilter.value === undefined && (
+        <OtherKeys {...context} y={rowY(context, undefined)} />
+      )}
     </g>
   );
 }
@@ -40,13 +42,13 @@ function isListed({ app, frame: { cue }, row }: RowProps): boolean {
   return row.key.startsWith(keyOfRequest(request));
 }
 
-function KeyRow(all: RowProps) {
-  const { app, layout, frame, x, row, y } = all;
+function KeyRow(context: RowProps) {
+  const { app, layout, frame, x, row, y } = context;
   const { left, nowX, right, pad, fontSize, isNarrow, width } = layout;
   const { key, state, spans, size } = row;
-  const compactedPlace =
-    row.dots.findLast(({ revision }) => revision <= frame.compacted)?.place ?? -Infinity;
-  const isMarked = app.registry.marked.value === key;
+  const compactedColumn =
+    row.dots.findLast(({ revision }) => revision <= frame.compacted)?.columnNumber ?? -Infinity;
+  const isHighlighted = app.keyBrowser.highlightedKey.value === key;
   const [prefix, name] = truncateKey(
     shortKey(key),
     isNarrow ? width - 80 : left - pad - 14,
@@ -54,14 +56,14 @@ function KeyRow(all: RowProps) {
   );
   return (
     <g opacity={size}>
-      {isListed(all) && (
+      {isListed(context) && (
         <rect class="key-range" x={pad - 6} y={y - 13} width={nowX - pad + 6} height={26} rx={5} />
       )}
       <line class="rail" x1={left} x2={nowX} y1={y} y2={y} />
       {spans.map(([from, to]) => (
         <line
           key={from}
-          class={to <= compactedPlace ? 'key compacted' : 'key'}
+          class={to <= compactedColumn ? 'key compacted' : 'key'}
           x1={Math.max(left, x(from))}
           x2={Math.min(nowX, Math.max(left, x(to)))}
           y1={y}
@@ -77,11 +79,11 @@ function KeyRow(all: RowProps) {
           app.openKey(key);
         }}
       >
-        {isMarked && <tspan class="active">{'› '}</tspan>}
+        {isHighlighted && <tspan class="active">{'› '}</tspan>}
         <tspan class="muted">{prefix}</tspan>
-        <tspan class={isMarked ? 'strong active' : 'strong'}>{name}</tspan>
+        <tspan class={isHighlighted ? 'strong active' : 'strong'}>{name}</tspan>
       </text>
-      <Dots {...all} />
+      <Dots {...context} />
       {!isNarrow && state !== undefined && (
         <text class="muted" x={right} y={y} font-size={fontSize}>
           {truncateToWidth(describeValue(app, state), width - right - pad, fontSize)}
@@ -92,8 +94,12 @@ function KeyRow(all: RowProps) {
 }
 
 /** Returns the value's summary, after its writer unless that is the viewer's own kubectl. */
-function describeValue({ scheduler, filter }: AppState, { revision, summary }: KeyState): string {
-  const writer = filter.value === undefined ? writerOf(scheduler.eventStore, revision) : undefined;
+function describeValue(
+  { scheduler, keyFilter }: AppState,
+  { revision, summary }: KeyState,
+): string {
+  const writer =
+    keyFilter.value === undefined ? writerOf(scheduler.eventStore, revision) : undefined;
   return [writer === 'kubectl' ? '' : writer, summary].filter(Boolean).join(' · ');
 }
 
@@ -102,10 +108,10 @@ const freshSeconds = 2.5;
 /** Returns true if the change is recent enough to be highlighted. */
 function isFresh(
   { scheduler: { eventStore, schedule }, playbackTime }: AppState,
-  place: number,
+  columnNumber: number,
 ): boolean {
-  if (place < eventStore.nextPlace - 200) return false;
-  const at = eventStore.column(place)?.appliedAt;
+  if (columnNumber < eventStore.nextColumnNumber - 200) return false;
+  const at = eventStore.column(columnNumber)?.appliedAt;
   const since =
     at === undefined || at === 0 ? Infinity : playbackTime.value - schedule.playbackTimeAt(at);
   return since >= 0 && since < freshSeconds;
@@ -113,19 +119,21 @@ function isFresh(
 
 function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
   const { key, dots } = row;
-  const conflict = frame.active?.isRejected === true ? conflictingRevision(frame) : undefined;
-  const own = frame.active?.request.place;
+  const conflict = frame.narrated?.isRejected === true ? conflictingRevision(frame) : undefined;
+  const narratedColumn = frame.narrated?.request.columnNumber;
   const selection = app.selection.value;
   const isSelected = (revision: number): boolean =>
     selection?.type === 'change' && selection.key === key && selection.revision === revision;
   // A compaction keeps the value that the key had at the compacted revision.
   const retained = dots.findLast(({ revision }) => revision <= frame.compacted);
-  const toneOf = ({ place, revision, isDeletion }: Dot): string => {
+  const toneOf = ({ columnNumber, revision, isDeletion }: Dot): string => {
     if (revision < (retained?.revision ?? 0) || (isDeletion && revision <= frame.compacted))
       return isDeletion ? 'deletion compacted' : 'compacted';
     if (isDeletion) return 'deletion';
     if (revision === conflict) return 'fill-error';
-    return place === own || isFresh(app, place) ? 'fill-active' : 'fill-ink';
+    return columnNumber === narratedColumn || isFresh(app, columnNumber)
+      ? 'fill-active'
+      : 'fill-ink';
   };
   return (
     <>
@@ -133,10 +141,10 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
         <circle
           key={dot.revision}
           class={`dot ${toneOf(dot)} ${isSelected(dot.revision) ? 'selected' : ''}`}
-          cx={x(dot.place)}
+          cx={x(dot.columnNumber)}
           cy={y}
-          r={dot.place === own ? layout.dotRadius + 1 : layout.dotRadius}
-          opacity={fade(dot.place)}
+          r={dot.columnNumber === narratedColumn ? layout.dotRadius + 1 : layout.dotRadius}
+          opacity={fade(dot.columnNumber)}
           onClick={() => {
             app.openKey(key, dot.revision);
           }}
@@ -152,21 +160,21 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
   const { left, nowX, pad, fontSize, isNarrow, right, width } = layout;
   const { count, dots, last } = frame.others;
   const open = (): void => {
-    app.open('');
+    app.openKeyBrowser('');
   };
   return (
     <g>
       <line class="key" x1={left} x2={nowX} y1={y} y2={y} />
-      {dots.map(({ place, revision, changes }) => (
+      {dots.map(({ columnNumber, revision, changes }) => (
         <circle
-          key={place}
-          class={`dot ${isFresh(app, place) ? 'fill-active' : 'fill-ink'}`}
-          cx={x(place)}
+          key={columnNumber}
+          class={`dot ${isFresh(app, columnNumber) ? 'fill-active' : 'fill-ink'}`}
+          cx={x(columnNumber)}
           cy={y}
           r={layout.dotRadius * Math.min(1, 3 / frame.density)}
-          opacity={fade(place)}
+          opacity={fade(columnNumber)}
           onClick={() => {
-            app.select({ type: 'column', place });
+            app.select({ type: 'column', columnNumber });
           }}
         >
           <title>{`revision ${revision}: ${changes} of these keys`}</title>

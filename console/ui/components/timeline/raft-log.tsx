@@ -13,20 +13,20 @@ const squareClasses: Readonly<Record<EntryState, string>> = {
   committed: 'committed',
 };
 
-export function TimelineRaftLogs(all: TimelineContext) {
-  const { layout, frame, x } = all;
+export function TimelineRaftLogs(context: TimelineContext) {
+  const { layout, frame, x } = context;
   return (
     <g>
-      {frame.members.map((member, n) => (
-        <Member key={member.name} {...all} member={member} n={n} />
+      {frame.members.map((member, memberIndex) => (
+        <Member key={member.name} {...context} member={member} memberIndex={memberIndex} />
       ))}
-      {frame.members.length > 1 && !layout.isNarrow && <Terms {...all} />}
-      {frame.deaths.map(({ member, place }) => (
+      {frame.members.length > 1 && !layout.isNarrow && <Terms {...context} />}
+      {frame.deaths.map(({ member, columnNumber }) => (
         <path
-          key={`${member} ${place}`}
+          key={`${member} ${columnNumber}`}
           class="cross"
           d="M-5-5 5 5M5-5-5 5"
-          transform={`translate(${x(place)} ${layout.memberYs[member] ?? 0})`}
+          transform={`translate(${x(columnNumber)} ${layout.memberYs[member] ?? 0})`}
         />
       ))}
     </g>
@@ -40,12 +40,16 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
   const term = Math.max(...frame.members.map((member) => member.term));
   const firstEntries = frame.columns
     .map(({ column }) => column)
-    .filter((column, n, all) => column.term > (all[n - 1]?.term || Infinity));
+    .filter((column, n, columns) => column.term > (columns[n - 1]?.term || Infinity));
   return (
     <g font-size={smallFontSize}>
       {term > 0 && <text class="strong" x={right} y={logY}>{`term ${term}`}</text>}
-      {firstEntries.map(({ place, term: next }) => (
-        <g key={place} transform={`translate(${x(place - 0.5)})`} opacity={fade(place)}>
+      {firstEntries.map(({ columnNumber, term: next }) => (
+        <g
+          key={columnNumber}
+          transform={`translate(${x(columnNumber - 0.5)})`}
+          opacity={fade(columnNumber)}
+        >
           <line class="compaction-boundary" y1={logY + 12} y2={bottom + 12} />
           <text class="halo" x={-6} y={bottom + 4} font-size={smallFontSize - 2} text-anchor="end">
             {`term ${next} starts`}
@@ -63,14 +67,14 @@ function Member({
   x,
   fade,
   member,
-  n,
-}: TimelineContext & { member: MemberView; n: number }) {
+  memberIndex,
+}: TimelineContext & { member: MemberView; memberIndex: number }) {
   const { left, nowX, pad, fontSize, isNarrow } = layout;
-  const y = layout.memberYs[n];
+  const y = layout.memberYs[memberIndex];
   if (y === undefined) return null;
   const size = Math.min(
     isNarrow ? maxSquareSize - 3 : maxSquareSize,
-    ((layout.columnWidth * frame.step) / frame.density) * 0.7,
+    ((layout.columnWidth * frame.groupSize) / frame.density) * 0.7,
   );
   const [status, tone] = memberStatusLabel(member);
   const maxWidth = left - pad - 14 - status.length * fontSize * 0.56;
@@ -91,20 +95,20 @@ function Member({
         </tspan>
         <tspan class={tone}>{`\u2002${status}`}</tspan>
       </text>
-      {frame.columns.map(({ column, squares, isNew }) => {
-        const square = squares[n];
-        if (square === undefined) return null;
-        const isFresh = isNew && (frame.active?.opacity ?? 0) > 0.2;
+      {frame.columns.map(({ column, entryStates, isNarrated }) => {
+        const entryState = entryStates[memberIndex];
+        if (entryState === undefined) return null;
+        const isFresh = isNarrated && (frame.narrated?.opacity ?? 0) > 0.2;
         return (
           <rect
-            key={column.place}
-            class={`cell ${isFresh || square !== 'committed' ? squareClasses[square] : ''}`}
-            x={x(column.place) - size / 2}
+            key={column.columnNumber}
+            class={`cell ${isFresh || entryState !== 'committed' ? squareClasses[entryState] : ''}`}
+            x={x(column.columnNumber) - size / 2}
             y={y - size / 2}
             width={size}
             height={size}
             rx={Math.min(3, size / 4)}
-            opacity={fade(column.place)}
+            opacity={fade(column.columnNumber)}
           />
         );
       })}

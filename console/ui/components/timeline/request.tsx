@@ -11,111 +11,115 @@ import { stageNote, stageTitle } from '../../captions/stage-labels.js';
 import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
 
-export function TimelineRequest(all: TimelineContext) {
-  const { active } = all.frame;
+export function TimelineRequest(context: TimelineContext) {
+  const { narrated } = context.frame;
   return (
     <g>
-      <ThroughputIndicator {...all} />
-      {active && <RequestPath {...all} active={active} />}
+      <ThroughputIndicator {...context} />
+      {narrated && <RequestPath {...context} narrated={narrated} />}
       {requestStages.map((stage) => (
-        <StageLabel key={stage} {...all} stage={stage} />
+        <StageLabel key={stage} {...context} stage={stage} />
       ))}
-      <TimelineBreakpoints {...all} />
+      <TimelineBreakpoints {...context} />
     </g>
   );
 }
 
-function placeY(all: TimelineContext, place: MarkerLocation): number {
-  const { layout, frame } = all;
-  if (place === 'key') return rowY(all, keyOf(all));
-  if (place !== 'log') return layout.markerYs[place];
+function locationY(context: TimelineContext, location: MarkerLocation): number {
+  const { layout, frame } = context;
+  if (location === 'key') return rowY(context, keyOf(context));
+  if (location !== 'log') return layout.markerYs[location];
   const leader = frame.members.findIndex(({ role }) => role === 'leader');
   return layout.memberYs[Math.max(0, leader)] ?? layout.logY;
 }
 
 function keyOf({ frame }: TimelineContext): string | undefined {
-  const request = frame.active?.request;
+  const request = frame.narrated?.request;
   if (request === undefined) return undefined;
   if (request.txn) return request.txn.key;
   const { plural, name } = request;
   return frame.rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.key;
 }
 
-const markerY = (all: TimelineContext, { from, to, progress }: RequestPosition): number =>
-  lerp(placeY(all, from), placeY(all, to), progress);
+const markerY = (context: TimelineContext, { from, to, progress }: RequestPosition): number =>
+  lerp(locationY(context, from), locationY(context, to), progress);
 
-function RequestPath(all: TimelineContext & { active: RequestPosition }) {
-  const { layout, frame, active, x } = all;
+function RequestPath(context: TimelineContext & { narrated: RequestPosition }) {
+  const { layout, frame, narrated, x } = context;
   const { nowX, markerYs, left } = layout;
-  const y = markerY(all, active);
-  const deepest = Math.max(y, ...[...active.visited].map((place) => placeY(all, place)));
-  const tone = active.isRejected ? 'error' : 'active';
-  const isBack = deepest > y + 1;
-  const key = keyOf(all);
-  const keyAt = rowY(all, key);
-  const compares = active.comparesFor;
-  // The revision comparison is drawn as a beam that reaches back to the key's previous change.
+  const y = markerY(context, narrated);
+  const lowestY = Math.max(
+    y,
+    ...[...narrated.visited].map((location) => locationY(context, location)),
+  );
+  const tone = narrated.isRejected ? 'error' : 'active';
+  const isReturning = lowestY > y + 1;
+  const key = keyOf(context);
+  const keyY = rowY(context, key);
+  const compareSeconds = narrated.secondsSinceSubmit;
+  // The revision comparison is drawn as a line that reaches back to the key's previous change.
   const previousChange = frame.rows
     .find((row) => row.key === key)
-    ?.dots.findLast(({ place }) => place !== active.request.place);
-  const beamEndX = previousChange
-    ? Math.max(left, x(previousChange.place) + layout.dotRadius)
+    ?.dots.findLast(({ columnNumber }) => columnNumber !== narrated.request.columnNumber);
+  const comparisonEndX = previousChange
+    ? Math.max(left, x(previousChange.columnNumber) + layout.dotRadius)
     : left;
-  // The beam fades as the marker leaves the key.
-  const beamOpacity = active.to === 'key' ? 1 : active.from === 'key' ? 1 - active.progress : 0;
+  // That line fades as the marker leaves the key.
+  const comparisonOpacity =
+    narrated.to === 'key' ? 1 : narrated.from === 'key' ? 1 - narrated.progress : 0;
   const isComparing =
-    compares !== undefined &&
-    (active.isRejected
-      ? active.request.response?.code === 409
-      : beamOpacity > 0 && !isApplied(all));
+    compareSeconds !== undefined &&
+    (narrated.isRejected
+      ? narrated.request.response?.code === 409
+      : comparisonOpacity > 0 && !isApplied(context));
   const isTentative =
-    compares !== undefined &&
-    active.to !== 'key' &&
-    !active.isRejected &&
-    !active.hasResponse &&
-    !isApplied(all);
+    compareSeconds !== undefined &&
+    narrated.to !== 'key' &&
+    !narrated.isRejected &&
+    !narrated.hasResponse &&
+    !isApplied(context);
   return (
-    <g opacity={active.opacity}>
+    <g opacity={narrated.opacity}>
       {isComparing && (
         <line
           class={`beam ${tone}`}
-          x1={lerp(nowX, beamEndX, easedProgress(compares, 0, 0.8))}
+          x1={lerp(nowX, comparisonEndX, easedProgress(compareSeconds, 0, 0.8))}
           x2={nowX}
-          y1={keyAt}
-          y2={keyAt}
-          opacity={active.isRejected ? 1 : beamOpacity}
+          y1={keyY}
+          y2={keyY}
+          opacity={narrated.isRejected ? 1 : comparisonOpacity}
         />
       )}
       <line class={`request-path ${tone}`} x1={nowX} x2={nowX} y1={markerYs.client} y2={y} />
-      {isBack && (
+      {isReturning && (
         <line
-          class={`request-path thin ${active.isRejected ? 'error' : 'ink'}`}
+          class={`request-path thin ${narrated.isRejected ? 'error' : 'ink'}`}
           x1={nowX}
           x2={nowX}
           y1={y}
-          y2={deepest}
+          y2={lowestY}
         />
       )}
-      {isTentative && <circle class="tentative" cx={nowX} cy={keyAt} r={layout.dotRadius + 1} />}
+      {isTentative && <circle class="tentative" cx={nowX} cy={keyY} r={layout.dotRadius + 1} />}
     </g>
   );
 }
 
 const isApplied = ({ frame }: TimelineContext): boolean =>
-  frame.columns.some(({ isNew, isApplied: counts }) => isNew && counts);
+  frame.columns.some((column) => column.isNarrated && column.isApplied);
 
-export function RequestMarker(all: TimelineContext) {
-  const { layout, frame } = all;
-  const { active } = frame;
-  if (active === undefined) return null;
-  const y = markerY(all, active);
-  const tone = active.isRejected ? 'error' : 'active';
+export function RequestMarker(context: TimelineContext) {
+  const { layout, frame } = context;
+  const { narrated } = frame;
+  if (narrated === undefined) return null;
+  const y = markerY(context, narrated);
+  const tone = narrated.isRejected ? 'error' : 'active';
   const { nowX, fontSize, isNarrow, watcherYs, rulerY } = layout;
-  const isWaiting = active.breakpoint !== undefined || active.to === 'before:disk';
+  const isWaiting = narrated.breakpoint !== undefined || narrated.to === 'before:disk';
   // Hide the elapsed time among the rows, where it would cover earlier changes.
   const labelOpacity = clamp(((watcherYs[0] ?? rulerY) - 18 - y) / 10);
   return (
-    <g opacity={active.opacity} class="marker">
+    <g opacity={narrated.opacity} class="marker">
       <circle class={`fill-${tone}`} cx={nowX} cy={y} r={layout.dotRadius + 1} />
       {!isNarrow && (
         <text
@@ -126,21 +130,23 @@ export function RequestMarker(all: TimelineContext) {
           text-anchor="end"
           opacity={isWaiting ? 1 : labelOpacity}
         >
-          {formatDuration(active.ms)}
+          {formatDuration(narrated.ms)}
         </text>
       )}
-      {!isNarrow && <QuorumCount {...all} memberCount={frame.members.length} />}
+      {!isNarrow && <QuorumCount {...context} memberCount={frame.members.length} />}
     </g>
   );
 }
 
 /** Shows how many members have persisted the narrated request's entry. */
 function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberCount: number }) {
-  const column = frame.columns.find(({ isNew }) => isNew);
+  const column = frame.columns.find(({ isNarrated }) => isNarrated);
   if (column === undefined || memberCount < 2) return null;
-  const disks = column.squares.filter((square) => square !== undefined && square !== 'sent').length;
-  if (disks === 0) return null;
-  const hasQuorum = column.squares.includes('committed');
+  const savedCount = column.entryStates.filter(
+    (entryState) => entryState !== undefined && entryState !== 'sent',
+  ).length;
+  if (savedCount === 0) return null;
+  const hasQuorum = column.entryStates.includes('committed');
   return (
     <text
       class={hasQuorum ? 'active strong' : 'muted'}
@@ -148,34 +154,34 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
       y={layout.logY}
       font-size={layout.fontSize}
     >
-      {`${disks} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
+      {`${savedCount} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
     </text>
   );
 }
 
-function StageLabel(all: TimelineContext & { stage: RequestStage }) {
-  const { layout, frame, stage, app } = all;
+function StageLabel(context: TimelineContext & { stage: RequestStage }) {
+  const { layout, frame, stage, app } = context;
   const { nowX, right, isNarrow, fontSize, smallFontSize, pad, width, markerYs } = layout;
-  const { active } = frame;
+  const { narrated } = frame;
   const y = markerYs[stage];
-  const isReached = active?.visited.has(stage) === true && active.opacity > 0.3;
+  const isReached = narrated?.visited.has(stage) === true && narrated.opacity > 0.3;
   const tone =
-    active?.isRejected === true ? 'error' : active?.hasResponse === true ? 'ink' : 'active';
-  const isResponse = stage === 'client' && active?.hasResponse === true;
-  const title = active && isReached ? stageTitle(stage, active) : stageTitle(stage);
+    narrated?.isRejected === true ? 'error' : narrated?.hasResponse === true ? 'ink' : 'active';
+  const isResponse = stage === 'client' && narrated?.hasResponse === true;
+  const title = narrated && isReached ? stageTitle(stage, narrated) : stageTitle(stage);
   // In projector mode, only one note fits at a time.
-  const showsNote = !app.isProjector.value || active?.to === stage || isResponse;
-  const median = frame.stream?.medians[stage === 'client' ? 'answer' : stage];
+  const showsNote = !app.isProjector.value || narrated?.to === stage || isResponse;
+  const median = frame.throughput?.medians[stage === 'client' ? 'response' : stage];
   const medianNote = median === undefined ? '' : `median ${formatDuration(median)}`;
-  const note = active && isReached ? (showsNote ? stageNote(stage, active) : '') : medianNote;
-  const noteTone = isResponse ? (active.isRejected ? 'error strong' : 'active strong') : 'muted';
-  const select = (): void => {
-    if (!active) return;
+  const note = narrated && isReached ? (showsNote ? stageNote(stage, narrated) : '') : medianNote;
+  const noteTone = isResponse ? (narrated.isRejected ? 'error strong' : 'active strong') : 'muted';
+  const openFlowView = (): void => {
+    if (!narrated) return;
     app.isFlowView.value = true;
   };
-  if (app.filter.value !== undefined) return null;
+  if (app.keyFilter.value !== undefined) return null;
   return (
-    <g class={active ? 'clickable' : ''} onClick={select}>
+    <g class={narrated ? 'clickable' : ''} onClick={openFlowView}>
       <circle class={isReached ? `fill-${tone}` : 'stop'} cx={nowX} cy={y} r={4} />
       {isNarrow ? (
         <text

@@ -16,8 +16,8 @@ import { TimelineWatchers } from './watchers.js';
 import type { ColumnView } from '../../view-model/types.js';
 
 export function Timeline({ app }: { readonly app: AppState }) {
-  const all = createTimelineContext(app);
-  const { layout, frame } = all;
+  const context = createTimelineContext(app);
+  const { layout, frame } = context;
   const { width, height, nowX, markerYs, watcherYs, rulerY, pad } = layout;
   const top = (watcherYs[0] ?? rulerY) - 14;
   return (
@@ -34,16 +34,16 @@ export function Timeline({ app }: { readonly app: AppState }) {
         width={nowX - pad}
         height={Math.max(0, bottomOf(layout) - top)}
       />
-      {!layout.isNarrow && <Regions {...all} />}
-      <CompactedArea {...all} />
+      {!layout.isNarrow && <Regions {...context} />}
+      <CompactedArea {...context} />
       <line class="rail" x1={nowX} x2={nowX} y1={markerYs.client} y2={bottomOf(layout)} />
-      <Columns {...all} />
-      <TimelineWatchers {...all} />
-      <TimelineKeys {...all} />
-      <TimelineRaftLogs {...all} />
-      <TimelineRequest {...all} />
-      <ColumnLabels {...all} />
-      <RequestMarker {...all} />
+      <Columns {...context} />
+      <TimelineWatchers {...context} />
+      <TimelineKeys {...context} />
+      <TimelineRaftLogs {...context} />
+      <TimelineRequest {...context} />
+      <ColumnLabels {...context} />
+      <RequestMarker {...context} />
     </svg>
   );
 }
@@ -62,8 +62,8 @@ function Regions({ app, layout }: TimelineContext) {
     fontSize,
     smallFontSize,
   } = layout;
-  const frame = { left: pad - 12, right: width - pad + 12, fontSize: fontSize };
-  const isBrowsing = app.filter.value !== undefined;
+  const regionProps = { left: pad - 12, right: width - pad + 12, fontSize };
+  const isBrowsing = app.keyFilter.value !== undefined;
   const heading = (label: string, y: number) => (
     <text class="muted" x={left - 14} y={y} font-size={smallFontSize} text-anchor="end">
       {label}
@@ -73,7 +73,7 @@ function Regions({ app, layout }: TimelineContext) {
     <g>
       {!isBrowsing && (
         <Region
-          {...frame}
+          {...regionProps}
           title="API server"
           left={nowX - 26}
           indent={right - nowX + 26}
@@ -82,7 +82,7 @@ function Regions({ app, layout }: TimelineContext) {
         />
       )}
       <Region
-        {...frame}
+        {...regionProps}
         title={isBrowsing ? '' : 'Key-value store'}
         top={rulerY - titleOffset}
         bottom={markerYs['before:disk'] - 11}
@@ -93,7 +93,7 @@ function Regions({ app, layout }: TimelineContext) {
       </text>
       {memberYs.length > 0 && (
         <Region
-          {...frame}
+          {...regionProps}
           title="Raft log"
           top={logY - titleOffset}
           bottom={bottomOf(layout) + 15}
@@ -110,7 +110,7 @@ function CompactedArea({ layout, frame, x }: TimelineContext) {
   const last = frame.columns.findLast(
     ({ column }) => (column.revision ?? Infinity) < frame.compacted,
   );
-  const boundary = last === undefined ? left : x(last.column.place + 0.5);
+  const boundary = last === undefined ? left : x(last.column.columnNumber + 0.5);
   if (boundary <= left) return null;
   const [top, bottom] = [rulerY + 14, markerYs['before:disk'] - 11];
   return (
@@ -138,15 +138,16 @@ function Columns({ layout, frame, x, fade }: TimelineContext) {
   return (
     <g>
       {frame.columns.map((columnView) => {
-        const { column, isNew, isApplied } = columnView;
-        if (isNew && frame.active && frame.active.opacity > 0.05 && !isApplied) return null;
+        const { column, isNarrated, isApplied } = columnView;
+        if (isNarrated && frame.narrated && frame.narrated.opacity > 0.05 && !isApplied)
+          return null;
         return (
           <path
-            key={column.place}
+            key={column.columnNumber}
             class="column-line"
             d={path}
-            transform={`translate(${x(column.place)})`}
-            opacity={isNew ? 0 : fade(column.place)}
+            transform={`translate(${x(column.columnNumber)})`}
+            opacity={isNarrated ? 0 : fade(column.columnNumber)}
           />
         );
       })}
@@ -155,15 +156,18 @@ function Columns({ layout, frame, x, fade }: TimelineContext) {
 }
 
 /** The column labels. They are drawn last, so that they cover the lines. */
-function ColumnLabels(all: TimelineContext) {
-  const { step, columns } = all.frame;
-  const every = labelInterval(all);
-  const hasLabel = ({ column: { place }, isNew }: ColumnView): boolean =>
-    isNew || (step > 1 ? (place + 1) % every < step : place % every === 0);
+function ColumnLabels(context: TimelineContext) {
+  const { groupSize, columns } = context.frame;
+  const labelSpacing = labelInterval(context);
+  const hasLabel = ({ column: { columnNumber }, isNarrated }: ColumnView): boolean =>
+    isNarrated ||
+    (groupSize > 1
+      ? (columnNumber + 1) % labelSpacing < groupSize
+      : columnNumber % labelSpacing === 0);
   return (
     <g>
       {columns.filter(hasLabel).map((columnView) => (
-        <ColumnLabel key={columnView.column.place} {...all} columnView={columnView} />
+        <ColumnLabel key={columnView.column.columnNumber} {...context} columnView={columnView} />
       ))}
     </g>
   );
@@ -178,30 +182,30 @@ function ColumnLabel({
   fade,
   columnView,
 }: TimelineContext & { readonly columnView: ColumnView }) {
-  const { column, isNew, isApplied } = columnView;
+  const { column, isNarrated, isApplied } = columnView;
   const { rulerY, logY, fontSize, smallFontSize } = layout;
-  const at = x(column.place);
+  const labelX = x(column.columnNumber);
   const isPast = frame.realTime === 0;
-  const isLast = isPast && column.revision === frame.revision;
+  const isDisplayedRevision = isPast && column.revision === frame.revision;
   const isConflict =
-    frame.active?.isRejected === true && column.revision === (conflictingRevision(frame) ?? 0);
-  const tone = isConflict ? 'error' : isNew && isApplied ? 'active' : '';
+    frame.narrated?.isRejected === true && column.revision === (conflictingRevision(frame) ?? 0);
+  const tone = isConflict ? 'error' : isNarrated && isApplied ? 'active' : '';
   const select = (): void => {
-    app.select({ type: 'column', place: column.place });
+    app.select({ type: 'column', columnNumber: column.columnNumber });
   };
   const { revision, firstRevision = revision } = column;
   const hasSpace =
     `${firstRevision ?? ''}–${revision ?? ''}`.length * (fontSize - 3) * 0.62 < layout.columnWidth;
-  const isShared = firstRevision !== revision && frame.density === 1 && hasSpace;
-  const label = isShared ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
-  const sizeChange = isShared ? -3 : (isNew && isApplied) || isLast ? 3 : 1;
+  const showsRange = firstRevision !== revision && frame.density === 1 && hasSpace;
+  const label = showsRange ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
+  const sizeChange = showsRange ? -3 : (isNarrated && isApplied) || isDisplayedRevision ? 3 : 1;
   const isMuted = revision === undefined || revision < frame.compacted;
   return (
-    <g class="clickable" opacity={fade(column.place)} onClick={select} text-anchor="middle">
+    <g class="clickable" opacity={fade(column.columnNumber)} onClick={select} text-anchor="middle">
       {(isApplied || isPast) && (
         <text
-          class={`halo ${isNew ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
-          x={at}
+          class={`halo ${isNarrated ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
+          x={labelX}
           y={rulerY}
           font-size={revision === undefined ? smallFontSize : fontSize + sizeChange}
         >
@@ -210,8 +214,8 @@ function ColumnLabel({
       )}
       {column.index !== undefined && layout.memberYs.length > 0 && (
         <text
-          class={`halo ${isNew ? 'wide active' : 'muted'}`}
-          x={at}
+          class={`halo ${isNarrated ? 'wide active' : 'muted'}`}
+          x={labelX}
           y={logY}
           font-size={smallFontSize}
         >

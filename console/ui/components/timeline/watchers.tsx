@@ -4,21 +4,21 @@ import { truncateToWidth, widthOf } from '../truncate-text.js';
 import type { TimelineContext } from './context.js';
 import { rowY } from './keys.js';
 
-const flySeconds = 0.7;
+const deliverySeconds = 0.7;
 
-export function TimelineWatchers(all: TimelineContext) {
-  const { layout, frame, x, fade, app } = all;
+export function TimelineWatchers(context: TimelineContext) {
+  const { layout, frame, x, fade, app } = context;
   const { left, nowX, right, pad, fontSize, watcherYs: ys, isNarrow } = layout;
   const { schedule } = app.scheduler;
-  const own = frame.active?.request.txn?.key;
+  const narratedKey = frame.narrated?.request.txn?.key;
   const maxWidth = isNarrow ? nowX - pad : left - pad - 22;
   return (
     <g>
       {frame.watchers.map(({ id, name, description, delivered, lastEvent }, n) => {
         const y = ys[n];
         if (y === undefined) return null;
-        const isFlying = delivered.some(
-          ({ at }) => frame.playbackTime < schedule.playbackTimeAt(at) + flySeconds,
+        const isDelivering = delivered.some(
+          ({ at }) => frame.playbackTime < schedule.playbackTimeAt(at) + deliverySeconds,
         );
         return (
           <g key={id}>
@@ -34,26 +34,26 @@ export function TimelineWatchers(all: TimelineContext) {
                 )}
               </tspan>
             </text>
-            {delivered.map(({ place, at }) => {
-              const arrived = easedProgress(
+            {delivered.map(({ columnNumber, at }) => {
+              const progress = easedProgress(
                 frame.playbackTime,
                 schedule.playbackTimeAt(at),
-                schedule.playbackTimeAt(at) + flySeconds,
+                schedule.playbackTimeAt(at) + deliverySeconds,
               );
-              const isNew = place === frame.active?.request.place;
-              const from = own === undefined ? y : rowY(all, own);
+              const isNarrated = columnNumber === frame.narrated?.request.columnNumber;
+              const from = narratedKey === undefined ? y : rowY(context, narratedKey);
               return (
                 <circle
-                  key={place}
-                  class={isNew ? 'fill-active' : 'fill-ink'}
-                  cx={x(place)}
-                  cy={lerp(from, y, arrived)}
+                  key={columnNumber}
+                  class={isNarrated ? 'fill-active' : 'fill-ink'}
+                  cx={x(columnNumber)}
+                  cy={lerp(from, y, progress)}
                   r={4.5}
-                  opacity={fade(place)}
+                  opacity={fade(columnNumber)}
                 />
               );
             })}
-            {!isNarrow && lastEvent !== '' && !isFlying && (
+            {!isNarrow && lastEvent !== '' && !isDelivering && (
               <text class="muted" x={right} y={y} font-size={fontSize}>
                 {truncateToWidth(lastEvent, layout.width - right - pad, fontSize)}
               </text>

@@ -46,8 +46,11 @@ describe('playback', () => {
   });
 
   test('converts between timeline position and playback time in both directions', () => {
-    for (const place of [3, 7, 9]) {
-      expect(positionAt(schedule, playbackTimeOfColumn(schedule, place))).toBeCloseTo(place, 1);
+    for (const columnNumber of [3, 7, 9]) {
+      expect(positionAt(schedule, playbackTimeOfColumn(schedule, columnNumber))).toBeCloseTo(
+        columnNumber,
+        1,
+      );
     }
   });
 

@@ -227,9 +227,9 @@ describe("a user's request", () => {
 
 describe('a frame', () => {
   test('shows an entry as committed on two members while the third is still writing', () => {
-    const { columns, active } = at(endOf('Committed: 2 of 3'));
-    expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
-    expect(active?.to).toBe('log');
+    const { columns, narrated } = at(endOf('Committed: 2 of 3'));
+    expect(columns.at(-1)?.entryStates).toEqual(['committed', 'committed', 'sent']);
+    expect(narrated?.to).toBe('log');
   });
 
   test('is deterministic for a given playback time', () => {
@@ -242,7 +242,7 @@ describe('a frame', () => {
   test('has no new column for a rejected write', () => {
     const before = endOf('Ben updates');
     const after = at(before + 4);
-    expect(after.active?.isRejected).toBe(true);
+    expect(after.narrated?.isRejected).toBe(true);
     expect(after.columns.at(-1)?.column).toBe(at(before).columns.at(-1)?.column);
   });
 });

@@ -18,8 +18,8 @@ function columnsOf(...entries) {
   }
   const store = new EventStore(true);
   for (const event of filter.take(Infinity)) store.handleEvent(event);
-  return Array.from({ length: store.nextPlace }, (_, place) => {
-    const { firstRevision, revision: last } = store.column(place);
+  return Array.from({ length: store.nextColumnNumber }, (_, columnNumber) => {
+    const { firstRevision, revision: last } = store.column(columnNumber);
     return [firstRevision, last];
   });
 }

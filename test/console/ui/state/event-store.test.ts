@@ -37,8 +37,8 @@ describe('entries and revisions', () => {
       changed(8, '/registry/pods/a'),
       changed(9, '/registry/pods/b'),
     );
-    expect(memory.placeOfRevision(8)).toBe(memory.placeOfRevision(9));
-    const column = memory.column(memory.placeOfRevision(9) ?? -1);
+    expect(memory.columnNumberOfRevision(8)).toBe(memory.columnNumberOfRevision(9));
+    const column = memory.column(memory.columnNumberOfRevision(9) ?? -1);
     expect(column).toMatchObject({ firstRevision: 8, revision: 9 });
     expect(column && changesIn(memory, column).changes).toHaveLength(2);
   });
@@ -50,9 +50,9 @@ describe('entries and revisions', () => {
       entry(2, 3),
       { type: 'applied', at: 4, member, index: 2, revision: 1031 },
     );
-    const column = memory.column(memory.placeOfRevision(1031) ?? -1);
+    const column = memory.column(memory.columnNumberOfRevision(1031) ?? -1);
     expect(column).toMatchObject({ firstRevision: 1031, revision: 1031 });
-    expect(memory.placeOfRevision(500)).toBeUndefined();
+    expect(memory.columnNumberOfRevision(500)).toBeUndefined();
   });
 
   test('an entry that changes no key has no revision', () => {
@@ -74,7 +74,7 @@ describe('entries and revisions', () => {
       entry(19, 5),
       { type: 'applied', at: 6, member, index: 19, revision: 16 },
     );
-    expect(memory.placeOfEntry(17)).toBeUndefined();
+    expect(memory.columnNumberOfEntry(17)).toBeUndefined();
     expect(memory.column(1)).toMatchObject({ index: 19, firstRevision: 16, revision: 16 });
   });
 
@@ -154,7 +154,7 @@ describe('a paused write', () => {
     const held: ConsoleEvent = { type: 'held', at: 60, member, id, breakpoint: 'transaction' };
     scheduler.handleEvents([other, { ...request, at: 50 }, held]);
     scheduler.scheduleUpTo(10_000);
-    expect(scheduler.schedule.tracks.map((active) => active.request)).toEqual(['other', id]);
+    expect(scheduler.schedule.tracks.map((narrated) => narrated.request)).toEqual(['other', id]);
     expect(scheduler.schedule.cues.at(-1)).toMatchObject({ scene: 'held', request: id });
   });
 

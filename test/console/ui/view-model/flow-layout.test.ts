@@ -24,14 +24,14 @@ const [first] = scheduler.schedule.tracks;
 
 function at(playbackTime: number) {
   const picture = computeFrame(scheduler, playbackTime, { columns: 9, rows: 4, watchers: 2 });
-  return picture.active && getFlowPosition(line, picture, picture.active);
+  return picture.narrated && getFlowPosition(line, picture, picture.narrated);
 }
 
 describe('request flow layout', () => {
   test('moves a request from the client through the logs to the revision, and back', () => {
     const [from, until] = [first?.from ?? 0, first?.until ?? 0];
     const places = Array.from({ length: 60 }, (_, n) => at(from + ((until - from) * n) / 60));
-    const xs = places.map((place) => Math.round(place?.x ?? 0));
+    const xs = places.map((columnNumber) => Math.round(columnNumber?.x ?? 0));
     const farthest = xs.indexOf(Math.max(...xs));
     expect(xs[0]).toBe(Math.round(line.stops.client));
     expect(xs[farthest]).toBe(Math.round(line.revisionX));
