@@ -1,6 +1,6 @@
 // Follows the writes of all users, including built-in controllers, which make no HTTP requests. It
 // gives their keys rows and schedules the columns of the controller view.
-import type { ConsoleEvent } from '../../events.js';
+import type { ConsoleEvent, Time } from '../../events.js';
 import { isBackgroundNoise, isBuiltInUser } from '../captions/client-kinds.js';
 import { keyOfRequest } from '../captions/http.js';
 import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/key-kinds.js';
@@ -18,6 +18,8 @@ export class ControllerNarrator {
   readonly #cursor: PlaybackCursor;
   /** True in a lesson about controllers, where each action gets time for its caption. */
   narratesActions = false;
+  /** Writes from before the lesson, such as those of the cluster's startup, get no caption. */
+  lessonStart: Time = 0;
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
     this.#eventStore = eventStore;
@@ -57,7 +59,7 @@ export class ControllerNarrator {
     const { schedule, playbackTime, now } = this.#cursor;
     const action = { ...fields, from: playbackTime, at: now };
     if (schedule.actions.push(action) > maxActions) schedule.actions.splice(0, maxActions >> 1);
-    if (!this.narratesActions) return;
+    if (!this.narratesActions || now <= this.lessonStart) return;
     this.#cursor.addCue({ scene: 'action', action });
     this.#cursor.showFor(seconds);
   }

@@ -46,11 +46,12 @@ export class PlaybackScheduler {
   }
 
   /** Limits the narration of later writes to the subject of a lesson. */
-  setFocus(focus: LessonFocus | undefined): void {
+  setFocus(focus: LessonFocus | undefined, lessonStart: Time = 0): void {
     this.#requestNarrator.setFocus(focus);
     this.#memberNarrator.narratesElections =
       focus === undefined || focus === 'raft' || focus === 'election';
     this.#controllerNarrator.narratesActions = focus === 'controllers';
+    this.#controllerNarrator.lessonStart = lessonStart;
   }
 
   /** Tells the scheduler where live playback is, so that it drops detail only if that is behind. */

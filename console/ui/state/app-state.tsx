@@ -209,7 +209,7 @@ export class AppState {
   }
 
   #scheduleEvents(): void {
-    this.scheduler.setFocus(this.focus.value);
+    this.scheduler.setFocus(this.focus.value, this.chartSince.value);
     this.#releaseEvents();
     this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
     this.#memberCount.value = this.scheduler.eventStore.memberCount;

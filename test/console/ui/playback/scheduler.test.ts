@@ -40,6 +40,20 @@ test('defers events within the look-ahead window and reports that it is waiting'
   expect(live.hasPendingEvents).toBe(false);
 });
 
+test('a lesson on controllers captions only the writes after its start', () => {
+  const { events } = buildFullScenario();
+  const captionedWrites = (lessonStart: number): number[] => {
+    const replay = new PlaybackScheduler(new EventStore());
+    replay.setFocus('controllers', lessonStart);
+    replay.handleEvents(events);
+    replay.scheduleUpTo((events.at(-1)?.at ?? 0) + 5000);
+    return replay.schedule.cues.flatMap(({ action }) => action?.at ?? []);
+  };
+  const [first = 0, ...later] = captionedWrites(0);
+  expect(later.length).toBeGreaterThan(0);
+  expect(captionedWrites(first)).toEqual(later);
+});
+
 describe('captions', () => {
   test('appear in the order of the scenario', () => {
     const delivered = [
