@@ -147,10 +147,11 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
   ).length;
   if (savedCount === 0) return null;
   const hasQuorum = column.entryStates.includes('committed');
+  const termLabelWidth = 5 * layout.fontSize;
   return (
     <text
       class={hasQuorum ? 'active strong' : 'muted'}
-      x={layout.right}
+      x={layout.right + termLabelWidth}
       y={layout.logY}
       font-size={layout.fontSize}
     >
