@@ -200,5 +200,5 @@ async function describeAlternatives(
   const names = items.map(({ metadata: { namespace, name } }) =>
     namespace === undefined ? name : `${namespace}/${name}`,
   );
-  return `There is none. ${kind}s there are: ${names.join(', ') || 'none'}`;
+  return `The object does not exist. Existing ${kind} objects: ${names.join(', ') || 'none'}`;
 }

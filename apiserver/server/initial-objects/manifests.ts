@@ -50,7 +50,8 @@ async function loadPath(pattern: string): Promise<SourceManifest[]> {
   // An empty string, such as an unset variable's, would load the whole working directory.
   if (pattern === '') throw new Error('a path may not be empty');
   const paths = await expandGlob(pattern);
-  if (paths.length === 0) throw new Error(`there is no ${pattern} (${resolve(pattern)})`);
+  if (paths.length === 0)
+    throw new Error(`no file or directory matches ${pattern} (${resolve(pattern)})`);
   const files = await findManifestFiles(paths, { recursive: true });
   if (files.length === 0) throw new Error(`no .yaml, .yml or .json file in ${pattern}`);
   return (await Promise.all(files.map(loadFile))).flat();

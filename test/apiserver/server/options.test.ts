@@ -53,7 +53,11 @@ describe('startCluster', () => {
       'tlsCertFile and tlsPrivateKeyFile must be specified together',
     ],
     ['dataDir', { inMemory: false }, 'dataDir is required when inMemory is false'],
-    ['crds', { crds: 'nowhere' }, `crds: there is no nowhere (${resolve('nowhere')})`],
+    [
+      'crds',
+      { crds: 'nowhere' },
+      `crds: no file or directory matches nowhere (${resolve('nowhere')})`,
+    ],
     ['objects', { objects: { kind: 'Pod' } }, 'objects: object 1: apiVersion not set'],
     ['crds', { crds: [configMap('settings')] }, 'crds: no CustomResourceDefinition in object 1'],
     ['objects', { objects: [''] }, 'objects: a path may not be empty'],

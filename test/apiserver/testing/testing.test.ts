@@ -63,7 +63,7 @@ describe('testCluster', () => {
     );
     await expect(cluster.untilGone(stuck, 50)).rejects.toThrow('ConfigMap stuck is still there');
     const misspelt = cluster.until(configMap('stcuk'), undefined, 50);
-    await expect(misspelt).rejects.toThrow('There is none. ConfigMaps there are: default/from-the');
+    await expect(misspelt).rejects.toThrow('Existing ConfigMap objects: default/from-the');
   });
 });
 

@@ -67,7 +67,7 @@ describe('frontdesk test-controller with bad input', () => {
     ['steps: [run: a, advanceTime: 5]', 'steps[1]: invalid advanceTime 5: expected a duration'],
     ['steps: [run: []]', 'steps[0]: run: expected a command'],
     ['steps: [run: [sleep, 1]]', 'steps[0]: run[1]: expected a string, not 1'],
-    ['steps: [apply: missing.yaml]', 'steps[0]: there is no '],
+    ['steps: [apply: missing.yaml]', 'steps[0]: no file or directory matches '],
     [
       'steps: [delete: { apiVersion: v1, kind: Pod }]',
       'steps[0]: delete: metadata.name must be set',
@@ -93,7 +93,7 @@ describe('frontdesk test-controller with bad input', () => {
     [[...sample, '--scenario=a', '--', 'true'], 'cannot be combined'],
     [[...sample, 'b.yaml', '--', 'true'], 'unexpected argument "b.yaml"'],
     [[...sample, '--faults=lag', '--', 'true'], 'invalid value "lag" for --faults'],
-    [[...sample, '-f', 'missing', '--', 'true'], 'there is no missing'],
+    [[...sample, '-f', 'missing', '--', 'true'], 'no file or directory matches missing'],
     [
       [...sample, '-f', input('small.yaml'), '--', 'true'],
       'small.yaml, document 1, line 1: Widget',
