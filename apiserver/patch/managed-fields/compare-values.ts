@@ -23,16 +23,20 @@ export interface Comparison {
 
 export function compareValues(type: Type, before: Json, after: Json): Comparison {
   const root = new DiffPosition();
-  compareAt(root, type, before, after);
+  root.compare(type, before, after);
+  root.runComparisons();
   return root.comparison;
 }
 
 /** Compares two values as if they were a field with the given path element. */
 export function compareField(element: string, type: Type, before: Json, after: Json): Comparison {
   const root = new DiffPosition();
-  compareAt(new DiffPosition(root, element), type, before, after);
+  new DiffPosition(root, element).compare(type, before, after);
+  root.runComparisons();
   return root.comparison;
 }
+
+type PendingComparison = readonly [position: DiffPosition, type: Type, before: Json, after: Json];
 
 /**
  * A position in both versions. Its nodes in the result sets, and their ancestors, are created on
@@ -42,12 +46,15 @@ class DiffPosition {
   readonly #parent: DiffPosition | undefined;
   readonly #element: string;
   readonly #nodes: { -readonly [Kind in keyof Comparison]?: MutableFieldSet } = {};
+  /** All positions share it. Recursion would overflow the call stack within the nesting limit. */
+  readonly #pending: PendingComparison[];
   /** The number of enclosing lists. */
   readonly listDepth: number;
 
   constructor(parent?: DiffPosition, element = '') {
     this.#parent = parent;
     this.#element = element;
+    this.#pending = parent === undefined ? [] : parent.#pending;
     this.listDepth = parent === undefined ? 0 : parent.listDepth + (isField(element) ? 0 : 1);
   }
 
@@ -55,6 +62,16 @@ class DiffPosition {
   get comparison(): Comparison {
     const { added = emptySet, modified = emptySet, removed = emptySet } = this.#nodes;
     return { added, modified, removed };
+  }
+
+  /** Queues the comparison of the two values at this position. */
+  compare(type: Type, before: Json, after: Json): void {
+    this.#pending.push([this, type, before, after]);
+  }
+
+  /** Runs the queued comparisons, and those that they queue. */
+  runComparisons(): void {
+    for (let next = this.#pending.pop(); next; next = this.#pending.pop()) compareAt(...next);
   }
 
   put(kind: keyof Comparison, element: string, node: FieldSet = emptySet): void {
@@ -109,7 +126,7 @@ function compareChild(
     if (after !== undefined) parent.put('added', element, allFields(type, after));
   } else if (after === undefined) parent.put('removed', element, allFields(type, before));
   else if (typeof before === 'object' || typeof after === 'object')
-    compareAt(new DiffPosition(parent, element), type, before, after);
+    new DiffPosition(parent, element).compare(type, before, after);
   else if (!equalJson(before, after)) parent.put('modified', element);
 }
 

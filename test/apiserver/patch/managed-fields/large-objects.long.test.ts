@@ -26,6 +26,12 @@ function nest(value: Json, depth: number): JsonObject {
   return outer;
 }
 
+it('a comparison does not overflow the stack at twice the nesting limit', () => {
+  let node = compareValues(anything, nest({ x: 1 }, 2_000), nest({ x: 2 }, 2_000)).modified;
+  for (let level = 0; level < 2_000; level++) node = node['f:d'];
+  expect(childElements(node)).toEqual(['f:x']);
+});
+
 describe('ownership of an object with 20,000 fields', () => {
   it('moves to the manager that changes all of them', () => {
     const script = new Script()
