@@ -93,10 +93,11 @@ export class Codec {
     return Buffer.from(serialize(stored));
   }
 
-  decode(value: Uint8Array, revision: number): KubeObject {
+  /** `storedBytes` limits the defaults that are added to a custom resource. */
+  decode(value: Uint8Array, revision: number, storedBytes = value.length): KubeObject {
     const stored = this.#upgraded(parseStored(value));
-    const object = this.#isSameForm ? stored : this.#fromStored(stored, value.length);
-    this.form.repair?.(object, value.length);
+    const object = this.#isSameForm ? stored : this.#fromStored(stored, storedBytes);
+    this.form.repair?.(object, storedBytes);
     this.form.fillZeros?.(object);
     object.metadata.resourceVersion = String(revision);
     return object;

@@ -141,12 +141,14 @@ export class ObjectWrite {
     return state.storeRevision;
   }
 
-  /** Turns a no-op update into a write if the stored version or encryption key is outdated. */
+  /** Turns a no-op update into a write if the stored version, key or defaults are outdated. */
   #rewriteIfOutdated(outcome: Outcome): Outcome {
     const current = this.#current;
     if (outcome.type !== 'unchanged' || current === undefined) return outcome;
     const { codec } = this.#deps.cache.kind;
-    if (codec.isStoredForm(current.value) && !isStaleEncryption(current.value)) return outcome;
+    const { value, mustStoreDefaults } = current;
+    if (codec.isStoredForm(value) && !isStaleEncryption(value) && !mustStoreDefaults)
+      return outcome;
     return { type: 'put', object: current.object, preconditions: outcome.preconditions };
   }
 

@@ -48,6 +48,8 @@ export interface StoredObject {
   readonly value: Uint8Array;
   /** The estimated size of `object` as JSON. */
   readonly sizeBytes: number;
+  /** True if reads omit some of the defaults in `object` until it is stored again. */
+  readonly mustStoreDefaults: boolean;
 }
 
 /** The caller's decision to write or to delete an object. */

@@ -10,6 +10,7 @@ import type { KeyValue, KeyValueStore, RangeResult } from '../../store/index.js'
 import { isMarkedLarge } from '../apimachinery/json/large-value-marker.js';
 import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
 import { fairnessKey, type UserInfo } from '../apimachinery/user-info.js';
+import { hasOmittedDefaults } from '../schema/structural/coerce-stored.js';
 import { codecFor } from './cache/watch-cache-manager.js';
 import type { Codec } from './codec.js';
 import { withStorageKey } from './decryption-state.js';
@@ -30,11 +31,13 @@ export class StorageVersion {
   readonly usesWebhook: boolean;
   readonly #resource: StoredResource;
   readonly #codec: Codec;
+  readonly #isStorageVersion: boolean;
 
   constructor(resource: StoredResource, servedCodec: Codec) {
     const { converter } = resource;
     this.usesWebhook = converter !== undefined;
     this.#resource = resource;
+    this.#isStorageVersion = servedCodec.form.apiVersion === servedCodec.form.storedApiVersion;
     this.#codec = converter === undefined ? servedCodec : codecFor(converter.stored);
   }
 
@@ -57,12 +60,19 @@ export class StorageVersion {
     } catch (error) {
       throw withStorageKey(error, key);
     }
-    const sizeBytes = value.length;
-    if (!this.usesWebhook) return { object, revision, value, sizeBytes };
+    // The new object of an update gets all defaults, so the old one needs them too. Otherwise they
+    // would count as a change, for example of an immutable field.
+    const hasLargeDefaults = hasOmittedDefaults(object);
+    if (hasLargeDefaults) object = this.#codec.decode(value, revision, Infinity);
+    const sizeBytes = hasLargeDefaults ? Infinity : value.length;
+    // A write in another version may not store them, and would then never be a no-op.
+    const mustStoreDefaults = hasLargeDefaults && this.#isStorageVersion;
+    if (!this.usesWebhook) return { object, revision, value, sizeBytes, mustStoreDefaults };
     return this.#convert(object, this.#resource, user).then((converted) => ({
       object: converted,
       revision,
       value,
+      mustStoreDefaults,
       // A conversion webhook may return a much larger object.
       sizeBytes: isMarkedLarge(converted) ? Infinity : sizeBytes,
     }));

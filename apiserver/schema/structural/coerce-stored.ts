@@ -9,6 +9,14 @@ import type { SchemaName, TypeRegistry } from '../type-registry.js';
 import { prune } from '../prune.js';
 import { embeddedResources } from './validate-custom-resource.js';
 
+/** A new default in the items of a list can multiply the size of an object. */
+const maxGrowthFactor = 16;
+
+const withOmittedDefaults = new WeakSet<JsonObject>();
+
+/** Returns true if `coerceStored` has omitted defaults from the object. */
+export const hasOmittedDefaults = (object: JsonObject): boolean => withOmittedDefaults.has(object);
+
 /**
  * Mutates `object` and returns whether it changed. Memory is budgeted by `storedBytes`,
  * so defaults that would make the object much larger than that are omitted (docs/limits.md).
@@ -38,8 +46,9 @@ export function coerceStored(
     if (isJsonObject(embeddedMetadata)) isChanged = dropMalformed(embeddedMetadata) || isChanged;
   }
   isChanged = prune(object, type).hasDropped || isChanged;
-  const maxBytes = Math.min(smallDefaultBytes + 2 * storedBytes, maxDefaultBytes);
-  const { addedBytes } = fillDefaults(object, type, maxBytes);
+  const maxBytes = Math.min(smallDefaultBytes + maxGrowthFactor * storedBytes, maxDefaultBytes);
+  const { addedBytes, isComplete } = fillDefaults(object, type, maxBytes);
+  if (!isComplete) withOmittedDefaults.add(object);
   // A loop over many objects has been charged only for their stored size, and now yields sooner.
   if (addedBytes > 0) chargeIteration(addedBytes / (2 * largeObjectBytes));
   return addedBytes > 0 || isChanged;

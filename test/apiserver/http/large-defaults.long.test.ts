@@ -36,6 +36,7 @@ beforeAll(async () => {
   await server.post(crdsPath, makeCrd({ n: { type: 'integer' } }));
   while ((await server.request(desks)).code !== 200);
   await server.post(desks, desk('old'));
+  await server.post(desks, desk('labeled'));
   const open = { type: 'object', additionalProperties: { type: 'integer' }, default: drawers };
   const properties = { color: { type: 'string', default: 'red' }, drawers: open };
   await mergePatch(`${crdsPath}/desks.example.com`, makeCrd(properties));
@@ -68,8 +69,16 @@ it('a new object is stored with a default of 500 KB', async () => {
   expect(await hasAllDefaults('new')).toBe(true);
 });
 
+it('omitted defaults do not count as a change of the spec', async () => {
+  const { json } = await mergePatch(`${desks}/labeled`, { metadata: { labels: { a: 'b' } } });
+  expect(json.metadata.generation).toBe(1);
+  expect(await hasAllDefaults('labeled')).toBe(true);
+});
+
 it('an older object is read without that default until it is written again', async () => {
   expect((await server.request(`${desks}/old`)).json.spec).toEqual({ color: 'red' });
   expect((await mergePatch(`${desks}/old`, {})).code).toBe(200);
   expect(await hasAllDefaults('old')).toBe(true);
+  const { metadata } = (await server.request(`${desks}/old`)).json;
+  expect((await mergePatch(`${desks}/old`, {})).json.metadata).toEqual(metadata);
 });

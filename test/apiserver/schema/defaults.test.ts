@@ -35,7 +35,7 @@ describe('defaults', () => {
     expect(readOversized).toThrow('Request entity too large: defaults of more than 1572864 bytes');
   });
 
-  it('add at most 16 KiB and twice the stored size when a stored object is read', () => {
+  it('add at most 16 KiB and 16 times the stored size when a stored object is read', () => {
     const schemaName = registerRowType('stored', 1, () => ({
       type: 'string',
       default: 'a'.repeat(1_000),
@@ -45,7 +45,7 @@ describe('defaults', () => {
       expect(coerceStored(object, schemaName, types, storedBytes)).toBe(true);
       return object.rows.filter((row) => 'm0' in row).length;
     };
-    expect([0, 10_000, 50_000].map(countDefaulted)).toEqual([16, 36, 100]);
+    expect([0, 1_250, 6_250].map(countDefaulted)).toEqual([16, 36, 100]);
   });
 
   it('that a read adds are charged to the budget of the event loop', async () => {
