@@ -89,13 +89,8 @@ export async function startBackupServer(
     await serveCrds(deps, signal);
     // The backup's RBAC rules answer `kubectl auth can-i --as`. They do not limit the administrator.
     authorizers.follow({ resources: deps.resources, caches: deps.caches, signal });
-    const hosts = servingSans(config.bindAddress, []);
-    const pki = await openPki({
-      directory: undefined,
-      persists: false,
-      hosts,
-      nowMs: systemTimeMs(),
-    });
+    const inMemoryPki = { directory: undefined, persists: false, nowMs: systemTimeMs() };
+    const pki = await openPki({ ...inMemoryPki, hosts: servingSans(config.bindAddress, []) });
     const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);
     state.becomeReady();
     const settings = {
