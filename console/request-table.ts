@@ -7,7 +7,7 @@ import type { RequestChange, RequestFilter, RequestPage } from './request-table-
 
 const rowsPerPage = 100;
 const maxKeysPerRequest = 10;
-/** A deletion is logged with the store's revision at its response, which can be later than its own. */
+/** A deletion is logged with the revision at its response, which can be later than its own. */
 const deletionSearchRevisions = 100;
 
 /** A failure on a Lease is never hidden, because it stops a controller from leading. */

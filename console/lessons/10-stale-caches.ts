@@ -1,7 +1,7 @@
 import type { Lesson } from './lesson.js';
 import { links } from './links.js';
 
-/** Returns a shell loop that checks five times whether cache.txt has a Pod, and creates one if not. */
+/** Returns a shell loop that creates a Pod each time it finds none in cache.txt. */
 const controllerLoop = (prefix: string, podName: string): string =>
   `for i in 1 2 3 4 5; do grep -q ${prefix} cache.txt || kubectl run ${podName} --image=nginx; sleep 1.5; done`;
 

@@ -1,4 +1,4 @@
-// Captions for the columns of the controller view: the user, the write and the watch event that caused it.
+// Captions for the columns of the controller view: a write, its user and its cause.
 import type { KeyRevision } from '../view-model/writers.js';
 import type { EventStore } from '../state/event-store.js';
 import type { ActionView } from '../view-model/controller-chart.js';

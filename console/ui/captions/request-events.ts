@@ -136,7 +136,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
     description: ({ members }) => {
       const spare = members.length - quorumSize(members.length);
       const failures = `${numberWord(spare)} member${spare === 1 ? '' : 's'}`;
-      return `A quorum (a majority) has the entry on disk. The cluster tolerates the failure of ${failures}.`;
+      return `A quorum (a majority) has the entry on disk. A cluster of ${numberWord(members.length)} tolerates the failure of ${failures}.`;
     },
     panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
   },

@@ -10,7 +10,7 @@ import type { Action } from './schedule.js';
 
 const maxActions = 10_000;
 const displaySeconds = 2.4;
-/** An update of a workload usually changes only the Pod counts in its status, so it is shown briefly. */
+/** Most updates of a workload change only the Pod counts in its status, so they get less time. */
 const statusDisplaySeconds = 0.9;
 
 export class ControllerNarrator {

@@ -4,7 +4,7 @@ import type { FlowContext } from './context.js';
 import type { MemberView } from '../../view-model/members.js';
 import { quorumSize } from '../../view-model/members.js';
 import { easedProgress } from '../../playback/animation.js';
-import { memberStatusLabel } from '../timeline/raft-log.js';
+import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
 import type { ColumnView, EntryState } from '../../view-model/types.js';
 
 const cellTones: Readonly<Record<EntryState, string>> = {
@@ -20,24 +20,17 @@ export function FlowRaftLogs(context: FlowContext) {
   const entryStates = narratedColumn?.entryStates ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
   const areRepliesParked = frame.narrated?.breakpoint === 'followers';
-  const savedCount = entryStates.filter(
-    (entryState) => entryState !== undefined && entryState !== 'sent',
-  ).length;
+  const savedCount = countSaved(entryStates);
   const acknowledgedCount = areRepliesParked ? Math.min(1, savedCount) : savedCount;
   const hasQuorum =
     acknowledgedCount >= quorumSize(frame.members.length) && entryStates.includes('committed');
   const opacity = frame.narrated?.opacity ?? 0;
   const quorumHalfHeight = 12 + 9 * frame.members.length;
+  const logProps = { ...context, narratedColumn };
   return (
     <g>
       {frame.members.map((member, memberIndex) => (
-        <MemberLog
-          key={member.name}
-          {...context}
-          member={member}
-          memberIndex={memberIndex}
-          narratedColumn={narratedColumn}
-        />
+        <MemberLog key={member.name} {...logProps} member={member} memberIndex={memberIndex} />
       ))}
       <line class="path" x1={flow.quorumX} x2={flow.revisionX} y1={flow.y} y2={flow.y} />
       {hasQuorum && (

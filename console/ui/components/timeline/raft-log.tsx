@@ -116,6 +116,10 @@ function Member({
   );
 }
 
+/** Returns the number of members that have an entry on disk. */
+export const countSaved = (states: readonly (EntryState | undefined)[]): number =>
+  states.filter((state) => state === 'on disk' || state === 'committed').length;
+
 export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
   if (state !== 'running' && state !== 'slow disk') return [state, 'error'];
   const status = role ?? '';

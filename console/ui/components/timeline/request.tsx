@@ -7,6 +7,7 @@ import { formatDuration } from '../../captions/format.js';
 import type { MarkerLocation } from '../../playback/schedule.js';
 import type { TimelineContext } from './context.js';
 import { rowY } from './keys.js';
+import { countSaved } from './raft-log.js';
 import { stageNote, stageTitle } from '../../captions/stage-labels.js';
 import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
@@ -142,9 +143,7 @@ export function RequestMarker(context: TimelineContext) {
 function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberCount: number }) {
   const column = frame.columns.find(({ isNarrated }) => isNarrated);
   if (column === undefined || memberCount < 2) return null;
-  const savedCount = column.entryStates.filter(
-    (entryState) => entryState !== undefined && entryState !== 'sent',
-  ).length;
+  const savedCount = countSaved(column.entryStates);
   if (savedCount === 0) return null;
   const hasQuorum = column.entryStates.includes('committed');
   const termLabelWidth = 5 * layout.fontSize;
