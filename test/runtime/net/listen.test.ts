@@ -157,7 +157,7 @@ describe('listener', () => {
         trustedCa: Buffer.from(ca),
         clientCertAuth: true,
         checkCertificate: ({ issuerCertificate }) =>
-          issuerCertificate ? undefined : 'who knows him?',
+          issuerCertificate ? undefined : 'unknown issuer',
       },
     });
     // The agent caches TLS sessions.
