@@ -176,7 +176,9 @@ describe('serve', () => {
     ] as const) {
       const { code, stdout, stderr } = await runCommand(['serve', ...args]);
       expect(stderr).toContain(message);
-      expect(stderr.trim().split('\n')).toHaveLength(1);
+      // A busy machine can add a warning that the event loop was blocked.
+      const lines = stderr.trim().split('\n');
+      expect(lines.filter((line) => !line.includes('event loop blocked'))).toHaveLength(1);
       expect(stdout).toBe('');
       expect(code).not.toBe(0);
     }

@@ -31,7 +31,7 @@ export async function writeSnapshot(
   path: string,
   entries: () => Iterable<readonly [key: string, value: Uint8Array | string]>,
 ): Promise<void> {
-  function* entries() {
+  function* encodeEntries() {
     let revision = 1;
     for (const [key, value] of entries()) {
       revision += 1;
@@ -46,7 +46,7 @@ export async function writeSnapshot(
       yield { key: encodeRevisionKey(revision, 0), value: encodeKeyValue(kv) };
     }
   }
-  const buckets = [{ name: 'key', entries }];
+  const buckets = [{ name: 'key', entries: encodeEntries }];
   const hash = createHash('sha256');
   const file = await open(path, 'w');
   for await (const chunk of encodeFile(buckets, await planFile(buckets))) {
