@@ -105,6 +105,12 @@ async function readMetrics({ api, etcd, etcdUrl }) {
   await api.post('/api/v1/namespaces/default/configmaps', { metadata: { name: 'a' } });
   await api.get('/api/v1/namespaces/default/configmaps');
   await api.delete('/api/v1/namespaces/default/configmaps/a');
+  await api.post('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
+    spec: {
+      groups: ['system:authenticated'],
+      nonResourceAttributes: { verb: 'get', path: '/api' },
+    },
+  });
   await etcd('kv/put', { key: 'YQ==' });
   const pages = {
     api: (await api.get('/metrics')).text,
