@@ -7,6 +7,8 @@ export interface QueueItem {
   readonly bytes: number;
 }
 
+const rotationOrder = ['newest', 'oldest', 'served'] as const;
+
 export class FairQueue<Item extends QueueItem> {
   /** Connections that have not been served yet, in arrival order. */
   readonly #fresh = new Map<string, Set<Item>>();
@@ -39,10 +41,10 @@ export class FairQueue<Item extends QueueItem> {
 
   /** Advances the rotation and returns the item to serve, which the caller must delete. */
   next(): Item | undefined {
-    const phase = this.#rotation++ % 3;
-    const isFreshNext = this.#fresh.size > 0 && (phase !== 2 || this.#served.size === 0);
+    const phase = rotationOrder[this.#rotation++ % rotationOrder.length];
+    const isFreshNext = this.#fresh.size > 0 && (phase !== 'served' || this.#served.size === 0);
     const from = isFreshNext ? this.#fresh : this.#served;
-    const [entry] = isFreshNext && phase === 0 ? [...from].slice(-1) : from;
+    const [entry] = isFreshNext && phase === 'newest' ? [...from].slice(-1) : from;
     if (entry === undefined) return undefined;
     const [connection, items] = entry;
     from.delete(connection);

@@ -19,6 +19,18 @@ export interface ZipEntry {
 /** A 32-bit field with this value is in a ZIP64 record instead. */
 const inZip64 = 0xffff_ffff;
 const localHeaderBytes = 30;
+/** The offsets of the fields in an entry of the central directory (APPNOTE 4.3.12). */
+const entryField = {
+  flags: 8,
+  method: 10,
+  encodedSize: 20,
+  size: 24,
+  nameLength: 28,
+  extraLength: 30,
+  commentLength: 32,
+  localHeader: 42,
+  name: 46,
+};
 const encodings: Readonly<Record<number, ZipEntry['encoding']>> = { 0: 'stored', 8: 'deflate' };
 
 /**
@@ -30,21 +42,29 @@ export function listZipEntries(file: RandomAccessFile): ZipEntry[] | undefined {
   if (directory === undefined) return undefined;
   const entries: ZipEntry[] = [];
   for (let at = 0; at < directory.length;) {
-    const extraStart = at + 46 + directory.readUInt16LE(at + 28);
-    const extra = directory.subarray(extraStart, extraStart + directory.readUInt16LE(at + 30));
-    const fields = [24, 20, 42].map((offset) => directory.readUInt32LE(at + offset));
+    const extraStart = at + entryField.name + directory.readUInt16LE(at + entryField.nameLength);
+    const extra = directory.subarray(
+      extraStart,
+      extraStart + directory.readUInt16LE(at + entryField.extraLength),
+    );
+    const fields = [entryField.size, entryField.encodedSize, entryField.localHeader].map((offset) =>
+      directory.readUInt32LE(at + offset),
+    );
     const [sizeBytes = 0, encodedBytes = 0, offset = 0] = withZip64Values(fields, extra);
-    const isEncrypted = (directory.readUInt16LE(at + 8) & 1) === 1;
-    const encoding = isEncrypted ? undefined : encodings[directory.readUInt16LE(at + 10)];
+    const isEncrypted = (directory.readUInt16LE(at + entryField.flags) & 1) === 1;
+    const encoding = isEncrypted
+      ? undefined
+      : encodings[directory.readUInt16LE(at + entryField.method)];
     const header = file.read(offset, localHeaderBytes);
     entries.push({
-      name: directory.toString('utf8', at + 46, extraStart),
+      name: directory.toString('utf8', at + entryField.name, extraStart),
       sizeBytes,
       encoding: encoding ?? 'unsupported',
+      // The content follows the local header's own name and extra field.
       start: offset + localHeaderBytes + header.readUInt16LE(26) + header.readUInt16LE(28),
       encodedBytes,
     });
-    at = extraStart + extra.length + directory.readUInt16LE(at + 32);
+    at = extraStart + extra.length + directory.readUInt16LE(at + entryField.commentLength);
   }
   return entries;
 }
@@ -55,6 +75,7 @@ function readCentralDirectory(file: RandomAccessFile): Buffer | undefined {
   const tail = file.read(file.sizeBytes - tailBytes, tailBytes);
   const end = tail.lastIndexOf('PK\x05\x06');
   if (end < 0) return undefined;
+  // The end record has the directory's size at 12 and its offset at 16 (at 48 in ZIP64).
   let offset = tail.readUInt32LE(end + 16);
   if (offset === inZip64) offset = tail.readUIntLE(tail.lastIndexOf('PK\x06\x06', end) + 48, 6);
   return file.read(offset, tail.readUInt32LE(end + 12));

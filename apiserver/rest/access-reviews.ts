@@ -96,6 +96,7 @@ function specErrors(spec: JsonObject, isSelf: boolean): FieldError[] {
 /** Bounds the work per review. No real user has this many groups and extra values. */
 const maxGroupsAndExtras = 10_000;
 
+/** Counts the groups, the extra keys and their values. The -1 is because `groups` is no key. */
 const countGroupsAndExtras = (spec: JsonObject): number =>
   [spec['groups'], ...Object.values(getObject(spec, 'extra') ?? {})].reduce<number>(
     (sum, list) => sum + 1 + (Array.isArray(list) ? list.length : 0),
@@ -215,6 +216,7 @@ function readSelector<T>(
   try {
     if (all.length === 0) all = [...parse(getString(selector, 'rawSelector'))];
   } catch {
+    // Undefined stands for a requirement that cannot be parsed.
     all = [undefined];
   }
   const found = all.filter((each) => each !== undefined);

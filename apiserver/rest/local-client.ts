@@ -170,7 +170,7 @@ class Client implements LocalClient {
     const target = location.subresource === 'scale' ? location : this.#objectTarget(ref);
     const { storage } = this.#deps;
     const { key } = storage.for(target.resource).locate(target.namespace, target.name ?? '');
-    return storage.withLock(async (lock) => {
+    return storage.withLockHandle(async (lock) => {
       await lock.acquireIfContended(key);
       for (let tries = 1; ; tries++) {
         const entry = entryOf('get', await this.#request('get', target, { options: { signal } }));

@@ -56,55 +56,59 @@ const maxQueuedBytes = 1024 * 1024;
 class EventQueue implements WatchSink {
   #waiting: WatchFrameEvent[] = [];
   #waitingBytes = 0;
-  #at = 0;
+  #nextIndex = 0;
   #isOver = false;
-  #wake = (): void => undefined;
-  #ready = (): void => undefined;
+  #wakeConsumer = (): void => undefined;
+  #resumeSender = (): void => undefined;
 
   send(events: readonly WatchFrameEvent[]): boolean {
     for (const event of events) {
       this.#waiting.push(event);
       this.#waitingBytes += event.object.bytes.length;
     }
-    this.#wake();
-    return this.#waiting.length - this.#at < maxQueuedEvents && this.#waitingBytes < maxQueuedBytes;
+    this.#wakeConsumer();
+    return (
+      this.#waiting.length - this.#nextIndex < maxQueuedEvents &&
+      this.#waitingBytes < maxQueuedBytes
+    );
   }
 
   drained(): Promise<void> {
     return new Promise((resolve) => {
-      if (this.#isOver || this.#at >= this.#waiting.length) resolve();
-      else this.#ready = resolve;
+      if (this.#isOver || this.#nextIndex >= this.#waiting.length) resolve();
+      else this.#resumeSender = resolve;
     });
   }
 
   end(): void {
     this.#isOver = true;
-    this.#wake();
-    this.#ready();
+    this.#wakeConsumer();
+    this.#resumeSender();
   }
 
   /** Returns undefined once the watch has ended. */
   async next(): Promise<WatchFrameEvent | undefined> {
     for (;;) {
-      const event = this.#waiting[this.#at];
+      const event = this.#waiting[this.#nextIndex];
       if (event !== undefined) {
-        this.#at += 1;
+        this.#nextIndex += 1;
         this.#waitingBytes -= event.object.bytes.length;
         // A consumer that always lags never drains the queue, so compact it when half is consumed.
-        if (this.#at > maxQueuedEvents && this.#at * 2 > this.#waiting.length) this.#dropConsumed();
+        if (this.#nextIndex > maxQueuedEvents && this.#nextIndex * 2 > this.#waiting.length)
+          this.#dropConsumed();
         return event;
       }
       this.#dropConsumed();
       if (this.#isOver) return undefined;
       await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-        this.#ready();
+        this.#wakeConsumer = resolve;
+        this.#resumeSender();
       });
     }
   }
 
   #dropConsumed(): void {
-    this.#waiting = this.#waiting.slice(this.#at);
-    this.#at = 0;
+    this.#waiting = this.#waiting.slice(this.#nextIndex);
+    this.#nextIndex = 0;
   }
 }

@@ -74,9 +74,11 @@ export class Ratcheting {
     if (ratchet.toleratedIf !== 'untouched') {
       const [known, key] = [this.#countOldErrors(ratchet), errorKey(ratchet, error)];
       const times = known.get(key) ?? 0;
+      // Each old error then excuses only one new error.
       if (ratchet.toleratedIf === 'sameErrorCount') known.set(key, times - 1);
       return times > 0;
     }
+    // The pattern's first group is the path of the part that must be unchanged.
     const [, part = ''] = ratchet.field.exec(error.field) ?? [];
     const isSame =
       this.#unchangedByPath.get(part) ??

@@ -48,10 +48,10 @@ export class RestHandler implements Rest {
       return await reply;
     } catch (error) {
       const { group, version, plural } = request.resource;
-      const now = this.#deps.resources.find(group, version, plural);
+      const latest = this.#deps.resources.find(group, version, plural);
       // Retry for as long as the CRD keeps changing and the request has not timed out.
-      if (error instanceof CrdChangedError && now !== undefined && !request.signal.aborted)
-        return this.handle(withRequestChanges(request, { resource: now }));
+      if (error instanceof CrdChangedError && latest !== undefined && !request.signal.aborted)
+        return this.handle(withRequestChanges(request, { resource: latest }));
       const isGone = error instanceof CrdChangedError || this.#isGone(request.resource);
       throw isGone ? noSuchResource() : toApiError(error);
     }

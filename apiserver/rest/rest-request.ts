@@ -87,6 +87,7 @@ export const withRequestChanges = (
 /** The size of the request's object in bytes. */
 export const sizeOf = ({ body, valueBytes }: RestRequest): number => valueBytes ?? body.length;
 
+/** Reads `signal` only if `isAborted` is true or unknown, because reading it creates it. */
 export function throwIfAborted(request: RestRequest): void {
   if (request.isAborted !== false) request.signal.throwIfAborted();
 }

@@ -43,6 +43,7 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
   let before = space;
   for (let at = 0; at < body.length; at++) {
     const byte = body[at] ?? space;
+    // Outside a string, `null` is the only JSON token that ends in an l.
     const isAfterNull = isPatch && before === letterL;
     if (byte > space) {
       size++;
@@ -51,11 +52,11 @@ export function rejectOversizedBody(body: Uint8Array, mediaType: string): void {
     if (byte === backslash) at += body[at + 1] === letterU ? 5 : 1;
     if (isPatch && byte === quote) isInString = !isInString;
     if (isInString) continue;
+    const endsDeletion = byte === comma && isAfterNull && ++nulls <= maxNulls;
     // Brackets count too, because nested lists may have few commas.
-    const isFree = byte === comma && isAfterNull && ++nulls <= maxNulls;
-    const isMark =
-      (byte === comma && !isFree) || byte === lineEnd || byte === bracket || byte === brace;
-    if (isMark && ++fields > maxFields && size > maxObjectBytes) throw objectTooLarge();
+    const startsField =
+      (byte === comma && !endsDeletion) || byte === lineEnd || byte === bracket || byte === brace;
+    if (startsField && ++fields > maxFields && size > maxObjectBytes) throw objectTooLarge();
   }
 }
 

@@ -49,6 +49,7 @@ export class WriteYielder {
     return undefined;
   }
 
+  /** Runs the steps synchronously for as long as the object is not known to be large. */
   run<T>(steps: Incremental<T>): MaybePromise<T> {
     for (;;) {
       const step = steps.next();

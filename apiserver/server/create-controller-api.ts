@@ -157,7 +157,7 @@ function createDirectStorage(deps: ApiDeps): DirectStorage {
       }
     },
     withQuotaLock: (quotas, namespace, work) =>
-      deps.storage.withLock(async (lock) => {
+      deps.storage.withLockHandle(async (lock) => {
         await lock.acquire(deps.layout.prefix(quotas, namespace));
         return work();
       }),

@@ -32,7 +32,10 @@ export interface ObjectForm {
   // Built-in kinds:
   /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
   readonly upgrade?: (object: KubeObject) => KubeObject;
-  /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
+  /**
+   * Adds, in place, the fields that Go serializes even when they are unset, on which generated
+   * clients rely. Returns whether any was missing.
+   */
   readonly fillZeros?: (object: KubeObject) => boolean;
 
   // Custom resources:
@@ -42,7 +45,10 @@ export interface ObjectForm {
   readonly trim?: (object: KubeObject) => void;
   /** Serves objects in the version they were stored in, for the caller to convert by webhook. */
   readonly keepsVersion?: boolean;
-  /** Whether reading a new object adds fields, such as the default of an unset status. */
+  /**
+   * True if the schema has a default for `status`. A create stores no status, so its response needs
+   * a `repair` to match a later read.
+   */
   readonly completesNew?: boolean;
 }
 
@@ -88,6 +94,7 @@ export class Codec {
 
   encode(object: KubeObject): Uint8Array {
     const { toStored, trim, storedKind, storedApiVersion } = this.form;
+    // The `toStored` of a custom resource prunes to the storage version's schema itself.
     if (toStored === undefined) trim?.(object);
     const stored = ordered(toStored?.(object) ?? object, storedKind, storedApiVersion, undefined);
     return Buffer.from(serialize(stored));
@@ -127,15 +134,17 @@ export class Codec {
   }
 
   /**
-   * `isRecent` says that the value was written while this server was watching. Such a value has its
-   * zero values, which saves parsing it.
+   * Parses the value only if a read might change it, and prints it again only if it did change.
+   * `isRecent` says that the value arrived in a watch event. Writes add the zero values, so only
+   * older values are checked for them.
    */
   toServedBytes(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
     const { repair } = this.form;
     // A value in any other form is decoded by spliceResourceVersion, which adds the zero values too.
     const mayLackZeros = !isRecent && this.#isSameForm && startsWith(value, this.#servedHead);
     const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
-    if (repair !== undefined || fillZeros !== undefined) {
+    const mayChangeOnRead = repair !== undefined || fillZeros !== undefined;
+    if (mayChangeOnRead) {
       const stored = parseStored(value);
       const isRepaired = repair?.(stored, value.length) === true;
       if (fillZeros?.(stored) === true || isRepaired) return this.print(stored, revision);

@@ -159,6 +159,7 @@ async function resync(
     if (subscription.hasEnded) return false;
     const after = cache.at(path);
     const before = known.get(path);
+    // After an interrupted resync, `known` can hold objects that were never delivered.
     if (after === undefined || (isComplete && before?.revision === after.revision)) continue;
     const isRecreated = before !== undefined && uidOf(before) !== uidOf(after);
     if (isRecreated) notifyDeleted(options, before);

@@ -89,7 +89,7 @@ async function updateBitmap(
   let { bits } = bitmap;
   for (const port of removed) bits &= ~bitOf(port);
   for (const port of added) {
-    // The key exists, so this condition fails and the write starts again with the allocation.
+    // kube-apiserver has taken the port, so the write must start again with the allocation.
     if ((bits & bitOf(port)) !== 0n) return portInUse(key, port);
     bits |= bitOf(port);
   }
@@ -109,6 +109,7 @@ async function updateBitmap(
 
 const maxFailures = 16;
 
+/** A precondition that always fails, because it requires that the bitmap's key does not exist. */
 const portInUse = (key: string, port: number): WritePrecondition => ({
   ...requireUnchanged({ key, revision: 0 }),
   onFailure: (_failed, failures) =>

@@ -91,16 +91,17 @@ export class ObjectWrite {
     this.#lock = new LockHandle(deps.locks);
   }
 
-  /** A create passes its new object as `first`, which is tried before `decide` is called. */
-  async run(first?: Mutation): Promise<WriteResult> {
+  /** A create passes `creation`, its new object, which is tried before `decide` is called. */
+  async run(creation?: Mutation): Promise<WriteResult> {
+    const isCreate = creation !== undefined;
     try {
-      if (first === undefined) await this.#readInOrder();
-      // An attempt reuses the previous mutation if that is still valid.
-      let reusable = first;
+      if (!isCreate) await this.#readInOrder();
+      // While this is set, `decide` is skipped. It is cleared if a conflict invalidates it.
+      let validMutation = creation;
       for (let count = 0; count < maxAttempts; count++) {
-        const decided = reusable ?? this.#decide(this.#current, count > 0);
+        const pending = validMutation ?? this.#decide(this.#current, count > 0);
         const outcome = this.#rewriteIfOutdated(
-          decided instanceof Promise ? await decided : decided,
+          pending instanceof Promise ? await pending : pending,
         );
         if (outcome.type === 'unchanged') return unchangedResult(this.#deps, this.#current);
         if (this.#options.isDryRun) return await this.#finishDryRun(outcome);
@@ -108,7 +109,7 @@ export class ObjectWrite {
         const attempt = await this.#prepare(outcome);
         const contendedKey = this.#findContendedKey(attempt);
         if (contendedKey !== undefined) {
-          reusable = await this.#queueBehindOthers(outcome, contendedKey);
+          validMutation = await this.#queueBehindOthers(outcome, contendedKey);
           continue;
         }
         const result = await this.#commit(attempt);
@@ -116,7 +117,7 @@ export class ObjectWrite {
           const finished = this.#finish(attempt, result.revision);
           return finished instanceof Promise ? await finished : finished;
         }
-        reusable = await this.#resolveConflict(attempt, result, first !== undefined);
+        validMutation = await this.#resolveConflict(attempt, result, isCreate);
       }
     } finally {
       this.#lock.release();
@@ -176,7 +177,10 @@ export class ObjectWrite {
     return undefined;
   }
 
-  /** Without this queue, a fast writer that wins every race would starve the waiting ones. */
+  /**
+   * Waits for the key's lock, because a fast writer that wins every race would starve the waiting
+   * ones. Returns undefined if the object has changed meanwhile and the caller must decide again.
+   */
   async #queueBehindOthers(mutation: Mutation, lockKey: string): Promise<Mutation | undefined> {
     const previous = this.#current;
     await this.#lock.acquire(lockKey);

@@ -80,13 +80,13 @@ export class ResourceStorage {
   }
 
   /** Waits until the watch can start. Errors that need an HTTP status are thrown here. */
-  async watch(start: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
+  async watch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
     const { cache, store } = this.#deps;
-    const isHistorical = start.type === 'state' && store.isHistorical === true;
-    const from = isHistorical
-      ? { ...start, entries: await historicalState(cache, options) }
-      : start;
-    return cache.prepareWatch(from, options);
+    const isHistorical = from.type === 'state' && store.isHistorical === true;
+    if (!isHistorical) return cache.prepareWatch(from, options);
+    // The cache of a past revision is not loaded, so the initial state comes from the store.
+    const entries = await historicalState(cache, options);
+    return cache.prepareWatch({ ...from, entries }, options);
   }
 
   /** @throws ApiError 400 if the namespace or the name cannot be part of a key. */

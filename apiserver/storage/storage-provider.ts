@@ -13,6 +13,7 @@ export interface StorageDeps<Resource> {
   readonly layout: KeyLayout;
   readonly caches: WatchCacheManager;
   readonly writeRulesOf: (resource: Resource) => WriteRules;
+  /** Records which user wrote each revision, for the history endpoints. */
   readonly timeline?: Timeline | undefined;
   readonly trace?: Tracer | undefined;
   readonly faultInjector?: FaultInjector | undefined;
@@ -36,13 +37,19 @@ export class StorageProvider<Resource extends StoredResource> {
     return this.#byCache.get(cache) ?? this.#build(resource, cache);
   }
 
-  /** Returns a provider that shares the caches and the locks, and commits through `fence`. */
+  /**
+   * Returns a provider for a leader's controllers, with the same caches and locks. `fence` rejects
+   * its writes once that leadership term has ended, so that a former leader cannot write.
+   */
   fencedBy(fence: Fence): StorageProvider<Resource> {
     return new StorageProvider(this.#deps, this.#locks, fence);
   }
 
-  /** Lends a lock handle to a caller that runs its own read-modify-write loop. */
-  async withLock<T>(work: (lock: LockHandle) => Promise<T>): Promise<T> {
+  /**
+   * Lends a handle to a caller that runs its own read-modify-write loop. The handle holds no lock
+   * until `work` acquires a key with it, and is released when `work` ends.
+   */
+  async withLockHandle<T>(work: (lock: LockHandle) => Promise<T>): Promise<T> {
     const lock = new LockHandle(this.#locks);
     try {
       return await work(lock);

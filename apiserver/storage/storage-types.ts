@@ -46,7 +46,7 @@ export interface StoredObject {
   readonly revision: number;
   /** The stored bytes. */
   readonly value: Uint8Array;
-  /** The estimated size of `object` as JSON. */
+  /** The estimated size of `object` as JSON, or Infinity if it may far exceed the stored size. */
   readonly sizeBytes: number;
   /** True if reads omit some of the defaults in `object` until it is stored again. */
   readonly mustStoreDefaults: boolean;

@@ -63,6 +63,7 @@ export class StorageVersion {
     // The new object of an update gets all defaults, so the old one needs them too. Otherwise they
     // would count as a change, for example of an immutable field.
     const hasLargeDefaults = hasOmittedDefaults(object);
+    // The stored size limits the defaults that are added, so Infinity adds all of them.
     if (hasLargeDefaults) object = this.#codec.decode(value, revision, Infinity);
     const sizeBytes = hasLargeDefaults ? Infinity : value.length;
     // A write in another version may not store them, and would then never be a no-op.

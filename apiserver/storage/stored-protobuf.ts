@@ -55,6 +55,7 @@ function toBetaEndpoint({ deprecatedTopology, zone, ...endpoint }: JsonObject): 
   const forZones: JsonObject[] = [];
   for (const hints = new WireReader(Buffer.from(zone)); !hints.isAtEnd;) {
     const { field } = hints.tag();
+    // Skip the tag and the length of ForZone's only field, `name`.
     const name = Buffer.from(hints.bytes()).toString('utf8', 2);
     if (field === 1) forZones.push({ name });
   }

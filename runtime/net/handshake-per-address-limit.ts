@@ -118,9 +118,9 @@ export class HandshakeLimiter {
     const handshake = state?.handshakes.get(keyOf(client));
     if (state === undefined || handshake === undefined) return;
     state.handshakes.delete(keyOf(client));
-    const moreBytes = handshake.socket.bytesRead - freeHandshakeBytes;
-    if (moreBytes > 0) {
-      const count = certificates?.() ?? freeCertificates + moreBytes / minCertificateBytes;
+    const excessBytes = handshake.socket.bytesRead - freeHandshakeBytes;
+    if (excessBytes > 0) {
+      const count = certificates?.() ?? freeCertificates + excessBytes / minCertificateBytes;
       const from = Math.max(state.blockedUntilMs, this.#clock.monotonic());
       const chargedMs = this.#chargedMs.get(handshake.socket) ?? 0;
       const totalMs = Math.max(chargedMs, penaltyPerCertificateMs * (count - freeCertificates));

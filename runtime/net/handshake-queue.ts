@@ -165,6 +165,7 @@ export class HandshakeQueue {
    */
   #runBatch(): void {
     const nowMs = this.#clock.monotonic();
+    // While connections keep arriving, pause for as long as the last batch took, to accept them.
     if (this.#batchStartedAtMs !== undefined)
       this.#backoffUntilMs = 2 * nowMs - this.#batchStartedAtMs;
     this.#batchStartedAtMs = undefined;

@@ -157,6 +157,7 @@ export class BackwardsWriter {
       return;
     }
     if (value > maxInt32) {
+      // Shifts have only 32 bits, so the low 28 bits (four groups) are written separately.
       this.varint(Math.floor(value / 2 ** 28));
       this.#continuedGroups(value % 2 ** 28, 4);
       return;
@@ -175,6 +176,7 @@ export class BackwardsWriter {
       this.varint(low);
       return;
     }
+    // Write the value without its low 28 bits, and then those bits as four groups.
     this.varint(high * 16 + (low >>> 28));
     this.#continuedGroups(low, 4);
   }

@@ -65,6 +65,7 @@ export class RequestGate {
 
   #runBatch(): void {
     for (let started = 0; started < this.#batchSize;) {
+      // The first half of a batch prefers short requests, and the second half long ones.
       const takesShort =
         started < this.#batchSize / 2 ? this.#short.size > 0 : this.#long.size === 0;
       const queues = takesShort ? this.#short : this.#long;

@@ -17,6 +17,7 @@ export const yieldIfOverBudget = (bytes: number): Promise<void> | undefined =>
     ? undefined
     : scheduler.admit(bytes / (2 * largeObjectBytes));
 
+/** One budget covers 1,000 items or 2 MiB. */
 const itemCost = (bytes: number): number => 1 / 1_000 + bytes / 2 ** 21;
 
 /** Like `yieldIfOverBudget`, for a loop that reads, filters or sends items of any size. */

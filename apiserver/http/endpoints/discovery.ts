@@ -222,6 +222,7 @@ export function servedGroups(
   const groupVersions = [...local, ...aggregated].sort(
     (a, b) =>
       b.groupPriority - a.groupPriority ||
+      // Built-in groups keep the registry's order.
       (builtIn.has(a.group) && builtIn.has(b.group) ? 0 : a.group.localeCompare(b.group)),
   );
   return [...new Set(groupVersions.map(({ group }) => group))].map((name) => ({

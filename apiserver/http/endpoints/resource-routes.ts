@@ -87,12 +87,16 @@ export class ResourceRoutes {
     if (verb === 'watch') this.#countWatch(context, resource);
     const resolved = { resource, verb, body, onWarning: this.#onWarning };
     const restRequest = new HttpRestRequest(context, info, resolved);
+    // While the request log is on, `intercept` runs the request, to record it and to inject faults.
     const reply = await (context.intercept?.(restRequest, this.#restHandler) ??
       this.#restHandler.handle(restRequest));
-    // Let the watch events of a write reach their sockets first, so that controllers act on current
-    // caches. This is the last step of "Events before the response" in docs/architecture.md.
+    // Send a write's watch events before its response, so that controllers act on current caches.
+    // The store published the events before it resolved the write, and live watches have scheduled
+    // their flushes by now, so this setImmediate runs after them. See "Events before the response"
+    // in docs/architecture.md.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
-    if (context.record) recordReply(context.record, reply, resolved);
+    const { record: auditRecord } = context;
+    if (auditRecord) recordReply(auditRecord, reply, resolved);
     const subresource = info.subresource === '' ? undefined : info.subresource;
     const { objectClock } = this.#deps;
     return render(context, reply, { resource, subresource, media, objectClock }, this.#deps);

@@ -111,9 +111,11 @@ class Session {
   #acceptStream(payload: Buffer): void {
     const { channels, onReady } = this.#options;
     const id = payload.readUInt32BE();
+    // The headers follow the stream ID, the associated stream ID, the priority and the slot.
     const streamType = this.#readHeaders(payload.subarray(10)).get('streamtype');
     const channel = channels.find((name) => name === streamType && !this.#streamIds.has(name));
     if (channel === undefined) throw new Error('unexpected stream');
+    // Only the first block has the zlib header. Later ones continue the same stream.
     const emptyHeaderBlock =
       this.#streamIds.size === 0
         ? deflateSync(uint32(0), { ...syncFlush, dictionary })

@@ -23,6 +23,7 @@ export function setDeadline(requestTimeoutMs: number, pausableClock?: Clock): Fi
       context.setReply(statusReply(context, timeoutError()));
     };
     context.timeoutMs = timeoutMs;
+    // A client can only shorten the timeout. Requests with the default one share a timer.
     if (timeoutMs >= requestTimeoutMs)
       context.onFinish(defaultDeadlines.add(pausableClock ?? context.clock, expire));
     else if (pausableClock)

@@ -52,6 +52,7 @@ const requestColumns = (formatAt: (ms: number) => string): Columns<Ticket> => ({
   FlowSchemaName: ({ flow }) => flow.schema.name,
   QueueIndex: ({ queue }) => queue?.index ?? -1,
   RequestIndexInQueue: (ticket) => ticket.queue?.waiting.indexOf(ticket) ?? -1,
+  // The misspelling is kube-apiserver's.
   FlowDistingsher: ({ flow }) => flow.distinguisher,
   ArriveTime: ({ arrivedMs }) => formatAt(arrivedMs),
   InitialSeats: ({ seats }) => seats,

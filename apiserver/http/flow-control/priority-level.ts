@@ -149,6 +149,7 @@ export class PriorityLevel implements SeatHolder {
       queue.running--;
       queue.seatsUsed -= seats;
       queue.weightedStartMs -= ticket.startedMs * seats;
+      // Replace the assumed duration, which `#start` charged, with the actual one.
       queue.virtualTimeMs += (nowMs - ticket.startedMs - assumedDurationMs) * seats + extraMs;
       const [next] = queue.waiting;
       if (next !== undefined && this.#tryBypass(next)) this.#startQueued(next, nowMs);
@@ -180,6 +181,10 @@ export class PriorityLevel implements SeatHolder {
     return ticket.queue?.waiting.length === 0 && this.#tryBypass(ticket);
   }
 
+  /**
+   * Lets an idle queue run one small request without a seat, so that a light client does not wait
+   * for the slow requests of others. At most `nominal` requests do so at a time.
+   */
   #tryBypass(ticket: Ticket): boolean {
     const { queue, seats } = ticket;
     if (queue === undefined || queue.running > 0 || seats > 1) return false;

@@ -59,6 +59,7 @@ export class SeatPool {
     // A request that is wider than the level's limit may run if the level is otherwise idle.
     if (used <= limits.lower || seatsUsed === 0) return true;
     if (used > limits.upper) return false;
+    // The level's first `lower` seats are already counted in `#reserved`.
     const additional = Math.max(seatsUsed + seats, limits.lower) - reservedBy(holder);
     if (this.#reserved + additional - this.#pendingExternalCalls() > this.#total) return false;
     return (

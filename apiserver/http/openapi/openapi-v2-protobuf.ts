@@ -133,6 +133,7 @@ class OperationWriter {
       if (parameter.in === 'body') this.#writeBodyParameter(parameter);
       else this.#writeNonBodyParameter(parameter);
     });
+    // The writer prepends, so the parameter's bytes are at the front.
     const bytes = writer.bytes();
     this.#parameters.set(
       parameter,

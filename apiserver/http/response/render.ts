@@ -73,9 +73,7 @@ const maxBufferedBytes = 1024 * 1024;
 const sizeOf = ({ entries }: ListPage): number =>
   entries.reduce((total, { bytes }) => total + bytes.length, 0);
 
-/**
- * Objects up to this size are copied to append the newline, instead of being written in two parts.
- */
+/** Objects up to this size get a trailing newline, which may take a copy. Larger ones do not. */
 const maxCopiedBytes = 64 * 1024;
 
 export function render(
@@ -222,6 +220,7 @@ function watchReply(
     type: 'stream',
     code: 200,
     contentType: isProtobuf ? `${protobufMediaType};stream=watch` : 'application/json',
+    // `writeReply` calls this after it has sent the headers. Only then does the watch begin.
     start: (output) => {
       streamWatch(context, output, {
         watch,

@@ -51,9 +51,9 @@ export class StreamOutput implements Output {
   }
 
   /**
-   * A chunk goes straight to the socket, so it waits for the other events of this event-loop
-   * iteration. Node.js already does that for HTTP/2 frames. See "Events before the response" in
-   * docs/architecture.md before delaying either.
+   * An HTTP/1.1 chunk goes straight to the socket, so it waits for the other events of this
+   * event-loop iteration. Node.js already does that for HTTP/2 frames. A write's response waits for
+   * only one setImmediate (resource-routes.ts), so a later flush would let it overtake its events.
    */
   #scheduleFlush(): void {
     if (isChunked(this.#response)) setImmediate(this.#flushBatch);

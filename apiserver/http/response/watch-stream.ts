@@ -1,5 +1,8 @@
 // Connects a watch to an HTTP response: it starts the watch, encodes its events and writes them to
 // the response, until the watch times out, the server ends it or the client disconnects.
+//
+// The REST layer returns a watch that sends nothing yet, and render.ts wraps it in a 'stream' Reply.
+// write-response.ts sends the headers and calls that Reply's `start`, which calls `streamWatch`.
 import type { WatchReply } from '../../rest/rest-request.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
@@ -12,14 +15,14 @@ export interface WatchStreamOptions {
   readonly onEvents: (count: number) => void;
 }
 
-/** Call it after the response headers have been sent. */
 export function streamWatch(
   context: RequestContext,
   output: Output,
   options: WatchStreamOptions,
 ): void {
   const sink = new ResponseSink(context, output, options);
-  sink.onClose(options.watch.start(sink));
+  const stopWatch = options.watch.start(sink);
+  sink.stopWatchOnceClosed(stopWatch);
 }
 
 interface PendingFrame {
@@ -63,7 +66,7 @@ class ResponseSink implements WatchSink {
   }
 
   /** Calls `stopWatch` at once if the sink is closed, because a watch can end while it starts. */
-  onClose(stopWatch: Stop): void {
+  stopWatchOnceClosed(stopWatch: Stop): void {
     if (this.#isClosed) stopWatch();
     else this.#stopWatch = stopWatch;
   }

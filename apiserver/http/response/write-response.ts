@@ -68,6 +68,7 @@ export async function writeReply(
       if (response.socket === null && !(await waitForSocket(response))) return;
       writeHead(context, reply.code, { 'Content-Type': reply.contentType });
       response.flushHeaders();
+      // The reply now produces its body, such as watch events, and ends the output itself.
       reply.start(new StreamOutput(context, limits));
   }
 }
@@ -114,6 +115,7 @@ function writeHead(
   headers: Readonly<Record<string, string | string[]>>,
 ): boolean {
   const { request, response } = context;
+  // Only HTTP/2 requests have `reset`. They can drop an unread body and keep the connection.
   const isTooLong =
     !request.complete && !request.reset && declaredBytes(context) > maxDiscardedBytes;
   const allHeaders: Record<string, string | string[]> = {

@@ -28,6 +28,8 @@ export function* yamlList(chunks: Iterable<Uint8Array>, key: string): Generator<
     const isLast = text.endsWith(listEnd);
     const itemsText = isLast ? text.slice(0, -listEnd.length) : text;
     let parsedItems: Json | undefined;
+    // The first chunk also has the list's other fields. YAML keys are sorted, so those fields are
+    // written partly before the items and partly after them.
     if (listFields === undefined) {
       const { [key]: firstItems, ...others } = parseTrustedJson(`${itemsText}]}`) as JsonObject; // Safe because a list is an object.
       [parsedItems, listFields] = [firstItems, others];

@@ -23,6 +23,7 @@ export function withHeaderLimit<Args extends readonly unknown[]>(
   server: Server,
   handler: (request: IncomingMessage, ...args: Args) => void,
 ): (request: IncomingMessage, ...args: Args) => void {
+  // Keep one header more than the limit, so that an excess can be detected.
   server.maxHeadersCount = maxHeaderCount + 1;
   return (request, ...args) => {
     if (request.rawHeaders.length <= 2 * maxHeaderCount) handler(request, ...args);

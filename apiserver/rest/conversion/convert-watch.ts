@@ -25,6 +25,7 @@ export class ConvertingSink implements WatchSink {
   readonly id?: string;
   readonly #sink: WatchSink;
   readonly #conversion: Conversion;
+  /** Resolves when the latest batch has been passed on. Undefined if no batch is pending. */
   #sent: Promise<void> | undefined;
 
   constructor(sink: WatchSink, conversion: Conversion) {
@@ -43,11 +44,11 @@ export class ConvertingSink implements WatchSink {
     // The fast path, which nearly always applies to watches of the storage version.
     if (this.#sent === undefined && selects === undefined && converting === undefined)
       return this.#sink.send(events);
-    const before = this.#sent;
+    const earlierBatches = this.#sent;
     const sent = this.#sendConverted(
       events,
       converting ?? Promise.resolve(objects),
-      before,
+      earlierBatches,
     ).finally(() => {
       if (this.#sent === sent) this.#sent = undefined;
     });
@@ -73,11 +74,11 @@ export class ConvertingSink implements WatchSink {
   ): Promise<void> {
     try {
       const outgoing: WatchFrameEvent[] = [];
-      const afterwards = [...(await converting)];
+      const convertedObjects = [...(await converting)];
       const before = await this.#convertPrevious(events);
       await earlierBatches;
       for (const event of events) {
-        const object = isObjectEvent(event) ? afterwards.shift() : undefined;
+        const object = isObjectEvent(event) ? convertedObjects.shift() : undefined;
         const seen =
           object === undefined ? event : this.#filterEvent(event, object, before.get(event));
         if (seen !== undefined) outgoing.push(seen);
@@ -108,12 +109,12 @@ export class ConvertingSink implements WatchSink {
     before: Converted | undefined,
   ): WatchFrameEvent | undefined {
     const { selects, codec } = this.#conversion;
-    const is = selects === undefined || selects(object);
+    const isSelected = selects === undefined || selects(object);
     if (selects === undefined || before === undefined)
-      return is ? { type, object, frames: new Map() } : undefined;
-    const was = selects(before);
-    if (is) return { type: was ? type : 'ADDED', object, frames: new Map() };
-    if (!was) return undefined;
+      return isSelected ? { type, object, frames: new Map() } : undefined;
+    const wasSelected = selects(before);
+    if (isSelected) return { type: wasSelected ? type : 'ADDED', object, frames: new Map() };
+    if (!wasSelected) return undefined;
     const bytes = codec.withResourceVersion(before.bytes, revisionOf(object));
     return { type: 'DELETED', object: { bytes }, frames: new Map() };
   }

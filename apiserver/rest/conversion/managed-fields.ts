@@ -90,6 +90,7 @@ function* updateManagers(
       : found;
     if (conflicts.size > 0) throw conflictError(conflicts);
   }
+  // Delete and add again, because a manager that loses all its fields is dropped from `theirs`.
   for (const id of theirs.keys()) managers.delete(id);
   removeFromOtherManagers(theirs, changes, '');
   for (const [id, manager] of theirs) managers.set(id, manager);

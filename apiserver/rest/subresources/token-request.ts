@@ -125,6 +125,8 @@ async function issue(
   }
   const audiences = getStrings(spec, 'audiences');
   const isForApi = audiences.every((one) => own.includes(one));
+  // As with --service-account-extend-token-expiration, a projected token stays valid for a year,
+  // for clients that never reload it. `warnAfter` marks the requested expiration.
   const isExtended =
     extendsExpiration && bound.pod !== undefined && seconds === projectedTokenSeconds && isForApi;
   const now = Math.floor(clock.now() / 1000);

@@ -141,7 +141,10 @@ function markForDeletion(
   if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
 }
 
-/** A repeated delete may only shorten the grace period. Returns false if it has no effect. */
+/**
+ * A repeated delete may only shorten the grace period. Returns false if the request must be
+ * ignored. With no grace period left it proceeds, because it may still change the finalizers.
+ */
 function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): boolean {
   const left = metadata.deletionGracePeriodSeconds ?? 0;
   if (left === 0) return true;

@@ -22,7 +22,7 @@ export async function watch(deps: RestDeps, request: RestRequest): Promise<RestR
       ? Math.round(deps.minWatchTimeoutMs * (1 + deps.random()))
       : timeoutSeconds * 1000;
   const { isEmpty, ...filter } = selection;
-  const { start } = await deps.storage.for(resource).watch(watchStart(parameters), {
+  const { start } = await deps.storage.for(resource).watch(startingPoint(parameters), {
     ...filter,
     ...(isEmpty ? { selects: () => false } : {}),
     bookmarks: allowWatchBookmarks,
@@ -35,7 +35,7 @@ const withName = (selector: string, name: string): string =>
   `${selector === '' ? '' : `${selector},`}metadata.name=${name.replace(/[\\,=]/g, '\\$&')}`;
 
 /** An unset or "0" resourceVersion starts with the current state, as does sendInitialEvents. */
-function watchStart(parameters: ListParameters): WatchStart {
+function startingPoint(parameters: ListParameters): WatchStart {
   const { resourceVersion, sendInitialEvents, allowWatchBookmarks } = parameters;
   const revision = parseResourceVersion(resourceVersion);
   const sendsInitialState = sendInitialEvents ?? revision === 0;

@@ -189,6 +189,11 @@ export class CacheWatcher {
     this.end();
   }
 
+  /**
+   * Tells whether the cursor covers the change's whole revision, as when a watch starts from a
+   * revision that the cache has not reached. Paths need no comparison: within a partly sent
+   * revision, `#position` is already past the changes that were sent.
+   */
   #isProcessed({ revision }: Change): boolean {
     const cursor = this.#cursor;
     return (

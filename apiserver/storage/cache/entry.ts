@@ -73,9 +73,9 @@ export class StoredEntry implements CacheEntry {
   /** The object's JSON, in stored or served form. Use it to search a large object cheaply. */
   get text(): Uint8Array {
     const bytes = this.#served ?? this.#value;
-    const isReady =
+    const isLargeJson =
       bytes !== undefined && this.sizeBytes > largeObjectBytes && bytes[0] === openingBrace;
-    return isReady ? bytes : this.bytes;
+    return isLargeJson ? bytes : this.bytes;
   }
 
   /** Read-only, and possibly without managedFields. Use `copyString` to retain a value. */

@@ -88,7 +88,7 @@ export interface WatchCursor {
  */
 export class EventHistory {
   /** The history contains every change after this revision. */
-  #start: number;
+  #startRevision: number;
   /** Slots before `head` are cleared, so that evicted changes can be garbage-collected. */
   #changes: (Change | undefined)[] = [];
   #head = 0;
@@ -102,14 +102,14 @@ export class EventHistory {
   readonly #maxBytes: number;
 
   constructor(start: number, maxCount: number, maxBytes: number) {
-    this.#start = start;
+    this.#startRevision = start;
     this.#maxCount = maxCount;
     this.#maxBytes = maxBytes;
   }
 
   /** A watch from this revision (exclusive) or a later one finds everything here. */
   get startRevision(): number {
-    return this.#start;
+    return this.#startRevision;
   }
 
   push(change: Change): void {
@@ -157,16 +157,17 @@ export class EventHistory {
   /** Evicts the changes up to and including `revision`. */
   dropThrough(revision: number): void {
     while ((this.#changes[this.#head]?.revision ?? Infinity) <= revision) this.#dropOldest();
-    this.#start = Math.max(this.#start, revision);
+    this.#startRevision = Math.max(this.#startRevision, revision);
   }
 
   #dropOldest(): void {
     const oldest = this.#changes[this.#head];
     if (oldest === undefined) return;
-    this.#start = oldest.revision;
+    this.#startRevision = oldest.revision;
     this.#sizeBytes -= oldest.sizeBytes;
     this.#changes[this.#head] = undefined;
     this.#head += 1;
+    // Removing the cleared slots copies the array, so it waits until they are the majority.
     if (this.#head > 1024 && this.#head * 2 > this.#changes.length) {
       this.#changes = this.#changes.slice(this.#head);
       this.#offset += this.#head;

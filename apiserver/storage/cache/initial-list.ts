@@ -23,6 +23,7 @@ export async function loadKind(
     if (page.kvs.length > 0) onPage(page.kvs);
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined) return revision;
+    // Appending a zero byte gives the smallest key after the last one.
     key = Uint8Array.of(...last.key, 0);
     // Yield, because an in-process store may have responded without yielding.
     await scheduler.admit(1);

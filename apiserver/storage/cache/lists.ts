@@ -41,6 +41,7 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
   const prefix = prefixOf(cache, query);
   if (query.continueToken !== '') {
     const { startKey, revision } = decodeContinue(prefix, query.continueToken);
+    // A token with revision -1 (see `expiredToken`) continues at the newest revision.
     const at = revision < 0 ? 0 : revision;
     return fromStore(cache, query, { prefix, startKey, revision: at, isContinued: true });
   }
@@ -157,6 +158,7 @@ async function fromStore(
   const maxItems = query.limit === 0 ? Infinity : query.limit;
   let at = revision;
   let from = encodeKey(only !== undefined && startKey < only ? only : startKey);
+  // A selector can reject any number of objects, so the store is read in pages of growing size.
   let size = matches === undefined && query.limit > 0 ? query.limit : minStorePageSize;
   for (;;) {
     const result = await readPage(cache, {

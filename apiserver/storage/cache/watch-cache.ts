@@ -157,7 +157,10 @@ export class WatchCache {
     return { entries: this.all(), stop: () => this.#listeners.delete(listener) };
   }
 
-  /** Waits until the watch can start. Errors that need an HTTP status are thrown here. */
+  /**
+   * Waits until the cache can serve a watch that begins at `from`. Errors that need an HTTP status
+   * are thrown here. No event is sent until the caller passes a sink to the result's `start`.
+   */
   async prepareWatch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
     await this.ready(from.type === 'state' ? from.version : { type: 'any' });
     return { start: (sink) => this.#watchers.start(from, options, sink) };
@@ -183,13 +186,9 @@ export class WatchCache {
     const before = this.#entries.get(path);
     let after: StoredEntry | undefined;
     if (type === 'put') {
-      after = new StoredEntry(
-        this.#reader,
-        this.kind.prefix + path,
-        kv.modRevision,
-        kv.value,
-        true,
-      );
+      const key = this.kind.prefix + path;
+      const isRecent = true;
+      after = new StoredEntry(this.#reader, key, kv.modRevision, kv.value, isRecent);
       const { codec } = this.kind;
       // ObjectWrite has registered the object if this server is writing it.
       const written = codec.committing.get(kv.value);
