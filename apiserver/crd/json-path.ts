@@ -284,6 +284,7 @@ const parseUnionMember = (text: string): Path =>
   new Parser(unquote(text) === undefined ? `[${text}]` : `.${text.slice(1, -1)}`).parseSteps();
 
 function parseFilter(text: string): Filter {
+  // Splits at the first comparison operator that is outside quotes.
   const match = /^((?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^=!<>"'])+)(==|!=|<=|>=|<|>)(.+)$/.exec(
     text.trim(),
   );

@@ -212,6 +212,7 @@ function buildStorage(
 ): StorageDescriptor {
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
+  // Only the webhook may change the version of an object, if the CRD has one.
   const keepsVersion = definition.conversion !== undefined;
   const repair = (object: KubeObject, storedBytes: number): boolean => {
     // The writer may have omitted apiVersion.
@@ -287,6 +288,7 @@ function deprecationWarning(
   const [replacement] = versions
     .filter(({ isServed, isDeprecated }) => isServed && !isDeprecated)
     .map(({ name }) => name)
+    // A negative result means a higher priority, such as v1 over v1beta1.
     .filter((name) => compareVersions(name, version.name) < 0)
     .sort(compareVersions);
   return replacement === undefined

@@ -61,6 +61,7 @@ export const auditConfig = (values: FlagValues<typeof auditFlags>): AuditConfig 
   path: values['audit-log-path'],
   policyFile: values['audit-policy-file'],
   rotation: {
+    // A size of 0 disables rotation.
     maxBytes: requireFlag(values, 'audit-log-maxsize') * 2 ** 20 || Infinity,
     maxBackups: requireFlag(values, 'audit-log-maxbackup'),
     maxAgeDays: requireFlag(values, 'audit-log-maxage'),

@@ -36,6 +36,7 @@ function parseRuntimeConfig(text: string): readonly string[] {
 
 function checkVersion(name: string, isEnabled: boolean): void {
   if (name === migrationVersion) return;
+  // Drops the resource from a key such as `apps/v1/deployments`.
   const version = /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(name)?.[0] ?? name;
   const isServed = stableVersions.has(version) || servedLevels.includes(name);
   const isDisabled = /\/v\d+(alpha|beta)\d+$/.test(version) || disabledLevels.includes(name);

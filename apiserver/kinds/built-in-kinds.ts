@@ -66,7 +66,7 @@ import {
 
 export interface BuiltInKindsOptions extends ServiceKindOptions {
   /**
-   * The CRD strategy. It is injected because it lives in custom/, which depends on this directory.
+   * The CRD strategy. It is injected because it lives in crd/, which depends on this directory.
    */
   readonly customResourceDefinition: Kind;
   /** Whether StorageVersionMigrations are served. */

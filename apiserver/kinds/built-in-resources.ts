@@ -159,7 +159,7 @@ const compileSelectableFields = (
   Object.fromEntries(
     Object.entries(fields).map(([path, read]) => [
       path,
-      typeof read === 'string' ? stringCell(path, read) : read,
+      typeof read === 'function' ? read : stringCell(path, read.whenUnset),
     ]),
   );
 

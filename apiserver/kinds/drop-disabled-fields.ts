@@ -149,6 +149,8 @@ export function withDisabledFieldsDropped(kind: string, strategy: Strategy): Str
   return {
     ...strategy,
     prepareForCreate: (object, context) => {
+      // A ReplicaSet must keep its Deployment's template, or the controller creates new ones
+      // endlessly.
       if (!isOwnedByDeployment(object)) drop(object);
       strategy.prepareForCreate?.(object, context);
     },

@@ -22,10 +22,12 @@ type DescriptorFields = Pick<
 export interface Kind
   extends Strategy, Partial<DescriptorFields>, Pick<StorageDescriptor, 'conversion' | 'upgrade'> {
   /**
-   * Field selector paths other than `metadata.name` and `metadata.namespace`. Each maps to its
-   * value when unset, or to a function that reads it.
+   * Field selector paths other than `metadata.name` and `metadata.namespace`. A field is read at
+   * its path, unless it maps to a function that reads it.
    */
-  readonly selectableFields?: Readonly<Record<string, string | ((object: JsonObject) => string)>>;
+  readonly selectableFields?: Readonly<
+    Record<string, { readonly whenUnset: string } | ((object: JsonObject) => string)>
+  >;
   /** kube-apiserver's etcd key prefix under /registry, if it is not the plural name. */
   readonly kubernetesPath?: string;
   /** The group version used for storage, if it differs from the served one. */

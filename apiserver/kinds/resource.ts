@@ -89,7 +89,8 @@ export interface StorageDescriptor {
    */
   readonly keepsVersion?: boolean;
   /**
-   * If true, a newly created object gains defaults when it is read: those of its unwritten status.
+   * True if `repair` also changes a newly created object. Its status is dropped on create, so the
+   * default of `status` is applied only when the object is read.
    */
   readonly completesNew?: boolean;
 }

@@ -93,6 +93,7 @@ export class Authenticator {
         : ignoreCrossOriginPost(certIdentity, request);
     if (identity.type === 'user') return identity;
     const { headers } = request;
+    // The token is undefined if there is none, and '' if a WebSocket token is malformed.
     const token = bearerToken(headers.authorization ?? '') || webSocketToken(headers);
     if (token === undefined) return identity;
     return token === '' ? refused : this.#identityOfToken(token, socket);
@@ -148,6 +149,7 @@ export class Authenticator {
     return { user: undefined, audiences: [], errors };
   }
 
+  /** Like `review`, but synchronous for a static token. */
   #identityOfToken(token: string, socket: TLSSocket): MaybePromise<Identity> {
     const { audiences } = this.#serviceAccounts.rules;
     const found = audiences.length === 0 ? undefined : this.#userOfPlainToken(token);

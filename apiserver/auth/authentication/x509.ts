@@ -43,6 +43,7 @@ export class X509Authenticator {
   #userCas: readonly string[] = [];
   #proxyCas: readonly string[] = [];
   #parsed: CaBundles | undefined;
+  /** Counts the changes to the bundles. It is 1 after the first call to `trust`. */
   #generation = 0;
 
   constructor(frontProxy: FrontProxy | undefined) {
@@ -72,6 +73,7 @@ export class X509Authenticator {
   #read(socket: TLSSocket, nowMs: number): Omit<CachedIdentity, 'generation'> {
     const { subject, valid_to: validTo, fingerprint256: digest } = socket.getPeerCertificate();
     const fields: unknown = subject;
+    // There is no subject if the client presented no certificate.
     if (typeof fields !== 'object' || fields === null)
       return { identity: anonymous, expiresAtMs: Number.MAX_VALUE };
     const expiresAtMs = Date.parse(validTo);

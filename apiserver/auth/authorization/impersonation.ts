@@ -75,6 +75,8 @@ export async function authorizeImpersonation(
     if (actionDenial === undefined || identityDenial === undefined)
       partialDenial ??= actionDenial ?? identityDenial;
   }
+  // The first check is for the user name. If it passes, the user has the plain verb, and a denial
+  // of another attribute is reported as it is.
   const checks = unconstrainedChecks(action, target);
   const userDenial = await firstDenial(authorizer, checks.slice(0, 1));
   if (userDenial !== undefined) throw partialDenial ?? userDenial;

@@ -101,6 +101,7 @@ function authorizeChain(
   return decision instanceof Promise ? decision.then(onDecision) : onDecision(decision);
 }
 
+/** Counts an allow or an explicit denial and returns true. Returns false for no opinion. */
 function recordIfConclusive(
   { decisions }: CountedAuthorizer,
   { allowed, isFinal = false }: Decision,

@@ -2,6 +2,7 @@
 // `.spec.name` or `['a-b']`.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
+/** Matches `.name`, `['quoted']` or, failing both, the malformed rest of the path. */
 const segmentPattern = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;
 
 /**

@@ -46,6 +46,7 @@ export function* validateSchemaRules(schema: SchemaNode, path: string): Incremen
   );
   const total = state.costs.reduce((sum, { cost }) => sum + cost, 0);
   if (total > maxSchemaCost) {
+    // Only rules that use at least 1% of the limit are named.
     const expensive = state.costs.filter(({ cost }) => cost >= maxSchemaCost / 100);
     const mostExpensive = expensive.sort((a, b) => b.cost - a.cost).slice(0, maxReportedRules);
     const message =

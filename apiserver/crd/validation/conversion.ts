@@ -7,7 +7,7 @@ import {
   required,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isParsableUrl } from '../../apimachinery/webhook-url.js';
 import { validateDns1035Label } from '../../apimachinery/validation/names.js';
 import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
@@ -70,10 +70,9 @@ function checkUrl(value: string, field: string, errors: FieldError[]): void {
   }
   const url = new URL(value);
   if (url.protocol !== 'https:') {
-    const quotedScheme = JSON.stringify(url.protocol.replace(/:$/, ''));
+    const scheme = url.protocol.replace(/:$/, '');
     const message = `'https' is the only allowed URL scheme; ${formatHint}`;
-    // Safe because `found` is a JSON string.
-    errors.push(invalid(field, JSON.parse(quotedScheme) as Json, message));
+    errors.push(invalid(field, scheme, message));
   }
   if (url.host === '') errors.push(invalid(field, '', `host must be specified; ${formatHint}`));
   const parts: readonly (readonly [string, string])[] = [

@@ -78,6 +78,7 @@ export function validateCrdSchema(
   if (schema['nullable'] === true)
     errors.push(forbiddenField(`${path}.nullable`, 'nullable cannot be true at the root'));
   const keywordProblems = keywordErrors(schema, path);
+  // Unsupported keywords rule out the structural checks. Other keyword errors do not.
   if (keywordProblems.length === 0 || !hasUnsupportedKeywords(schema, path)) {
     const structural = structuralErrors(schema, path);
     const problems = structural.length === 0 ? defaultErrors(schema, path) : structural;

@@ -108,6 +108,7 @@ const policyExpressionErrors = (
       spec['paramKind'] !== undefined,
       resolveTypeName && { resolveTypeName },
     );
+    // The variables are already compiled, so `compile` only returns the result.
     const variables = expressions.variables.map(({ expression, program }, index) => ({
       path: `spec.variables[${index}].expression`,
       text: expression,

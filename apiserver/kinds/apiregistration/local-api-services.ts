@@ -37,6 +37,7 @@ export function localApiServices(resources: ResourceRegistry, now: string): Kube
       versions.map((version, position) =>
         buildApiService({ group, version }, now, {
           managed: 'onstart',
+          // Priorities descend in discovery order, but never fall below that of CRDs.
           groupPriorityMinimum: Math.max(corePriority - index * 100, customPriority),
           versionPriority: (versions.length - position) * 15,
         }),

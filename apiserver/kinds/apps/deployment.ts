@@ -54,6 +54,7 @@ const deploymentSpec = objectValidator(
   { replicas: notNegative },
   selectsTemplate('deployment'),
   {
+    // kube-apiserver's message also says "ReplicaSet" for a Deployment.
     template: [podTemplateSpec, longRunningTemplate('ReplicaSet')],
     strategy,
     minReadySeconds: notNegative,

@@ -47,7 +47,7 @@ export const replicaSet: Kind = {
   categories: ['all'],
   hasGeneration: true,
   columns: [...replicaColumns, ...workloadWideColumns],
-  selectableFields: { 'status.replicas': '0' },
+  selectableFields: { 'status.replicas': { whenUnset: '0' } },
 
   applyDefaults: preservingSubMilliQuantities(
     defaults({ spec: defaultObject({ replicas: 1, template: templateDefaults }) }),

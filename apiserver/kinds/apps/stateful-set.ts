@@ -197,6 +197,7 @@ export const statefulSet: Kind = {
       template: templateDefaults,
       podManagementPolicy: whenEmpty('OrderedReady'),
       updateStrategy: defaultObject(
+        // `rollingUpdate` is created only if `type` is defaulted too, so the order matters.
         { rollingUpdate: defaultIf(({ type = '' }) => type === '', {}) },
         { type: whenEmpty('RollingUpdate') },
         {

@@ -261,8 +261,10 @@ function statusToV2(status: JsonObject, readAnnotation: AnnotationReader): JsonO
   const conditions = readAnnotation('conditions');
   const decoded = dropUndecodableFields('Status', { currentMetrics: measured, conditions });
   const currentMetrics = asObjects(decoded['currentMetrics']);
+  // Unlike the annotation of the spec, that of the status already includes the CPU metric.
   if (currentMetrics.length === 0 && percent !== undefined)
     currentMetrics.push(cpuMetric('current', percent));
+  // v1 always serializes `currentReplicas`, and v2 omits it if it is 0.
   const replicas = currentReplicas === 0 ? {} : { currentReplicas };
   return omitNil({
     ...replicas,

@@ -96,6 +96,7 @@ export function populateConditionTimestamps(
 ): void {
   const conditionKey = (condition: JsonObject): string =>
     `${getString(condition, 'type')}=${getString(condition, 'status')}`;
+  // The list is reversed, so that the first of several conditions with the same key is used.
   const before = new Map(
     getConditions(old)
       .toReversed()
@@ -205,7 +206,7 @@ export const certificateSigningRequest: Kind = {
     ),
     column('Condition', 'Pending, Approved, Denied, Failed, Issued.', formatCsrStatus),
   ],
-  selectableFields: { 'spec.signerName': '' },
+  selectableFields: { 'spec.signerName': { whenUnset: '' } },
 
   nameFormat: 'path-segment',
   prepareForCreate,

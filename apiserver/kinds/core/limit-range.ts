@@ -140,6 +140,7 @@ function checkOrder(
   });
   const [defaultLimit, request] = [quantityIn('default'), quantityIn('defaultRequest')];
   if (defaultLimit === undefined || request === undefined || allowsOvercommit(name)) return;
+  // For a resource that cannot be overcommitted, the request must equal the limit.
   if (compareQuantities(defaultLimit, request) !== 0)
     ctx.invalid(
       `defaultRequest[${name}]`,

@@ -7,7 +7,7 @@ import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
   allOf,
-  reportAtList,
+  reportWithoutIndex,
   eachItem,
   type ObjectValidator,
 } from '../validation/validators.js';
@@ -85,7 +85,7 @@ const checkPhase: ObjectValidator = (namespace, ctx) => {
 export const namespace: Kind = {
   shortNames: ['ns'],
   columns: withNameAndAge(column('Status', 'Active or Terminating.', 'status.phase')),
-  selectableFields: { 'status.phase': '' },
+  selectableFields: { 'status.phase': { whenUnset: '' } },
 
   nameFormat: 'dns-label',
   applyDefaults: (namespace) => {
@@ -94,6 +94,6 @@ export const namespace: Kind = {
   },
   prepareForCreate,
   prepareForUpdate,
-  validate: createValidator({ spec: { finalizers: eachItem(reportAtList(finalizerName)) } }),
+  validate: createValidator({ spec: { finalizers: eachItem(reportWithoutIndex(finalizerName)) } }),
   validateStatusUpdate: createValidator(checkPhase),
 };

@@ -209,7 +209,7 @@ export const node: Kind = {
       nodeInfo('containerRuntimeVersion'),
     ),
   ],
-  selectableFields: { 'spec.unschedulable': 'false' },
+  selectableFields: { 'spec.unschedulable': { whenUnset: 'false' } },
 
   applyDefaults: nodeDefaults,
   prepareForUpdate: keepStatus,

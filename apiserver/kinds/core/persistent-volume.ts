@@ -136,6 +136,7 @@ const checkUpdate: ObjectValidator<KubeObject> = (volume, ctx) => {
   const spec = getObject(volume, 'spec');
   const oldSpec = getObject(ctx.old, 'spec');
   const before = pickVolumeSource(oldSpec);
+  // The only change allowed in a volume source is to add the Secret for volume expansion.
   const mayBeAdded = isSet(before, 'csi', expandSecret) ? [] : [`csi.${expandSecret}`];
   const after = withFieldsFrom(pickVolumeSource(spec), before, ...mayBeAdded);
   if (!semanticDeepEqual(after, before)) {

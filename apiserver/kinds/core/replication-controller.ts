@@ -37,13 +37,14 @@ export const replicationController: Kind = {
   shortNames: ['rc'],
   categories: ['all'],
   hasGeneration: true,
+  // Pods are orphaned by default. The empty string means that no warning is returned.
   orphansByDefault: '',
   kubernetesPath: 'controllers',
   columns: [
     ...replicaColumns,
     ...podTemplateColumns(['spec', 'template'], labelsCell('spec.selector')),
   ],
-  selectableFields: { 'status.replicas': '0' },
+  selectableFields: { 'status.replicas': { whenUnset: '0' } },
 
   applyDefaults: defaults(defaultLabelsFromTemplate, {
     spec: defaultObject({

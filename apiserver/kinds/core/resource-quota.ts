@@ -7,7 +7,7 @@ import { defaults } from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
-  reportAtList,
+  reportWithoutIndex,
   type FieldValidator,
   objectValidator,
   ifNonEmpty,
@@ -104,7 +104,7 @@ const podScopeNames = podScopes
 const checkSelector: ObjectValidator<QuotaContext> = (spec, ctx) => {
   const path = 'scopeSelector.matchExpressions';
   const expressions = getObjects(spec, 'scopeSelector', 'matchExpressions');
-  ctx.each(path, expressions, reportAtList(expression));
+  ctx.each(path, expressions, reportWithoutIndex(expression));
   if (hasConflictingScopes(expressions.map((expression) => getString(expression, 'scopeName'))))
     ctx.invalid(path, [...getStrings(spec, 'scopes')], 'conflicting scopes');
 };

@@ -108,7 +108,7 @@ export const secret: Kind = {
     column('Type', 'Type of the secret.', 'type'),
     column('Data', 'Number of entries.', countCell('data')),
   ),
-  selectableFields: { type: '' },
+  selectableFields: { type: { whenUnset: '' } },
 
   applyDefaults: defaults({ type: whenEmpty('Opaque') }, mergeStringData),
   prepareForUpdate: (secret, old) => {

@@ -161,6 +161,7 @@ export function dropDeallocatedDeviceStatus(claim: KubeObject, old: KubeObject):
   const allocated = allocatedDeviceIds(claim);
   const oldIds = new Set(getObjects(old, 'status', 'devices').map(deviceId));
   const devices = getObjects(status, 'devices');
+  // A new entry for an unallocated device is kept, so that validation rejects it.
   const remaining = devices.filter(
     (device) => allocated.has(deviceId(device)) || !oldIds.has(deviceId(device)),
   );

@@ -201,7 +201,7 @@ export const resourceSlice: Kind = {
     column('Driver', 'Driver of the devices.', 'spec.driver'),
     column('Pool', 'Pool the devices belong to.', 'spec.pool.name'),
   ),
-  selectableFields: { 'spec.nodeName': '', 'spec.driver': '' },
+  selectableFields: { 'spec.nodeName': { whenUnset: '' }, 'spec.driver': { whenUnset: '' } },
 
   validate: createValidator({ spec }),
   validateUpdate: immutable('spec.pool.name', 'spec.driver', 'spec.nodeName'),

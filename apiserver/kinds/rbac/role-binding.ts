@@ -33,6 +33,7 @@ const subject = (isNamespaced: boolean): FieldValidator =>
       ServiceAccount: {
         name: ifNonEmpty(subdomain),
         apiGroup: oneOf(''),
+        // In a RoleBinding, an omitted namespace means the binding's own, so nothing is checked.
         namespace: isNamespaced ? [] : mustBeNonEmpty(),
       },
       User: { apiGroup: oneOf(group) },

@@ -6,7 +6,7 @@ import type { Column } from '../resource.js';
 import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
-  reportAtList,
+  reportWithoutIndex,
   objectValidator,
   ifSet,
   immutable,
@@ -39,7 +39,7 @@ const driver = objectValidator(
         atLeast(10, 'must be greater than or equal to 10 seconds'),
       ),
       fsGroupPolicy: ifSet(oneOf('File', 'None', 'ReadWriteOnceWithFSType')),
-      volumeLifecycleModes: eachItem(reportAtList(oneOf('Persistent', 'Ephemeral'))),
+      volumeLifecycleModes: eachItem(reportWithoutIndex(oneOf('Persistent', 'Ephemeral'))),
     },
   },
   (driver, ctx) => {

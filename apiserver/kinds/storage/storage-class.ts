@@ -65,6 +65,7 @@ const topology = objectValidator({
 /** Rejects empty and duplicate terms. Like kube-apiserver, it reports both as duplicates. */
 const uniqueTerms: FieldValidator = (value, ctx) => {
   if (!Array.isArray(value)) return;
+  // An empty term has the key '', so it counts as already seen.
   const seen = new Set(['']);
   ctx.items(value, (term, ctx) => {
     const expressions = isJsonObject(term) ? term['matchLabelExpressions'] : undefined;

@@ -111,6 +111,7 @@ export const isZero = (value: Json | undefined): boolean =>
   value === 0 ||
   (Array.isArray(value) && value.length === 0);
 
+/** Unlike `isZero`, returns true for an empty object and false for 0. */
 export const isEmpty = (value: Json | undefined): boolean =>
   value === undefined ||
   value === null ||

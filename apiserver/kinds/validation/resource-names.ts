@@ -38,6 +38,7 @@ export const isExtendedResource = (name: string): boolean =>
 
 const hasExtendedPrefix = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith('requests.');
+/** A quota prepends `requests.` to the name, and the prefix must remain a valid DNS subdomain. */
 const maxExtendedPrefixLength = 253 - 'requests.'.length;
 
 export const allowsOvercommit = (name: string): boolean =>

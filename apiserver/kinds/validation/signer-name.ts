@@ -9,7 +9,7 @@ import { type FieldValidator, mustBeNonEmpty } from './validators.js';
 /** The signer of kubelet client certificates, which a controller may approve automatically. */
 export const kubeletClientSigner = 'kubernetes.io/kube-apiserver-client-kubelet';
 
-/** Allows for the longest domain, a slash, and five labels separated by dots. */
+/** Allows for `<domain>/<namespace>.<name>`, whose parts have up to 253, 63 and 253 bytes. */
 const maxSignerNameBytes = 571;
 
 export const signerName: FieldValidator = mustBeNonEmpty((value, ctx) => {

@@ -247,6 +247,7 @@ export const eachKey = <Scope>(key: FieldValidator<Scope>): FieldValidator<Scope
  * Records the value and returns true if an earlier item of the enclosing list had it in this field.
  */
 export function isRepeated(value: Json = '', ctx: ValidationContext): boolean {
+  // The items of a list of scalars have no field name, so they share the key ''.
   const step = typeof ctx.step === 'number' ? '' : ctx.step;
   ctx.seen ??= new Map<string, Set<Json | undefined>>();
   const seen = ctx.seen.get(step) ?? new Set();
@@ -291,8 +292,8 @@ export const reportLevelsUp =
     for (const step of removed) ctx.enter(step);
   };
 
-/** Reports the errors of a list item on the list itself. */
-export const reportAtList = <Value, Scope>(
+/** Omits a list item's index from its error paths, as kube-apiserver does for some lists. */
+export const reportWithoutIndex = <Value, Scope>(
   check: (value: Value, ctx: ValidationContext<Scope>) => void,
 ) => reportLevelsUp(1, check);
 

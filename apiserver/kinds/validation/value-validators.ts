@@ -22,6 +22,7 @@ export function stringFormat(check: names.NameCheck): FieldValidator {
     if (ctx.isFull) return;
     for (const detail of check(stringOrEmpty(value))) ctx.invalid('', stringOrEmpty(value), detail);
   };
+  // An unset field is validated as '', so it can be skipped if '' is valid.
   return check('').length === 0 ? skipsAbsent(validator) : validator;
 }
 
@@ -85,8 +86,7 @@ export const wildcardAlone = (noun: string): FieldValidator =>
 export const notNegative = atLeast(0);
 export const portNumber = between(1, 65_535);
 
-/** Validates an IntOrString port: a port number or a port name. */
-export const port: FieldValidator = (value, ctx) => {
+export const portNumberOrName: FieldValidator = (value, ctx) => {
   (typeof value === 'string' ? portName : portNumber)(value, ctx);
 };
 

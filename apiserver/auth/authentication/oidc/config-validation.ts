@@ -64,6 +64,7 @@ export function compileAuthenticationConfiguration(
     const context = { issuer: getObject(entry, 'issuer'), ownIssuers };
     const issuer = parseIssuerConfig(context, `${field}.issuer`, errors);
     const rules = { issuer, ...parseClaimRules(entry, field, errors) };
+    // `isNew` records an error for a duplicate.
     urls.isNew(issuer.url, `${field}.issuer.url`);
     if (issuer.discoveryUrl !== '')
       discoveryUrls.isNew(issuer.discoveryUrl, `${field}.issuer.discoveryURL`);

@@ -74,6 +74,7 @@ export function usesClaim(text: string, claim: string): boolean {
 
 function readsClaim(node: Expression, claim: string): boolean {
   if (node.type === 'select') return isClaims(node.operand) && node.field === claim;
+  // `_?._` is the optional field selection, as in `claims.?email`.
   if (node.type !== 'call' || node.name !== '_?._') return false;
   const [operand, name] = node.args;
   return isClaims(operand) && name?.type === 'literal' && name.value === claim;

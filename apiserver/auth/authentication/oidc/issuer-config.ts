@@ -84,6 +84,7 @@ const fieldChecks = {
     ],
     [(pem) => !certificates(pem).every(isCertificate), 'x509: malformed certificate'],
   ],
+  // Egress selectors are not supported, so every value is rejected. Only the message differs.
   egressSelectorType: [
     [
       (type) => egressTypes.includes(type),
@@ -133,6 +134,7 @@ export function parseIssuerConfig(
     audiences: parseAudiences(issuer, field, errors),
     caBundle: read('certificateAuthority') || undefined,
   };
+  // The field is only validated.
   read('egressSelectorType');
   return config;
 }

@@ -73,6 +73,7 @@ export class JwksCache {
     if (this.#keys === undefined) throw new Error('oidc: authenticator not initialized');
     const verified = await verify(token, this.#keys, algorithms);
     if (verified !== undefined) return verified;
+    // The issuer may have rotated its keys. Joining a refresh in progress is not rate-limited.
     const canRefresh = this.#refreshing !== undefined || this.#ageMs >= retryIntervalMs;
     const refreshedKeys = canRefresh && (await this.#refresh()) ? this.#keys : undefined;
     const payload = refreshedKeys && (await verify(token, refreshedKeys, algorithms));
@@ -90,6 +91,7 @@ export class JwksCache {
     for (;;) {
       await sleep(clock, refreshIntervalMs - this.#ageMs, signal);
       if (signal.aborted) return;
+      // A token may have caused a refresh during the sleep.
       if (this.#ageMs >= refreshIntervalMs) await this.#refresh();
     }
   }
@@ -182,6 +184,7 @@ async function verify(
     return (await compactVerify(token, keys, { algorithms })).payload;
   } catch (error) {
     if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return undefined;
+    // jose's error iterates over the keys that match the token's header.
     let tried = 0;
     for await (const key of error) {
       if (++tried > maxKeysTried) return undefined;

@@ -49,6 +49,7 @@ export function checkClaims(
       audiences.length > 1 ? `in ${goList([...audiences].sort())}` : JSON.stringify(only);
     throw new Error(`oidc: expected audience ${expected} got ${goList(tokenAudiences)}`);
   }
+  // A token without `exp` counts as expired.
   const expiresAtMs = parseTimeClaim(claims, 'exp') ?? goZeroTimeMs;
   if (expiresAtMs < nowMs)
     throw new Error(`oidc: token is expired (Token Expiry: ${goTime(expiresAtMs)})`);

@@ -101,6 +101,8 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
       if (claims === undefined || !this.#isIssuer(claims.issuer)) return undefined;
       this.#verifiedClaims.add(token, claims, cacheTtlMs);
     }
+    // `legacyTokens` is set only for a legacy token. Such a token names no audience, and is valid
+    // for those of the API server.
     const legacyTokens = claims.issuer === legacyIssuer ? this.#legacyTokens : undefined;
     const tokenAudiences = legacyTokens === undefined ? claims.audiences : this.rules.audiences;
     const matchedAudiences = tokenAudiences.filter((audience) => audiences.includes(audience));
@@ -145,6 +147,7 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
       return `service account ${namespace}/${account.name} has been deleted`;
     if (uid !== account.uid)
       return `service account UID (${uid}) does not match claim (${account.uid})`;
+    // The Secret of a legacy token has already been checked by LegacyTokenValidator.
     return (
       (issuer === legacyIssuer
         ? undefined
@@ -175,8 +178,8 @@ export class ServiceAccountTokens implements AudienceAwareAuthenticator {
    * workload can still use its token.
    */
   #isDeletedBeyondLeeway(deletedAt: string | undefined): boolean {
-    const deletedAtMs = deletedAt === undefined ? NaN : Date.parse(deletedAt);
-    return deletedAtMs < this.#clock.now() - leewaySeconds * 1000;
+    if (deletedAt === undefined) return false;
+    return Date.parse(deletedAt) < this.#clock.now() - leewaySeconds * 1000;
   }
 }
 

@@ -21,6 +21,7 @@ type GrantList = readonly Grant[];
 /** Grants by role key and then by binding. */
 type GrantsByRole = Map<string, Map<string, Grant>>;
 
+/** A subject with more grants than this is indexed by role. */
 const maxListLength = 8;
 
 /** Returns a key that is unique across Roles and ClusterRoles. */

@@ -51,6 +51,7 @@ export function* missingRules(
   let textLength = 0;
   for (const rule of requested) {
     const cost = 1 + countStrings(rule) / stringsPerComparison;
+    // A rule that one held rule covers entirely need not be expanded into permissions.
     if (yield* budget.some(held, cost, (heldRule) => ruleCovers(heldRule, rule))) continue;
     if (hasLongName(rule)) return tooMany;
     for (const permission of expandRule(rule)) {

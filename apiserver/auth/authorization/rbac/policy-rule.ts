@@ -41,6 +41,7 @@ export function readRules(role: JsonObject): readonly PolicyRule[] {
   );
 }
 
+/** An empty list of names means all names, so it absorbs any other list. */
 function mergeNames(merged: MergedRule, names: readonly string[]): void {
   merged.names ??= new Set(merged.rule.resourceNames);
   if (names.length === 0) merged.names.clear();

@@ -180,7 +180,7 @@ function subjectKey(
 
 const serviceAccountPrefix = 'system:serviceaccount:';
 
-/** Formats a subject for a decision's reason: `User "bob"` or `ServiceAccount "default/web"`. */
+/** Formats a subject for a decision's reason: `User "bob"` or `ServiceAccount "web/default"`. */
 export function formatSubject({ grant: { subjectKind }, subjectName }: MatchedGrant): string {
   if (subjectKind !== 'ServiceAccount') return `${subjectKind} ${JSON.stringify(subjectName)}`;
   const [scopeNamespace = '', ...name] = subjectName.slice(serviceAccountPrefix.length).split(':');

@@ -65,6 +65,8 @@ export class WebhookAuthorizer implements Mode {
       else this.#unauthorizedCache.add(cacheKey, decision, unauthorizedTtlMs, length);
       return decision;
     } catch (error) {
+      // A canceled request and a full queue are not webhook failures, so the failure policy does
+      // not apply to them.
       attributes.waiter?.signal.throwIfAborted();
       if (isQueueFull(error)) throw error;
       return this.#failureDecision(errorMessage(error));

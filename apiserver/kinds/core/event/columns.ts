@@ -92,7 +92,7 @@ export const eventSelectableFields = (
       (event: JsonObject) => scalarAt(involvedObject(event), name),
     ]),
   ),
-  reason: '',
-  type: '',
+  reason: { whenUnset: '' },
+  type: { whenUnset: '' },
   [reporterField]: reporter,
 });

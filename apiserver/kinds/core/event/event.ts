@@ -53,6 +53,8 @@ function createEventValidator({
     const hasEventTime = isSet(event, 'eventTime');
     const namespace = getString(event, 'metadata', 'namespace');
     const objectNamespace = getString(event, object, 'namespace');
+    // An event about a cluster-scoped object belongs in `default`, or in `kube-system` if it is not
+    // a legacy event. Any other legacy event must be in the namespace of its object.
     const isValidNamespace =
       objectNamespace === ''
         ? namespace === 'default' || (hasEventTime && namespace === 'kube-system')

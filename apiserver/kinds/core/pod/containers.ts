@@ -3,7 +3,7 @@
 import { stringOrEmpty, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
-  reportAtList,
+  reportWithoutIndex,
   type FieldValidator,
   ifAnySet,
   objectValidator,
@@ -51,6 +51,7 @@ export const noSurroundingWhitespace = stringWhere(
   (image) => image.trim() === image,
   'must not have leading or trailing whitespace',
 );
+/** A template's image may have surrounding whitespace, but a Pod's may not. */
 const podImage: FieldValidator<PodScope> = (image, ctx) => {
   if (ctx.scope.isPod) noSurroundingWhitespace(image, ctx);
 };
@@ -60,7 +61,7 @@ const resizeRestarts = ['NotRequired', 'RestartContainer'];
 
 const resizePolicy = objectValidator<PodScope>(
   uniqueBy('resourceName'),
-  reportAtList((policy: JsonObject, ctx) => {
+  reportWithoutIndex((policy: JsonObject, ctx) => {
     const resource = getString(policy, 'resourceName');
     const restart = getString(policy, 'restartPolicy');
     if (resource === '' || restart === '') ctx.required();
@@ -155,6 +156,7 @@ const initContainer = objectValidator<PodScope>(
   container,
   // kube-apiserver always reports index 0 for these errors.
   reportAs(0, (container: JsonObject, ctx) => {
+    // Each init container is checked on its own, because they start one at a time.
     checkHostPorts(container, new Set(), ctx);
   }),
   restartRules,
@@ -220,6 +222,7 @@ const checkEphemeral: ObjectValidator<PodScope> = ifAnySet(['ephemeralContainers
   const containers = getObjects(spec, 'ephemeralContainers');
   if (containers.length === 0) return;
   const targets = new Set<Json | undefined>(ctx.scope.containerNames);
+  // Only Pods can have ephemeral containers, so the checks for Pods always apply.
   const ephemeralCtx = ctx.withScope({ ...ctx.scope, isPod: true, targets });
   ephemeralCtx.each('ephemeralContainers', containers, (container) => {
     ephemeralContainer(container, ephemeralCtx);

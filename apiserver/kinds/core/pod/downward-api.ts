@@ -28,6 +28,7 @@ const volumeFields = [
   'metadata.namespace',
   'metadata.uid',
 ];
+/** The fields that kube-apiserver recognizes at all. Others get a different error message. */
 const convertibleFields = new Set([
   ...envVarFields,
   ...volumeFields,

@@ -1,7 +1,7 @@
 // Validates a container's `env` and `envFrom` entries.
 import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  reportAtList,
+  reportWithoutIndex,
   type FieldValidator,
   ifAnySet,
   objectValidator,
@@ -65,7 +65,7 @@ const mapSources = { configMapRef: objectReference, secretRef: objectReference }
 
 export const envFromSource = objectValidator(
   { prefix: ifNonEmpty(envVarName), ...mapSources },
-  reportAtList((source: JsonObject, ctx) => {
+  reportWithoutIndex((source: JsonObject, ctx) => {
     const count = countSetFields(source, mapSources);
     if (count === 0) ctx.invalid('', '', 'must specify one of: `configMapRef` or `secretRef`');
     else if (count > 1) ctx.invalid('', '', multipleSourcesMessage);

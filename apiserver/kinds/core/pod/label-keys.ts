@@ -4,7 +4,6 @@ import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   getObject,
   getObjects,
-  getOrCreateObject,
   getStringMap,
   getStrings,
 } from '../../validation/field-accessors.js';
@@ -43,6 +42,6 @@ function addExpressions(
     .filter((key) => Object.hasOwn(labels, key))
     .map((key) => ({ key, operator, values: [labels[key] ?? ''] }));
   if (added.length === 0) return;
-  const current = getOrCreateObject(term, 'labelSelector')['matchExpressions'];
+  const current = selector['matchExpressions'];
   selector['matchExpressions'] = [...(Array.isArray(current) ? current : []), ...added];
 }

@@ -2,7 +2,7 @@
 // Pod, and they must not share a name or path.
 import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
-  reportAtList,
+  reportWithoutIndex,
   type FieldValidator,
   ifAnySet,
   objectValidator,
@@ -73,7 +73,7 @@ const subPaths = objectValidator({
   subPathExpr: ifNonEmpty(descendingPath),
 });
 
-const checkOptions = reportAtList(
+const checkOptions = reportWithoutIndex(
   ({ mount, isPrivileged }: { mount: JsonObject; isPrivileged: boolean }, ctx) => {
     subPaths(mount, ctx);
     const propagation = getString(mount, 'mountPropagation');

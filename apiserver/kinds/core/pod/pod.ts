@@ -111,13 +111,13 @@ export const pod: Kind = {
   columns: podColumns,
   rowConditions: podRowConditions,
   selectableFields: {
-    'spec.nodeName': '',
-    'spec.restartPolicy': '',
-    'spec.schedulerName': '',
-    'spec.serviceAccountName': '',
-    'spec.hostNetwork': 'false',
-    'status.phase': '',
-    'status.nominatedNodeName': '',
+    'spec.nodeName': { whenUnset: '' },
+    'spec.restartPolicy': { whenUnset: '' },
+    'spec.schedulerName': { whenUnset: '' },
+    'spec.serviceAccountName': { whenUnset: '' },
+    'spec.hostNetwork': { whenUnset: 'false' },
+    'status.phase': { whenUnset: '' },
+    'status.nominatedNodeName': { whenUnset: '' },
     'status.podIP': (item) =>
       scalarAt(getObjects(item, 'status', 'podIPs')[0], 'ip') || scalarAt(item, 'status', 'podIP'),
     // kube-apiserver accepts this field selector but never populates it.

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { validateHttpHeaderName } from '../../../apimachinery/validation/names.js';
 import { exactlyOneOf } from '../../validation/union-validators.js';
 import {
-  reportAtList,
+  reportWithoutIndex,
   objectValidator,
   ifSet,
   eachItem,
@@ -15,28 +15,29 @@ import {
   between,
   stringFormat,
   notNegative,
-  port,
   portNumber,
+  portNumberOrName,
   alwaysInvalid,
 } from '../../validation/value-validators.js';
 import type { PodScope } from './validation-context.js';
 
 const headerName = stringFormat(validateHttpHeaderName);
 
+/** The actions that both probes and hooks support. */
 const actions = {
   exec: objectValidator({ command: mustBeNonEmpty() }),
   httpGet: objectValidator({
     path: mustBeNonEmpty(),
-    port,
+    port: portNumberOrName,
     httpHeaders: eachItem(
       objectValidator(
-        reportAtList((header: JsonObject, ctx) => {
+        reportWithoutIndex((header: JsonObject, ctx) => {
           headerName(header['name'], ctx);
         }),
       ),
     ),
   }),
-  tcpSocket: objectValidator({ port }),
+  tcpSocket: objectValidator({ port: portNumberOrName }),
 };
 const handlerMessages = {
   none: 'must specify a handler type',

@@ -65,6 +65,7 @@ const serviceAccountToken = objectValidator(
       atMost(maxTokenSeconds, 'may not specify a duration larger than 2^32 seconds'),
     ],
   },
+  // kube-apiserver reports these errors at `projected.path`, without the source.
   reportLevelsUp(3, objectValidator({ path: mustBeNonEmpty(localPath) })),
 );
 

@@ -69,6 +69,7 @@ const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, ctx) => {
     }
     if (request !== '') ctx.check('request', claim['request'], dnsLabel);
     const key = request === '' ? name : `${name}/${request}`;
+    // A reference to a whole claim overlaps with every reference to one of its requests.
     const overlaps = seen.has(name) || seen.has(key) || (request === '' && withRequest.has(name));
     if (overlaps) ctx.duplicate('', seen.has(name) ? name : key);
     seen.add(key);

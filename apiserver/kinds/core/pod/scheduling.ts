@@ -3,7 +3,7 @@
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { validateLabelValue } from '../../../apimachinery/validation/names.js';
 import {
-  reportAtList,
+  reportWithoutIndex,
   ifAnySet,
   objectValidator,
   ifSet,
@@ -85,7 +85,7 @@ const podAffinityTerm = objectValidator(
   {
     labelSelector,
     namespaceSelector: labelSelector,
-    namespaces: reportAs('namespace', eachItem(reportAtList(dnsLabel))),
+    namespaces: reportAs('namespace', eachItem(reportWithoutIndex(dnsLabel))),
   },
   labelKeys('matchLabelKeys'),
   labelKeys('mismatchLabelKeys'),

@@ -64,6 +64,7 @@ const addresses = ifSet(
     }),
   ),
   (value, ctx) => {
+    // `getObjects` reads a field, so the list is wrapped in an object.
     const ips = getObjects({ value: value ?? null }, 'value').map((item) => getString(item, 'ip'));
     if (ips.length < 2) return;
     const families = new Set(ips.map((address) => parseIp(address)?.family));

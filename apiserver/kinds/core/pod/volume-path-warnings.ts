@@ -131,6 +131,7 @@ function findOverlaps(
       budget.comparisons--;
       const isLonger = file.prefix.length > other.prefix.length;
       const [long, short] = isLonger ? [file.prefix, other.prefix] : [other.prefix, file.prefix];
+      // Every prefix ends in a slash, so one character rules out most pairs cheaply.
       if (long.charAt(short.length - 1) !== '/') continue;
       budget.comparisons -= Math.floor(short.length / charactersPerComparison);
       if (long.startsWith(short)) found.push(`${formatFile(file)} with ${formatFile(other)}`);

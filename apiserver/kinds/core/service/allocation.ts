@@ -54,6 +54,7 @@ async function allocateAddresses(
   const families = getStrings(spec, 'ipFamilies');
   const addresses = [...getStrings(spec, 'clusterIPs')];
   const owned = new Set(old === undefined ? [] : getStrings(old, 'clusterIPs').map(canonicalizeIp));
+  // The Service already holds an address for each family, so the store need not be read.
   if (families.every((_family, index) => owned.has(canonicalizeIp(addresses[index] ?? ''))))
     return [];
   const taken = await context.listAllocated(ipAddressKeyPrefix);
@@ -91,6 +92,7 @@ function pickAddress(
   throw internalError('failed to allocate a serviceIP: range is full');
 }
 
+/** Returns an error message if the address is unavailable. */
 function reserveAddress(
   address: string,
   available: readonly AllocatableRange[],
@@ -197,9 +199,9 @@ function allocateNodePorts(
   for (const port of ports) {
     if (getInt(port, 'nodePort') !== 0) continue;
     const shared = byNumber.get(getInt(port, 'port'));
-    const isFree =
+    const canShare =
       shared !== undefined && !protocols.has(`${getString(port, 'protocol')}/${shared}`);
-    const picked = isFree ? shared : pool.next();
+    const picked = canShare ? shared : pool.next();
     if (picked === undefined) throw internalError('failed to allocate a nodePort: range is full');
     port['nodePort'] = picked;
     protocols.add(`${getString(port, 'protocol')}/${picked}`);
@@ -208,10 +210,10 @@ function allocateNodePorts(
   return [];
 }
 
-function allocateHealthPort(spec: JsonObject, owned: number, pool: PortPool): void {
+function allocateHealthPort(spec: JsonObject, oldPort: number, pool: PortPool): void {
   const requested = getInt(spec, 'healthCheckNodePort');
   if (requested !== 0) {
-    if (requested === owned) return;
+    if (requested === oldPort) return;
     const error = pool.reserve(requested);
     if (error !== undefined)
       throw internalError(
@@ -287,6 +289,7 @@ function portAllocations(service: KubeObject, spec: JsonObject): Allocation[] {
  */
 function derivedUid(seed: string): string {
   const hex = createHash('sha256').update(seed).digest('hex');
+  // The version (8, custom) and the variant bits are set as RFC 9562 requires.
   const variant = ((Number.parseInt(hex.slice(16, 17), 16) & 3) | 8).toString(16);
   return [
     hex.slice(0, 8),

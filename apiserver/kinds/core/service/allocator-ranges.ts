@@ -35,6 +35,7 @@ export class AddressRange {
     return parsed !== undefined && cidrContains(this.#cidr, parsed);
   }
 
+  /** Returns true if the address can be allocated from this range. */
   includes(address: string): boolean {
     const value = parseIp(address)?.value;
     return (

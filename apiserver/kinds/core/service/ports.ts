@@ -8,10 +8,15 @@ import {
   unique,
 } from '../../validation/validators.js';
 import { getObjects, getInt, getString } from '../../validation/field-accessors.js';
-import { dnsLabel, port, portNumber, qualifiedName } from '../../validation/value-validators.js';
+import {
+  dnsLabel,
+  portNumber,
+  portNumberOrName,
+  qualifiedName,
+} from '../../validation/value-validators.js';
 const portFields = objectValidator({
   port: portNumber,
-  targetPort: port,
+  targetPort: portNumberOrName,
   appProtocol: ifSet(qualifiedName),
 });
 

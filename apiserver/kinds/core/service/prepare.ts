@@ -75,6 +75,8 @@ function normalizeNodePorts(spec: JsonObject, before: JsonObject): void {
         port['nodePort'] = number;
     }
   } else if (!mayHaveNodePorts(spec)) {
+    // Node ports left over from the old type are dropped. If the client added one, all are kept for
+    // validation.
     const oldPorts = new Set(svc.getNodePorts(before));
     if ([...requested].every((number) => oldPorts.has(number)))
       for (const port of ports) delete port['nodePort'];

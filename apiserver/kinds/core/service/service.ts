@@ -29,7 +29,7 @@ export function createServiceKind(config: ServiceKindOptions): Kind {
     kubernetesPath: 'services/specs',
     returnsDeletedObject: true,
     columns: serviceColumns,
-    selectableFields: { 'spec.clusterIP': '', 'spec.type': '' },
+    selectableFields: { 'spec.clusterIP': { whenUnset: '' }, 'spec.type': { whenUnset: '' } },
     nameFormat: 'dns-label',
     applyDefaults: serviceDefaults,
     prepareForCreate: prepareServiceCreate,
