@@ -71,6 +71,7 @@ function hostError(scheme: string, host: string): ErrorMessage | undefined {
     openBracket === 0 ? host.slice(closeBracket + 1) : colon < 0 ? '' : host.slice(colon);
   if (!/^(:\d*)?$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
   if (openBracket === 0) return addressError(host.slice(1, closeBracket));
+  // A host may escape only `%` itself and non-ASCII bytes.
   const escape = /%(?!25|[89a-f][0-9a-f]).{0,2}/i.exec(host)?.[0];
   if (escape !== undefined) return `invalid URL escape ${JSON.stringify(escape)}`;
   const character = /[ #/?@\\^`{|}]/.exec(host)?.[0];

@@ -68,6 +68,7 @@ export function formatIp({ family, value }: IpAddress): string {
   const parts = Array.from({ length: 8 }, (_, index) =>
     ((value >> BigInt(112 - 16 * index)) & 0xffffn).toString(16),
   );
+  // `::` replaces the first longest run of zero groups, but never a single group.
   let longestZeros = { start: -1, length: 1 };
   for (let start = 0; start < 8; start++) {
     let length = 0;

@@ -100,6 +100,7 @@ function* parseStream(text: string): Generator<ParsedValue> {
       break;
     }
   }
+  // The YAML starts after the line break that follows the JSON value.
   if (end > 0) end += /^[ \t\r]*\n?/.exec(text.slice(end))?.[0].length ?? 0;
   try {
     yield* parseYamlStream(text.slice(end), lines.lineAt(end));

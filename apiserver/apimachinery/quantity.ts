@@ -157,6 +157,7 @@ export function differsOnlyByRounding(a: string, b: string): boolean {
   return wasRounded(a, b) || wasRounded(b, a);
 }
 
+/** Returns true if `before` is how the earlier version stored the quantity that is now `after`. */
 function wasRounded(before: string, after: string): boolean {
   if (!decimalQuantity.test(after)) return false;
   if (/^\d{1,30}[nu]$/.test(before)) {
@@ -199,6 +200,7 @@ function decimalText(nano: bigint, asExponent: boolean): string {
     step++;
   }
   if (!asExponent) return `${mantissa}${names[step] ?? ''}`;
+  // Each step is a factor of 1,000, and step 3 is the whole unit.
   const exponent = (step - 3) * 3;
   return exponent === 0 ? String(mantissa) : `${mantissa}e${exponent}`;
 }

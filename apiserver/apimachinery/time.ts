@@ -35,6 +35,7 @@ export function parseTime(text: string): number | undefined {
   if (offsetMinutes > 24 * 60 || Number(zone.slice(4)) > 60) return undefined;
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   const fractionMs = fraction === '' ? 0 : Number(`0.${fraction.slice(1, 10)}`) * 1000;
+  // The offset is subtracted to get UTC, so its sign is inverted.
   const sign = zone.startsWith('-') ? 1 : -1;
   // The sum must not round up to the next second, and distant times have less precision.
   const maxFractionMs = Math.abs(ms) < 2 ** 42 ? 999.9995 : 999.9;

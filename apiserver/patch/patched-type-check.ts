@@ -68,7 +68,9 @@ class TypeChecker {
  * The leaf kinds checked here. Quantities, times, int-or-string and raw JSON have their own
  * decoders.
  */
-const scalars: Readonly<Partial<Record<LeafKind, readonly [name: string, kinds: string]>>> = {
+const scalars: Readonly<
+  Partial<Record<LeafKind, readonly [goType: string, acceptedKinds: string]>>
+> = {
   string: ['string', 'string'],
   int32: ['int32', 'int64'],
   int64: ['int64', 'int64'],

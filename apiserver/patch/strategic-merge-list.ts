@@ -45,6 +45,7 @@ export function* mergeList(change: ListPatch, mergeItem: MergeItem): Incremental
   for (const item of changes) {
     const identity = identityOf(item, key);
     const same = list.get(identity) ?? [];
+    // If several items share the key, only the first is patched.
     same[0] = yield* mergeItem(same[0], item, patchedKeys.has(identity));
     list.set(identity, same);
     patchedKeys.add(identity);
@@ -68,6 +69,7 @@ function* groupByIdentity(items: readonly Json[], key: string): Incremental<Map<
     const identity = identityOf(item, key);
     const same = list.get(identity);
     if (same === undefined) list.set(identity, [item]);
+    // Repeated scalars are dropped, while objects that share a key are all kept.
     else if (key !== '') same.push(item);
   });
   return list;
@@ -130,6 +132,7 @@ function* reorder(
 /** Throws unless the patch's items appear in `$setElementOrder`, in the same order. */
 export function assertOrdered(items: readonly Json[], order: readonly Json[], key: string): void {
   if (order.length === 0) return;
+  /** The next position in `order`. It only advances, so an item out of order is not found. */
   let at = 0;
   for (const item of items) {
     const directive = directiveOf(item);

@@ -56,6 +56,9 @@ const isEmpty = (map: JsonObject): boolean => Object.keys(map).length === 0;
 const keysWithValues = (map: JsonObject): string[] =>
   Object.keys(map).filter((key) => map[key] !== null && map[key] !== undefined);
 
+/**
+ * If the map is a union (`retainsKeys`), the patch lists the keys to keep, which clears the rest.
+ */
 function diffMap(
   maps: Versions<JsonObject>,
   type: Type | undefined,
@@ -102,7 +105,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
     return { id, item, current, change: diffMap(maps, itemType, field.retainsKeys) };
   });
   const changed = pairs.filter(({ change }) => change === undefined || !isEmpty(change));
-  const lostOccurrence = [...desired].some(
+  const dropsRepeatedItem = [...desired].some(
     ([id, items]) => items.length < (previous.get(id)?.length ?? 0),
   );
   const isInOrder = equalJson(
@@ -114,7 +117,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   // A merge key cannot address one of several items that share it, such as port 53 for TCP and for
   // UDP. Merging would change or delete the wrong item, so the whole list is replaced.
   if (
-    lostOccurrence ||
+    dropsRepeatedItem ||
     changed.some(({ id }) => isAmbiguous(id)) ||
     desired.has(undefined) ||
     live.has(undefined)
@@ -124,6 +127,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
         ? item
         : runToCompletion(applyStrategicMergePatch(current, change, itemType)),
     );
+    // Live items beyond those that either manifest has were added by other writers, and stay.
     const unmanaged = lists.live.filter((item) => {
       const id = keyOf(item);
       const known = Math.max(previous.get(id)?.length ?? 0, desired.get(id)?.length ?? 0);

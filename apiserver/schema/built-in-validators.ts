@@ -107,6 +107,10 @@ class Walk {
     this.#owner = outer;
   }
 
+  /**
+   * Reports a missing required field. `struct` and the methods below implement the keywords of
+   * json-schema.ts.
+   */
   needs(member: string, pointer: string): void {
     for (const path of missedPaths(this.#owner, member, this.#types))
       this.#report([pointer, ...path].join('/'), (field) => required(field));

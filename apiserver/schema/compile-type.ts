@@ -94,6 +94,7 @@ function compileDefinition(name: SchemaName, types: TypeRegistry): Type {
     return structOf(new CompiledMap(node, context, 'struct', 'root'), context);
   // Types without properties are empty structs, except apiextensions' JSON types, which lack
   // `type`.
+  // v1.Patch also has no properties, but it stands for any patch document.
   const isStruct =
     node.properties !== undefined || (node.type === 'object' && context.goPath !== 'v1.Patch');
   return isStruct ? structOf(new CompiledMap(node, context, 'struct'), context) : anything;
@@ -180,6 +181,7 @@ class CompiledMap implements MapType {
   readonly keepsUnknown: boolean;
   readonly #node: SchemaNode;
   readonly #context: CompileContext;
+  /** Set if the object is a custom resource or a resource embedded in one. */
   readonly #resource: 'root' | 'embedded' | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
   #zeros: MapType['zeros'] | undefined;
@@ -241,8 +243,10 @@ class CompiledMap implements MapType {
   /** A CRD may declare defaults for an embedded resource's metadata, although its type is fixed. */
   #typeWithDefaults(name: string, node: SchemaNode): Type {
     const declared = this.fields.get(name)?.type;
-    const isHeader = this.#resource !== undefined && declared === objectMeta();
-    return declared === undefined || isHeader ? compileNode(node, this.#context) : declared;
+    const isResourceMetadata = this.#resource !== undefined && declared === objectMeta();
+    return declared === undefined || isResourceMetadata
+      ? compileNode(node, this.#context)
+      : declared;
   }
 
   #compileValueType(): Type | undefined {
@@ -277,12 +281,12 @@ class CompiledMap implements MapType {
           node['x-kubernetes-patch-merge-key'] ?? resolved['x-kubernetes-patch-merge-key'] ?? '',
       });
     }
-    if (this.#resource !== undefined) this.#addHeader(fields);
+    if (this.#resource !== undefined) this.#addResourceFields(fields);
     return fields;
   }
 
   /** Adds apiVersion, kind and metadata, which every resource has regardless of its schema. */
-  #addHeader(fields: Map<string, Field>): void {
+  #addResourceFields(fields: Map<string, Field>): void {
     const header = { isRequired: false, isNullable: false, patchStrategy: '', patchMergeKey: '' };
     const zero = this.#resource === 'root' ? {} : undefined;
     fields.set('apiVersion', {

@@ -42,5 +42,5 @@ const stringTypeByField: Readonly<Record<string, string>> = {
   'v1.HTTPGetAction.scheme': 'v1.URIScheme',
 };
 
-/** `where` is the struct's Go type and the JSON field name: `v1.PodSpec.restartPolicy`. */
+/** `goPath` is the struct's Go type and the JSON field name: `v1.PodSpec.restartPolicy`. */
 export const goStringType = (goPath: string): string => stringTypeByField[goPath] ?? 'string';

@@ -137,13 +137,15 @@ class PruneWalk implements Pruned {
       if (value === null) {
         if (this.#isNullDropped(key, field, map)) this.#drop(object, key);
       } else if (value !== undefined) {
+        // The metadata of a custom resource is decoded as the built-in ObjectMeta.
         if (key === 'metadata' && this.#path.length === 0) this.#isBuiltIn = true;
         this.#pruneField(object, key, value, field);
         this.#isBuiltIn = isBuiltIn;
       }
       if (this.#duplicateMessages.size > 0) this.#reportDuplicate(key);
     }
-    // A zero value could replace a mismatched one.
+    // After a mismatch the object stays as it is, because a zero value could replace the wrong
+    // value before findDecodeError describes it.
     if (isBuiltIn && !this.hasMismatch) fillStructZeros(object, map);
   }
 

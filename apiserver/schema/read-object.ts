@@ -47,7 +47,7 @@ export function readObject(
   duplicates: readonly string[],
   options: ReadOptions,
 ): KubeObject {
-  if (!isOfKind(value, options)) return withMetadata(value);
+  if (!checkKind(value, options)) return withMetadata(value);
   pruneAndReport(value, duplicates, options);
   return withDefaults(value, options, maxDefaultBytes);
 }
@@ -58,12 +58,13 @@ export function* readObjectInSteps(
   duplicates: readonly string[],
   options: ReadOptions,
 ): Incremental<KubeObject> {
-  if (!isOfKind(value, options)) return withMetadata(value);
+  if (!checkKind(value, options)) return withMetadata(value);
   yield;
   pruneAndReport(value, duplicates, options);
   yield;
   const { schemaName, types, yielder } = options;
   if (types.isBuiltIn(schemaName)) return asObject(value, options);
+  // Most objects gain few defaults. If there are more, the rest is added in a step of its own.
   const small = fillDefaults(value, typeOf(schemaName, types), smallDefaultBytes);
   if (small.isComplete) return asObject(value, options);
   yielder?.expect(maxDefaultBytes);
@@ -71,8 +72,11 @@ export function* readObjectInSteps(
   return withDefaults(value, options, maxDefaultBytes - small.addedBytes);
 }
 
-/** Returns false for a custom resource of another kind, which validation rejects later. */
-function isOfKind(value: JsonObject, options: ReadOptions): boolean {
+/**
+ * Fills in and checks apiVersion and kind, and throws for a value that cannot be decoded. Returns
+ * false for a custom resource of another kind, which validation rejects later.
+ */
+function checkKind(value: JsonObject, options: ReadOptions): boolean {
   const { schemaName, types, gvk, olderVersion } = options;
   const isBuiltIn = types.isBuiltIn(schemaName);
   if (olderVersion !== undefined && value['apiVersion'] === olderVersion)
@@ -102,14 +106,14 @@ function pruneAndReport(
   const isBuiltIn = types.isBuiltIn(schemaName);
   // A typed decoder reports duplicate and unknown fields in one pass. For YAML and custom
   // resources, duplicates are reported first.
-  const isTyped = isBuiltIn && !duplicates.some(isYamlError);
+  const reportsDuplicatesInOrder = isBuiltIn && !duplicates.some(isYamlError);
   const { problems, hasMismatch } = prune(value, type, {
     isBuiltIn,
-    repeated: isTyped && duplicates.length > 0 ? new Set(duplicates) : undefined,
+    repeated: reportsDuplicatesInOrder && duplicates.length > 0 ? new Set(duplicates) : undefined,
     keepsNulls: options.keepsNulls === true && !isBuiltIn,
   });
   if (hasMismatch) throwDecodeError(value, options);
-  reportProblems(problems, isTyped ? [] : duplicates, options);
+  reportProblems(problems, reportsDuplicatesInOrder ? [] : duplicates, options);
 }
 
 function withDefaults(value: JsonObject, options: ReadOptions, maxBytes: number): KubeObject {
@@ -184,9 +188,10 @@ function goJsonType(value: unknown): string {
   return typeof value === 'object' ? 'object' : 'number';
 }
 
+/** Recognizes a duplicate key in YAML, whose message is `line 4: key "x" already set in map`. */
 const isYamlError = (text: string): boolean => text.startsWith('line ');
 
-/** The errors in `first` are reported before those in `problems`. */
+/** Ignores the problems, warns about them or throws, as `fieldValidation` says. */
 function reportProblems(
   problems: readonly string[],
   leadingProblems: readonly string[],

@@ -21,7 +21,7 @@ export interface Repeated {
   readonly value: Json;
 }
 
-/** Returns up to `max` items that equal an earlier item. */
+/** Returns up to `max` items whose `field` equals an earlier item's. '' compares whole items. */
 export function repeatedItems(list: readonly Json[], field: string, max: number): Repeated[] {
   const seen = new Set<string>();
   const repeated: Repeated[] = [];

@@ -46,7 +46,8 @@ export function fillZeros(value: Json | undefined, { leaf, map, list }: Type): b
   if (map === undefined || (!map.isStruct && map.valueType?.leaf !== undefined)) return false;
   for (const name in value) {
     const child = value[name];
-    // Validation requires every field of metadata that has a zero value.
+    // Metadata is skipped: validation requires each of its fields that has a zero value, so a valid
+    // object lacks none.
     if (typeof child !== 'object' || (map.isStruct && name === 'metadata')) continue;
     const type = map.isStruct ? map.fields.get(name)?.type : map.valueType;
     if (type !== undefined) isChanged = fillZeros(child, type) || isChanged;

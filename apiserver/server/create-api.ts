@@ -56,6 +56,7 @@ export function createApi(
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
   const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
+  // Admission is a part of `deps` but also needs a client over `deps`, so the client is lazy.
   const client = (): LocalClient => localClient(deps, apiServer);
   const admissionDeps = {
     resources,
@@ -79,6 +80,7 @@ export function createApi(
     ...conversionDeps(context, webhookClients),
     authorizer,
     ruleResolver: authorizer,
+    // A TokenReview has no connection of its own, so the requesting user stands in for one.
     reviewToken: (token, audiences, fairnessKey) =>
       authenticator.review(token, audiences, {
         address: `user ${fairnessKey}`,

@@ -31,6 +31,7 @@ export async function selectControllers(
       .filter((item) => item !== '*')
       .map((item) => item.replace(/^-/, ''))
       .find((name) => !known.has(name));
+  // An unknown name may be that of a simulated controller, which only loading them can tell.
   if (config.nodeCount === 0 && findUnknown() === undefined) return { controllers };
 
   const { Simulation, simulatedControllers, parseRules } =

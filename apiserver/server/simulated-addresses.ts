@@ -69,9 +69,9 @@ async function listCore(
 async function selectsOnlySimulatedPods(list: EntryLister, service: KubeObject): Promise<boolean> {
   const selector = Object.entries(getObject(service, 'spec', 'selector') ?? {});
   if (selector.length === 0) return false;
-  const otherNodes = (await listCore(list, 'nodes')).filter((node) => !isSimulatedNode(node));
-  if (otherNodes.length === 0) return true;
-  const names = new Set(otherNodes.map(({ name }) => name));
+  const realNodes = (await listCore(list, 'nodes')).filter((node) => !isSimulatedNode(node));
+  if (realNodes.length === 0) return true;
+  const names = new Set(realNodes.map(({ name }) => name));
   const pods = (await listCore(list, 'pods', service.metadata.namespace)).filter((pod) =>
     selector.every(([key, value]) => pod.labels[key] === value),
   );

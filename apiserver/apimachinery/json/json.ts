@@ -35,8 +35,9 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
   const value = needsParser ? undefined : parseNatively(text);
   if (value !== undefined) {
     const keys = countKeys(value, maxDepth);
-    // A duplicate leaves the result with fewer keys than the text.
-    if (onDuplicate === undefined ? !Number.isNaN(keys) : keys === maxKeysIn(text)) return value;
+    const isLossless = !Number.isNaN(keys);
+    // A duplicate leaves the result with fewer keys than the text, and only JsonParser reports it.
+    if (isLossless && (onDuplicate === undefined || keys === maxKeysIn(text))) return value;
   }
   return new JsonParser(text, maxDepth, onDuplicate, wholeFloats).parse();
 }
@@ -176,6 +177,7 @@ export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
     if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
     return a.every((item, index) => equalJson(item, b[index]));
   }
+  // Every field of `a` is checked against `b`, so equal counts mean that `b` has no other field.
   let unmatched = 0;
   for (const key in a) {
     const field = a[key];

@@ -61,6 +61,7 @@ function readTerm(term: string, selector: string): FieldRequirement {
 
 const unescaped = (value: string): string =>
   value.replaceAll(/\\([^]?)|=/g, (match, escaped: string | undefined) => {
+    // 61 is the code of `=`, which kube-apiserver prints as a number.
     if (escaped === undefined)
       throw badRequest('invalid field selector: unescaped character in value: 61');
     if (escaped !== '' && '\\,='.includes(escaped)) return escaped;

@@ -266,6 +266,7 @@ const nameKinds: Readonly<Record<NameKind, NameCheck>> = {
 export function checkName(value: string, kind: NameKind, isPrefix = false): readonly string[] {
   if (!isPrefix) return nameKinds[kind](value);
   if (kind === 'path-segment') return validatePathSegmentPrefix(value);
+  // A suffix will follow the dash. As in upstream, one letter replaces the last two characters.
   const masked = value.length > 1 && value.endsWith('-') ? `${value.slice(0, -2)}a` : value;
   return nameKinds[kind](masked);
 }

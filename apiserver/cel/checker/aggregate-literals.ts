@@ -32,8 +32,8 @@ function commonType(candidates: readonly Type[], { inference }: CheckerContext):
   const [first = inference.variable(), ...others] = candidates;
   return others.reduce((common, type) => {
     if (!inference.try(() => inference.unify(common, type))) return types.dyn;
-    const keepsType = type === types.null && common !== types.error;
-    return keepsType || inference.isAsGeneral(common, type) ? common : type;
+    const isNullElement = type === types.null && common !== types.error;
+    return isNullElement || inference.isAsGeneral(common, type) ? common : type;
   }, first);
 }
 

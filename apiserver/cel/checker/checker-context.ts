@@ -20,6 +20,7 @@ export class IssueCollector {
 
   /** Records an issue. `message` is lazy, because formatting 100,000 messages would be slow. */
   add(offset: number, message: () => string): void {
+    // Issues are reported in source order, so a full list still accepts those that come earlier.
     if (this.all.length >= maxRetainedIssues && offset >= this.#maxOffset) return;
     if (this.all.length >= 2 * maxRetainedIssues) return;
     this.#maxOffset = Math.max(this.#maxOffset, offset);

@@ -28,7 +28,10 @@ export class Inference {
   /** The rank of each variable, for union by rank. It keeps chains of variables short. */
   readonly #ranks = new Map<TypeVariable, number>();
   readonly #undo: (readonly [TypeVariable, Type | undefined])[] = [];
-  /** The node counts of types that contain no variable, once computed. */
+  /**
+   * The node counts of types that contain no variable. A type that is listed here therefore needs
+   * no substitution and no occurs check.
+   */
   readonly #sizes = new Map<Type, number>([[types.dyn, 1]]);
   #steps = 0;
   #variables = 0;
@@ -161,6 +164,7 @@ export class Inference {
   /** Replaces an oversized type by `dyn`. A type is measured only once it has no variables. */
   #limitSize(type: Type): Type {
     let size = 1;
+    // An unmeasured parameter makes the sum NaN, which is neither too large nor recorded.
     for (const param of getTypeParams(type)) size += this.#sizes.get(param) ?? NaN;
     if (size > maxTypeNodes) return types.dyn;
     if (!Number.isNaN(size)) this.#sizes.set(type, size);
@@ -178,12 +182,14 @@ export class Inference {
     return last;
   }
 
+  /** Returns false on a conflict. A variable that is already bound keeps the more general type. */
   #bind(variable: TypeVariable, type: Type): boolean {
     const before = this.#bindings.get(variable);
     if (before !== undefined) {
       if (!this.unify(before, type)) return false;
       if (!this.isAsGeneral(type, before)) return true;
     }
+    // Past the step limit `#contains` is always true, and the types unify without a binding.
     if (this.#contains(type, variable)) return this.#steps > maxSteps;
     this.#undo.push([variable, before]);
     this.#bindings.set(variable, type);

@@ -24,6 +24,7 @@ export function resolveOverloads(
   let result: Type | undefined;
   for (const overload of overloads) {
     if (overload.isMember !== isMember || overload.parameters.length !== argTypes.length) continue;
+    // Variable numbers appear in error messages, so they are reserved even if `mayMatch` is false.
     const variables = inference.variables(overload.typeParams.length);
     const mayMatch = overload.parameters.every((parameter, index) =>
       inference.mayUnify(parameter, argTypes[index] ?? types.dyn),

@@ -100,6 +100,10 @@ class CostEstimator {
     return size ?? (schemaPath && sizeAt(schemaPath)) ?? sizeOfType(this.#typeOf(expression));
   }
 
+  /**
+   * Follows one step in the schema. From a value without a path, it leads to the root (see
+   * schema-path.ts).
+   */
   #step(from: SchemaPath | undefined, step: SchemaPathStep): SchemaPath | undefined {
     return this.#root && from ? stepFrom(from, step) : this.#root;
   }
@@ -143,6 +147,7 @@ class CostEstimator {
 
   /** Propagates item sizes, key sizes and the schema path from a call's arguments to its result. */
   #propagateSizes(name: string, operands: readonly Expression[]): ValueSizes {
+    // The last two operands are those of a binary operator, or the branches of a conditional.
     const [first, second] = operands.slice(-2);
     if (first === undefined) return {};
     const { items, keys, schemaPath } = this.estimate(first);

@@ -115,6 +115,7 @@ export function compileCall(compiler: CompileContext, call: Call): Evaluator {
 }
 
 const zeroCost: CostFunction = () => 0;
+/** Indexing a computed value starts a new attribute (constant-folding.ts), which costs 1 more. */
 const relativeIndexCost: CostFunction = () => 2;
 
 /** Returns the runtime cost function of a call, or undefined if the call costs 1. */
@@ -124,6 +125,7 @@ function findCostFunction(
   overloads: readonly Overload[],
 ): CostFunction | undefined {
   const [first, second] = args;
+  // cel-go turns `in` on a constant list into a set lookup, which it does not charge for.
   if (name === '@in' && second?.type === 'list' && isConstant(second)) return zeroCost;
   if (name === '_[_]' && !isAttribute(first)) return relativeIndexCost;
   const [only] = overloads;
@@ -159,6 +161,7 @@ function staticCall(
   };
 }
 
+/** Compiles a call that evaluates all of its arguments first. `find` selects the implementation. */
 function strictCall(
   operands: readonly Evaluator[],
   find: (values: readonly CelValue[]) => Implementation | undefined,

@@ -63,6 +63,7 @@ export function concatLists(first: CelList, second: CelList): CelList {
 export function canonicalMapKey(key: CelValue): string | undefined {
   switch (typeof key) {
     case 'string':
+      // The quote keeps the string '1' apart from the number 1.
       return `"${key}`;
     case 'bigint':
     case 'boolean':

@@ -77,6 +77,8 @@ function resumableLoop(
     const resumeState = frame.resumeState ?? new ResumeState();
     const state = getLoopState(frame, resumeState.loops);
     if (state instanceof CelError) return state;
+    // A resumed evaluation starts again from the root, so the loop restores the cost that it had
+    // reached.
     frame.cost = state.cost;
     while (!state.isDone) {
       if (state.current === undefined) {
@@ -173,10 +175,12 @@ function compileInPlaceStep(
 ): Step | undefined {
   const isAccumulator = (operand: Expression | undefined): boolean =>
     operand?.type === 'identifier' && operand.name === name;
+  // A step with a filter has the form `test ? update : @result`.
   const [test, , unchanged] = step.type === 'call' && step.name === '_?_:_' ? step.args : [];
   // Safe because `test` is defined only if the step is a call.
   const update = test === undefined ? step : (step as Call).args[1];
   if (test !== undefined && !isAccumulator(unchanged)) return undefined;
+  // Only a macro can name an accumulator `@…`, so the user's expression cannot read it.
   if (update?.type !== 'call' || !isAccumulator(update.args[0]) || !name.startsWith('@'))
     return undefined;
   const inPlace =

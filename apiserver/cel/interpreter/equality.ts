@@ -27,6 +27,7 @@ export function celEquals(first: CelValue, second: CelValue): boolean {
     chargeTraversal(first.length / comparedCharsPerWorkUnit);
   if (first === second) return true;
   if (typeof first === 'object' && first !== null) return areEqualObjects(first, second);
+  // After `===`, a primitive can only equal a number of another type.
   if (second instanceof Uint) return celEquals(second, first);
   return (
     isNumber(first) &&

@@ -72,6 +72,7 @@ export class Frame {
   /** Undefined for the fast variant, which discards its progress when it pauses. */
   readonly resumeState: ResumeState | undefined;
   readonly #maxCost: number;
+  /** The total cost at which the current time slice ends. */
   #pauseAt = 0;
   /** The cost at which `spend` throws: the cost limit, or the pause point if that applies first. */
   #limit = 0;
@@ -108,6 +109,7 @@ export class Frame {
       pauseAtWorkUnits = workUnits + workUnitsPerTimeSlice;
       abortAtWorkUnits = Math.min(maxWorkUnits, pauseAtWorkUnits + maxWorkUnitsPerCall);
     }
+    // Each slice evaluates from the root again. Saved results restore the cost (see ResumeState).
     frame.cost = 0;
     frame.#pauseAfter(outer === undefined ? costPerTimeSlice : outer.#pauseAt - outer.cost);
     runningFrame = frame;
@@ -116,12 +118,17 @@ export class Frame {
     } finally {
       runningFrame = outer;
       const spent = Math.max(0, frame.cost - frame.#costBefore);
+      // The cost of a nested frame shortens the outer frame's slice.
       if (outer) outer.#pauseAfter(outer.#pauseAt - outer.#costBefore - spent);
       frame.#costBefore += spent;
       frame.#workUnitsBefore = workUnits;
     }
   }
 
+  /**
+   * Ends the slice after `cost` more. The fast variant pauses in `spend`. The resumable one pauses
+   * only where it has saved its progress, by checking `shouldYield`.
+   */
   #pauseAfter(cost: number): void {
     this.#pauseAt = this.#costBefore + cost;
     this.#limit = this.resumeState ? this.#maxCost : Math.min(this.#maxCost, this.#pauseAt);

@@ -133,6 +133,8 @@ class Parser {
     for (const operator of ['!', '-']) {
       const first = this.#cursor.token;
       let count = 0;
+      // A minus sign directly before a number is part of the literal, so that the smallest int
+      // parses.
       const isNumber = (): boolean =>
         operator === '-' && ['int', 'double'].includes(this.#cursor.peek(1)?.type ?? '');
       while (this.#cursor.is(operator) && !isNumber()) {
@@ -141,6 +143,7 @@ class Parser {
       }
       if (count === 0) continue;
       const operand = this.#member();
+      // Repeated operators cancel in pairs: `!!a` is `a`.
       if (count % 2 === 0) return operand;
       return { type: 'call', offset: first.offset, name: `${operator}_`, args: [operand] };
     }

@@ -232,6 +232,7 @@ export class PrimaryParser {
           mustEnd = this.#cursor.take(',') !== undefined;
         } while (mustEnd && this.#beginsItem());
       });
+    // The error message offers a comma only directly after an item.
     if (mustEnd) this.#cursor.expect(end);
     else this.#cursor.expect(end, ',');
   }

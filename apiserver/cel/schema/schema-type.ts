@@ -60,6 +60,7 @@ interface Leaf {
   readonly maxSize?: number;
 }
 
+/** `minBytes` is the length of the shortest JSON value: `true`, `0` or `""`. */
 const leaves: Readonly<Record<string, Leaf>> = {
   boolean: { type: types.bool, minBytes: 4 },
   integer: { type: types.int, minBytes: 1 },
@@ -169,7 +170,7 @@ function listType(node: SchemaNode, items: SchemaNode, name: string): SchemaList
   return item && { kind: 'list', item, maxSize, ...(keys && { keys }) };
 }
 
-/** The overhead of a map entry with the shortest key, in bytes: `"a":` and a comma. */
+/** The bytes that a map entry is assumed to add to its value: `"ab":` and a comma. */
 const mapEntryOverhead = 6;
 
 function mapType(node: SchemaNode, value: SchemaNode, name: string): Type | undefined {

@@ -1,6 +1,7 @@
 // Server-side apply (KEP-555). Merges the applied configuration into the live object, prunes fields
 // that the manager no longer applies and no other manager owns, and reports a conflict for changes
-// to fields that others own, unless forced.
+// to fields that others own, unless forced. Each bare `yield` separates two passes over the object,
+// so that a large apply does not block the event loop.
 import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { badRequest } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
@@ -111,6 +112,7 @@ class ApplyOperation {
     const { applied, now } = this.#input;
     const writerId = managerId(this.#writer);
     const last = this.#managers.get(writerId);
+    // The new fields are recorded before pruning, which keeps whatever any manager owns.
     const fields = this.#filter(appliedFields(this.#type, applied));
     this.#managers.set(writerId, createManager(this.#writer, last?.time, fields));
     yield;
@@ -187,6 +189,7 @@ class ApplyOperation {
 
   #throwOnConflicts(found: Conflicts): void {
     if (this.#input.force || found.size === 0) return;
+    // kubectl may take over the fields of its own earlier client-side apply (last-applied.ts).
     const isKubectlUpgrade = this.#writer.name === kubectlManager && this.#live !== undefined;
     const conflicts = isKubectlUpgrade
       ? conflictsOutside(found, fieldsOfLastApplied(this.#type, this.#live))

@@ -166,7 +166,10 @@ export function capUpdateManagers(managers: Managers): void {
     const ancientId = managerId(asAncient(manager));
     const ids = buckets.get(ancientId) ?? (managers.has(ancientId) ? [ancientId] : []);
     buckets.set(ancientId, ids);
-    if (id !== ancientId && ids.push(id) > 1) excess--;
+    if (id === ancientId) continue;
+    ids.push(id);
+    // A bucket becomes one manager, so only its second and later members reduce the count.
+    if (ids.length > 1) excess--;
   }
   for (const [ancientId, ids] of buckets) mergeIntoAncient(managers, ancientId, ids);
 }

@@ -68,6 +68,7 @@ function pruneMap(
     else if (pruned === undefined) isAnyEmptied = true;
     else setOwnProperty(result, name, pruned);
   }
+  // The map counts as emptied only if it lost a field itself and nothing ownable is left.
   return !isAnyRemoved || isAnyEmptied || hasOwnable(map, result) ? result : undefined;
 }
 
@@ -105,11 +106,12 @@ const removed = Symbol('removed');
  */
 type PruneResult = Json | undefined | typeof removed;
 
+/** `isDeclared` is true for a field of a struct, and false for a map entry or a list item. */
 function pruneChild(target: PruneTarget, isDeclared: boolean): PruneResult {
   const { type, value, dropped, owned, applied } = target;
   // A declared field is kept as long as any manager owns something inside it.
-  if (isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned))
-    return !isDeclared || isOwnable(type, value) ? removed : value;
+  const isAbandoned = isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned);
+  if (isAbandoned) return !isDeclared || isOwnable(type, value) ? removed : value;
   const content = pruneValue(target);
   // Keeps an empty map or list from the configuration, although it owns no fields.
   return content === undefined ? applied : content;

@@ -120,6 +120,8 @@ function* recordChanges(input: UpdateInput, managers: Managers): Incremental<voi
   const before = live === undefined ? {} : withoutManagedFields(live);
   const changes = changesBetween(type, before, withoutManagedFields(updated), filter);
   yield;
+  // No manager has the ID '', so the writer loses these fields too. It regains the written ones
+  // below.
   removeFromOtherManagers(managers, changes, '');
   yield;
   const fields = stripUnownedFields(union(changes.modified, changes.added));

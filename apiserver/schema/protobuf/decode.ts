@@ -83,6 +83,7 @@ function putField(object: JsonObject, field: MessageField, value: Json | undefin
     else object[name] = [value ?? null];
   } else if (mark === 'inline') Object.assign(object, value);
   else if (value === '' || value === 0 || value === false) {
+    // Go also sends zeros for unset fields. A zero is kept only where it must have been set.
     if (mark === 'keep' || kind === 'message' || kind === 'json') object[name] = value;
   } else if (value !== undefined) object[name] = value;
 }
@@ -98,6 +99,7 @@ function readEntry(
   reader.nested(() => {
     while (!reader.isAtEnd) {
       const { field: number, wire } = reader.tag();
+      // A map entry is a message with the key in field 1 and the value in field 2.
       if (number === 1) key = reader.string();
       else if (number === 2) value = readValue(reader, wire, field, depth);
       else reader.skip(wire);

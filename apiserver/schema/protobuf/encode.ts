@@ -1,5 +1,8 @@
 // Encodes objects as application/vnd.kubernetes.protobuf. Fields without a descriptor are omitted,
 // as are the zeros that Go writes for unset fields, which readers treat as absent.
+//
+// Everything is written backwards, last field first, so that the length of a nested message is
+// known by the time that `opening` writes its tag and length in front of it.
 import { getInternedJson } from '../../apimachinery/json/interned.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import {

@@ -64,11 +64,14 @@ export const embeddedJsonTypes: ReadonlySet<string> = new Set([
   'apiextensions.v1.JSON',
 ]);
 
+/** The range of a JavaScript Date. */
+const maxDateMs = 8.64e15;
+
 /** RFC 3339. Go's zero time is an empty message; the first second of 1970 has both fields. */
 function formatTimestamp({ seconds, nanos }: JsonObject, digits: number): string | undefined {
   if (seconds === undefined && nanos === undefined) return undefined;
   const ms = Number(integerOf(seconds)) * 1000;
-  if (Math.abs(ms) > 8.64e15) throw new WireError('time out of range');
+  if (Math.abs(ms) > maxDateMs) throw new WireError('time out of range');
   const text = formatTime(ms);
   if (digits === 0) return text;
   return `${text.slice(0, -1)}.${String(integerOf(nanos)).padStart(9, '0').slice(0, digits)}Z`;

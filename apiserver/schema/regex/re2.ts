@@ -1,6 +1,8 @@
 // User-supplied regular expressions, with Go's syntax and errors and linear-time matching (re2js).
-// Compiled patterns are kept in a size-limited cache. This module steps the DFA itself to enforce a
-// MatchBudget, because a short pattern can cost thousands of steps per character.
+// Compiled patterns are kept in a size-limited cache. A short pattern can cost thousands of steps
+// per character, so both operations limit their work. `matches` steps re2js' DFA itself and charges
+// each step to a MatchBudget. `find` needs positions, which only re2js' own search returns, so it
+// limits the characters that the search may read.
 import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
 import { ReadLimitedString, ReadLimitError } from './read-limited-string.js';
@@ -32,12 +34,15 @@ interface State {
 
 /** The part of re2js' DFA that is used; its own declarations say `any`. */
 interface Automaton {
+  /** The number of character classes. Characters that the pattern treats alike share a class. */
   readonly numClasses: number;
+  /** The total bytes for cached states. `memBudget` is the part that is still free. */
   readonly stateBudget: number;
   readonly memBudget: number;
   start(input: { context(index: number): number }, index: number): State | null;
   /** Returns null if the DFA's cache is full. */
   step(state: State, characterClass: number, rune: number, anchor: number): State | null;
+  /** Empties the cache and returns a new copy of `state`. */
   resetCache(state: State): State | null;
   runeClass(rune: number): number;
 }
@@ -47,7 +52,7 @@ const startOfText = { context: () => 0b101 };
 const endOfText = -1;
 const maxAutomatonBytes = 1 << 20;
 const bytesPerInstruction = 200;
-/** The limit on input length times program bytes, which takes about 50 ms. */
+/** The limit on characters read times program bytes in one `find`, which takes about 50 ms. */
 const maxSearchCost = 1e9;
 /** The limit on the number of matches, which takes about 50 ms. */
 const maxMatches = 100_000;
@@ -80,6 +85,7 @@ export class GoPattern {
       this.#set.add(text);
     } catch (error) {
       if (!(error instanceof RE2JSSyntaxException)) throw error;
+      // Go quotes no part of the pattern for a trailing backslash.
       const part = error.input ?? (error.error.startsWith('trailing') ? '' : text);
       throw new PatternError(`error parsing regexp: ${error.error}: \`${part}\``);
     }
@@ -106,6 +112,7 @@ export class GoPattern {
       if (state === null || budget.remaining < 0) return undefined;
       if (state.isMatch) return true;
     }
+    // The end of the text is one more transition, in the class after the last. `$` matches on it.
     state = computeTransition(automaton, state, automaton.numClasses, endOfText, budget);
     return state?.isMatch;
   }
@@ -114,10 +121,15 @@ export class GoPattern {
   find(text: string, limit: number): readonly string[] | undefined {
     if (text.length * this.#programBytes > maxSearchCost) return undefined;
     const { RE2JS } = loadPackage();
-    const isShort = limit === 1 || text.length ** 2 * this.#programBytes <= maxSearchCost;
+    // The search for one match may read the whole text, and each character may start a match, so
+    // finding all may take length² reads. Reads are counted only if that could exceed the limit.
+    const isWorstCaseAffordable =
+      limit === 1 || text.length ** 2 * this.#programBytes <= maxSearchCost;
     const readLimit = Math.min(maxReads, maxSearchCost / this.#programBytes);
-    // Safe because re2js also accepts String objects.
-    const input = isShort ? text : (new ReadLimitedString(text, readLimit) as unknown as string);
+    const input = isWorstCaseAffordable
+      ? text
+      : // Safe because re2js also accepts String objects.
+        (new ReadLimitedString(text, readLimit) as unknown as string);
     const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
     const matches: string[] = [];
     try {
@@ -154,8 +166,9 @@ function computeTransition(
   budget.remaining -= stepsPerNfaState * (1 + from.nfaStates.length);
   const { memBudget } = automaton;
   const next = automaton.step(from, characterClass, rune, UNANCHORED);
+  const isNewState = next === null || automaton.memBudget !== memBudget;
   // A new state has a table of all classes, and a pattern may have thousands.
-  if (next === null || automaton.memBudget !== memBudget) budget.remaining -= automaton.numClasses;
+  if (isNewState) budget.remaining -= automaton.numClasses;
   if (next !== null) return next;
   const restored = automaton.resetCache(from);
   return restored === null ? null : automaton.step(restored, characterClass, rune, UNANCHORED);
@@ -179,6 +192,7 @@ export class PatternCache {
   get(text: string): GoPattern {
     const known = this.#patterns.get(text);
     const entry = known ?? { pattern: new GoPattern(text), bytes: 0 };
+    // Reinserting the entry moves it to the end of the Map, as the most recently used.
     this.#patterns.delete(text);
     this.#patterns.set(text, entry);
     // Automata grow as they are used.

@@ -49,7 +49,8 @@ export function coerceStored(
   const maxBytes = Math.min(smallDefaultBytes + maxGrowthFactor * storedBytes, maxDefaultBytes);
   const { addedBytes, isComplete } = fillDefaults(object, type, maxBytes);
   if (!isComplete) withOmittedDefaults.add(object);
-  // A loop over many objects has been charged only for their stored size, and now yields sooner.
+  // The scheduler has been charged only for the stored size. Charging it for the defaults too makes
+  // a loop over many objects yield to the event loop sooner.
   if (addedBytes > 0) chargeIteration(addedBytes / (2 * largeObjectBytes));
   return addedBytes > 0 || isChanged;
 }

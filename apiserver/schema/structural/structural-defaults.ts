@@ -21,6 +21,7 @@ import { validateEmbeddedResource, embeddedResources } from './validate-custom-r
  */
 export function defaultErrors(schema: SchemaNode, path: string): FieldError[] {
   const state: ValidationState = { errors: [], budget: new MatchBudget() };
+  // The root has apiVersion, kind and metadata too, so it is checked like an embedded resource.
   const node = { ...schema, 'x-kubernetes-embedded-resource': true };
   visit({ node, path, metadataPath: undefined }, state);
   return state.errors;

@@ -113,6 +113,7 @@ export function createAdmission(
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
   const mandatory = mandatoryPlugins({ ...deps, authorizer }, getEntry);
   const simulated = context.simulation?.admissionPlugins ?? [];
+  // The hint names --enable-aggregation, which is of no use to a server that never proxies.
   const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
   return new AdmissionChain([...plugins, ...mandatory, ...simulated, ...hints], trace);
 }

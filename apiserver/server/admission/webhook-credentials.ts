@@ -42,6 +42,7 @@ export async function readAdmissionWebhookConfig(
   };
   const loadCredentials = (configuration: JsonObject) => {
     checkConfigurationKind(configuration, [version], 'WebhookAdmissionConfiguration');
+    // Both webhook plugins share one set of credentials, so their configurations must be equal.
     const mutatingConfiguration = configurations.get(mutatingPlugin) ?? configuration;
     if (!equalJson(configuration, mutatingConfiguration))
       throw new Error(`it must be configured as ${mutatingPlugin} is`);

@@ -22,6 +22,7 @@ export function buildAuthenticationInfo(
     JSON.stringify(
       generatedProxyCas.length === 0 ? configured : [...new Set([...configured, standard])],
     );
+  // An empty list allows every name, so adding the aggregator's name would lock out the others.
   const allowsAnyName = proxyAuthorities.length > 0 && frontProxy.allowedNames.length === 0;
   return {
     'client-ca-file': clientCaBundle,

@@ -112,6 +112,7 @@ async function openKeys(
   };
   const { path, pem } = initialKey;
   if (path !== undefined) {
+    // The rotation runs in `read`, not `onChange`, because it is asynchronous and may need a retry.
     const read = async ([text = '']: readonly string[]) => rotateSigningKey(parseSigningKey(text));
     const flag = 'service-account-signing-key-file';
     const options = { clock, signal, log, flag, paths: [path], read, onChange: () => undefined };

@@ -93,7 +93,10 @@ export function startCertificateRotation(config: Config, deps: RotationDeps): vo
       (pair) => (credentials.serving = pair),
     );
   watchProxyFiles(config, credentials, watch);
-  /** Repeats the startup check for the reloaded `cas`, which stand in for the omitted side. */
+  /**
+   * Repeats the startup check that no CA signs both front proxies and users. The reloaded `cas` are
+   * one of the two sets, and the caller passes the other.
+   */
   const requireDistinctCas = (
     cas: readonly string[],
     proxies = cas,

@@ -75,6 +75,7 @@ async function publish(
 ): Promise<void> {
   const { dataDir, pemType = caCertificates } = options;
   const key = prefixOf(options) + pemType.nameOf(ownPem);
+  // The data directory records what was published, so that a restart can withdraw a replaced key.
   if (dataDir !== undefined)
     await updateRecord?.({ ...options, dataDir, key, keyType: pemType.keyPrefix.slice(1) });
   await publishPem({ ...options, pem: ownPem, key, isPersistent: dataDir !== undefined });

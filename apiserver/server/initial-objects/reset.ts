@@ -22,6 +22,7 @@ export class ResetPoint {
     member: Pick<Member, 'reset' | 'store'>,
     caches: WatchCacheManager,
   ): Promise<ResetPoint> {
+    // In etcd, the range from the key \0 to the end \0 means all keys.
     const everything = { key: new Uint8Array(1), end: new Uint8Array(1) };
     const { kvs } = await member.store.range(everything);
     const contents = kvs.map(({ key, value }) => ({ key, value }));

@@ -51,6 +51,7 @@ export async function serveApi(
   const state = new ServerState();
   const metrics = new RequestMetrics();
   const ip = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
+  // The handler is built before the listener, whose port is known only once it is bound.
   const bound: { listener?: Listener } = {};
   const address = (): string => `${ip.includes(':') ? `[${ip}]` : ip}:${bound.listener?.port ?? 0}`;
   const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {

@@ -28,18 +28,17 @@ export async function openEncryption(
   { clock, log, signal }: EncryptionDeps,
 ): Promise<EncryptionWrapper | undefined> {
   if (path === undefined) return undefined;
-  const { readEncryptionConfig, EncryptingStore: SealedStore } =
-    await import('../../encryption/index.js');
+  const { readEncryptionConfig, EncryptingStore } = await import('../../encryption/index.js');
   const flag = 'encryption-provider-config';
   const text = await readFlagFileText(flag, path);
-  const read = ([now = '']: readonly string[]) => readEncryptionConfig(now);
+  const read = ([contents = '']: readonly string[]) => readEncryptionConfig(contents);
   let keys = await read([text]).catch((error: unknown) => {
     throw flagFileError(flag, path, error);
   });
-  const onChange = (now: typeof keys): void => {
-    keys = now;
+  const onChange = (reloaded: typeof keys): void => {
+    keys = reloaded;
   };
   if (automaticReload)
     void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
-  return (store, resourceOf) => new SealedStore(store, { keys: () => keys, resourceOf });
+  return (store, resourceOf) => new EncryptingStore(store, { keys: () => keys, resourceOf });
 }

@@ -17,6 +17,7 @@ import type { Clock } from '../../../runtime/clock.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectTimeoutMs = 60_000;
+/** The first attempt is short, so that an unreachable etcd is logged before the long wait. */
 const firstAttemptTimeoutMs = 2_000;
 const resignTimeoutMs = 500;
 
@@ -50,6 +51,7 @@ export async function openEtcdStore(
     signal: campaigning.signal,
   });
   await leadership.settled;
+  // Closing the store first gives up the lease, so that another server can take over at once.
   const close = store.close.bind(store);
   store.close = async () => {
     campaigning.abort();

@@ -71,6 +71,7 @@ export class HistoricalApiCache {
   async #checkRevision(revision: number): Promise<void> {
     const { store } = this.#deps;
     try {
+      // The key does not matter: any read fails if the revision is not available.
       await store.range({ key: Uint8Array.of(0), countOnly: true, revision });
     } catch (error) {
       this.#evict(revision);

@@ -36,8 +36,8 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
   // Safe because the schema was decoded as JSONSchemaProps.
   const { anyOf, oneOf, allOf, not } = node as Junctors;
   if (anyOf !== undefined && anyOf.length > 0) {
-    const { valid, best } = tryBranches(value, anyOf, path, walk, 1);
-    if (valid === 0) {
+    const { validCount, best } = tryBranches(value, anyOf, path, walk, 1);
+    if (validCount === 0) {
       errors.push(
         pathlessError(`${quote(path)} must validate at least one schema (anyOf)`),
         ...best,
@@ -45,11 +45,12 @@ export function checkJunctors(value: Json, node: SchemaNode, path: string, walk:
     }
   }
   if (oneOf !== undefined && oneOf.length > 0) {
-    const { valid, best } = tryBranches(value, oneOf, path, walk);
-    const summary = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
-    if (valid !== 1) {
+    const { validCount, best } = tryBranches(value, oneOf, path, walk);
+    const summary =
+      validCount === 0 ? 'Found none valid' : `Found ${validCount} valid alternatives`;
+    if (validCount !== 1) {
       const detail = `must validate one and only one schema (oneOf). ${summary}`;
-      errors.push(pathlessError(`${quote(path)} ${detail}`), ...(valid === 0 ? best : []));
+      errors.push(pathlessError(`${quote(path)} ${detail}`), ...(validCount === 0 ? best : []));
     }
   }
   if (allOf !== undefined && allOf.length > 0) {
@@ -76,19 +77,19 @@ function tryBranches(
   path: string,
   walk: Walk,
   maxMatches = Infinity,
-): { valid: number; best: readonly FieldError[] } {
-  let valid = 0;
+): { validCount: number; best: readonly FieldError[] } {
+  let validCount = 0;
   let best: Walk | undefined;
   for (const node of nodes) {
-    if (isOver(walk) || valid >= maxMatches) break;
+    if (isOver(walk) || validCount >= maxMatches) break;
     const branch = walkBranch(value, node, path, walk);
     const isValid = branch.errors.length === 0;
-    if (isValid) valid += 1;
+    if (isValid) validCount += 1;
     // The best branch is the first valid one or, until there is one, the one that ran most checks.
     const isBetter =
-      best === undefined || (isValid ? valid === 1 : branch.checkCount > best.checkCount);
-    if (isBetter && (isValid || valid === 0)) best = branch;
+      best === undefined || (isValid ? validCount === 1 : branch.checkCount > best.checkCount);
+    if (isBetter && (isValid || validCount === 0)) best = branch;
   }
-  walk.checkCount += valid > 1 ? 0 : (best?.checkCount ?? 0);
-  return { valid, best: best?.errors ?? [] };
+  walk.checkCount += validCount > 1 ? 0 : (best?.checkCount ?? 0);
+  return { validCount, best: best?.errors ?? [] };
 }

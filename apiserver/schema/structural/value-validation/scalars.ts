@@ -32,6 +32,7 @@ function stringError(
   { budget }: Walk,
 ): FieldError | undefined {
   const { maxLength, minLength, pattern } = node;
+  // A code point is one or two UTF-16 units, so `length` often settles a limit without a count.
   if (typeof maxLength === 'number' && value.length > maxLength && countRunes(value) > maxLength)
     return tooLong(path === '' ? '<nil>' : path, maxLength);
   if (
@@ -103,6 +104,7 @@ const fitsInBits = (value: number | bigint, bits: number): boolean =>
 function isMultiple(value: number | bigint, factor: number | bigint): boolean {
   if (Number.isInteger(Number(factor)) && Number.isInteger(Number(value)))
     return BigInt(value) % BigInt(factor) === 0n;
+  // Rounding removes the floating-point error: 0.3 / 0.1 is 2.9999999999999996.
   return Number.isInteger(Number((Number(value) / Number(factor)).toPrecision(12)));
 }
 

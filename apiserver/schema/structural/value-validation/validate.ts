@@ -77,7 +77,10 @@ function checkChanged(value: Json, node: SchemaNode, path: string, walk: Walk, o
   if (isJsonObject(value)) checkProperties(value, node, path, walk, old);
 }
 
-/** Counts checks as upstream's validator does. */
+/**
+ * Counts checks as upstream's validator does. The count only decides which failed branch of an
+ * anyOf or oneOf has its errors reported.
+ */
 function countChecks(value: Json, { type, format }: SchemaNode): number {
   if (value === null) return 0;
   const ofType = type === undefined && format === undefined ? 0 : 1;
@@ -165,6 +168,7 @@ function checkProperties(
     const child = declared ?? additionalProperties;
     if (value === undefined || typeof child !== 'object') continue;
     const isRatcheted = oldObject !== undefined && !(path === '' && typeMetaFields.has(key));
+    // As in upstream, the path of a map value has a leading dot even if `path` is empty.
     const childPath = declared ? join(path, key) : `${path}.${key}`;
     check(value, child, childPath, walk, isRatcheted ? ownValue(oldObject, key) : undefined);
   }
