@@ -68,6 +68,7 @@ function lockByFile(dir: string, flag: number): DirectoryLock | LockConflict {
   };
   const file = open();
   if (file === undefined) return { owner: 'another process' };
+  // A second open must fail. If it succeeds, the file system ignores the locking flag.
   const second = open();
   if (second !== undefined) throw new Error(`the file system of ${dir} has no locks`);
   return {

@@ -7,7 +7,7 @@ import { StoreError } from './errors.js';
 /**
  * The stages before which a write can be held. `disk` holds it in the queue before the WAL, along
  * with all later writes. `followers` also holds it there until `holdsReplies` is set on the leader.
- * After its release, it hold for a quorum.
+ * After its release, it waits for a quorum.
  */
 export type Breakpoint = 'admission' | 'transaction' | 'disk' | 'followers';
 

@@ -124,6 +124,7 @@ export class AuthStore {
   #resolveUser(caller: Caller | undefined): StoredUser | undefined {
     if (caller === undefined || !this.isEnabled) return undefined;
     if (caller.user === '') throw new StoreError('user-empty');
+    // A caller identified by a client certificate has auth revision 0, which is never stale.
     if (caller.authRevision !== 0 && caller.authRevision < this.revision)
       throw new StoreError('auth-old-revision');
     const user = this.#usersAndRoles.user(caller.user);

@@ -37,6 +37,7 @@ export async function commitInChunks(
     // Yield explicitly, because an in-memory backend commits without waiting.
     await new Promise(setImmediate);
   }
+  // The marker has no value here, which deletes it.
   return backend.commit([...last, marker]);
 }
 

@@ -10,8 +10,7 @@ import { decodeRole, decodeUser } from '../auth/codec.js';
 import { decodeAlarm, decodeKeyValue, decodeLease } from '../state/codec.js';
 import { BackupDamagedError } from './errors.js';
 
-// The keys of etcd's `meta` bucket, and a helper that derives the store revision from entries.
-
+/** The keys of etcd's `meta` bucket. */
 export const metaKey = {
   index: indexKey,
   term: termKey,
@@ -35,9 +34,6 @@ export function revisionImpliedBy(bucket: BucketName, { key, value }: BucketEntr
     bucket === 'meta' && [scheduled, finished].some((name) => name.compare(key) === 0);
   return isCompactionMarker ? parseRevisionKey(value).main : 0;
 }
-
-// Decodes and validates the `members` bucket of an untrusted file. The entries are written by
-// store/state/members.ts.
 
 /** Decodes an entry of the `members` bucket. Throws if it is invalid. */
 export function readMemberEntry({ key, value }: BucketEntry): MemberInfo {

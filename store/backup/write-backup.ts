@@ -103,6 +103,7 @@ function metaEntries(view: BackendView): readonly BucketEntry[] {
     set(entries, key, value ?? noBytes);
   }
   set(entries, metaKey.storageVersion, Buffer.from(storageVersion));
+  // Stored entries take precedence over the two defaults above.
   for (const { key, value } of view.scan('meta')) set(entries, key, value);
   return [...entries.values()].sort((a, b) => Buffer.compare(a.key, b.key));
 }

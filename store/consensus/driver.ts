@@ -1,7 +1,10 @@
-// Runs the Raft core's Ready loop. Each Ready is processed in the order that safety requires: send,
-// persist (one write and one fdatasync), report it as saved, then send the messages that depend on
-// it. Committed entries are applied while the write is in progress. All input from one event-loop
-// iteration is batched into one Ready.
+// Runs the Raft core's Ready loop. All input from one event-loop iteration is batched into one
+// Ready, which is processed in this order:
+//
+// 1. Send the messages that do not depend on the disk.
+// 2. Start the save (one write and one fdatasync).
+// 3. Apply the committed entries, which earlier saves have already made durable.
+// 4. Wait for the save, report it to the core, and send the votes and acknowledgements.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import { noMember, type MemberId, type Ready } from './raft/message.js';
@@ -174,6 +177,7 @@ export class Driver {
         raft.requestRead(id);
       });
       const ready = raft.takeReady();
+      // A received snapshot that the core did not restore is not needed.
       if (snapshot && !ready?.save?.snapshot) snapshots.reject(snapshot);
       if (!ready) return;
       if (ready.state) this.#onStateChange();
@@ -183,7 +187,8 @@ export class Driver {
       // The promise is awaited below. This prevents an unhandled rejection if applying throws
       // first.
       saving?.catch(() => undefined);
-      this.#advance(ready);
+      // This need not wait for the save: `ready.apply` holds only entries that are on disk.
+      this.#applyCommitted(ready);
       if (saving) {
         this.#savingSinceMs = clock.monotonic();
         await saving;
@@ -205,6 +210,7 @@ export class Driver {
     else if (raft.leader !== noMember) {
       const { leader, term } = raft;
       proposals.forwardQueued(
+        // A leader that runs an older build accepts a batch in any term.
         outbox.supportsTermCheck(leader) ? term : Infinity,
         (payload) => outbox.forward(leader, payload, term),
         () => {
@@ -225,7 +231,7 @@ export class Driver {
     leadership.onStateChange();
   }
 
-  #advance(ready: Ready): void {
+  #applyCommitted(ready: Ready): void {
     const { applier, reads, entryTracer } = this.#components;
     entryTracer.committed(ready.apply);
     applier.apply(ready.apply);

@@ -34,7 +34,8 @@ export class WalRetention {
     // After a restart, the backend can be ahead of the entries that the applier has replayed.
     const durableIndex = Math.min(this.#machine.durableIndex, this.#applier.seenIndex);
     const { trailingEntries, trailingBytes, compactEveryEntries, maxHeldBytes } = this.#limits;
-    // Entries vary in size with their batch, so both count and bytes can trigger compaction.
+    // Entries vary in size with their batch, so both count and bytes can trigger compaction. A
+    // compaction leaves up to `trailingBytes`, so the size threshold has a margin above that.
     const isDue =
       durableIndex >= this.#lastCheckedIndex + compactEveryEntries ||
       (durableIndex > this.#lastCheckedIndex && this.#log.entriesBytes > 1.5 * trailingBytes);

@@ -6,6 +6,7 @@ import type { Revision } from '../kv.js';
 export type RevisionProbe = (revision: Revision) => Promise<boolean>;
 
 export class CompactRevisionFinder {
+  /** The highest compaction revision seen so far, or 0 if there was none. */
   #known: Revision = 0;
 
   note(revision: Revision): void {
@@ -16,7 +17,8 @@ export class CompactRevisionFinder {
   async find(current: Revision, isReadable: RevisionProbe): Promise<Revision> {
     // Revision 0 would read the latest state. A restored etcd may be behind the cached value.
     const from = Math.min(this.#known, current);
-    if (from === 0 ? current <= 1 || (await isReadable(1)) : await isReadable(from)) return from;
+    const isUnchanged = from === 0 ? current <= 1 || (await isReadable(1)) : await isReadable(from);
+    if (isUnchanged) return from;
     let compacted = Math.max(1, from);
     let readable = current;
     while (readable - compacted > 1) {

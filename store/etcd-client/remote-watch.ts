@@ -44,6 +44,7 @@ export class RemoteWatch {
   #next: Revision;
   #clusterId: bigint | undefined;
   #isOver = false;
+  /** True while the server-side watch is canceled because the queue is full. */
   #isParked = false;
   /** The range of the server-side watch, if it is wider than the query. */
   #covered: KeyRange | undefined;
@@ -118,7 +119,7 @@ export class RemoteWatch {
 
   received(events: readonly Event[], isFragment: boolean): void {
     const known = events.map(watchEvent).filter((event) => event !== undefined);
-    let passed = 0;
+    let lastEmptyRevision = 0;
     for (const batch of this.#splitter.add(known, isFragment)) {
       const filtered = this.#filterBatch(batch);
       if (!this.#continuesHistory(filtered)) return;
@@ -126,9 +127,10 @@ export class RemoteWatch {
       this.#next = batch.revision + 1;
       this.#last = filtered;
       if (filtered.events.length > 0) this.#queue.push(filtered);
-      else passed = batch.revision;
+      else lastEmptyRevision = batch.revision;
     }
-    if (passed + 1 === this.#next) this.#reportProgress(passed);
+    // If the newest revision had no matching event, only a progress batch can report it.
+    if (lastEmptyRevision + 1 === this.#next) this.#reportProgress(lastEmptyRevision);
     if (this.#queue.count <= maxQueueCount && this.#queue.sizeBytes <= maxQueueBytes) return;
     this.#isParked = true;
     this.#owner.release(this);

@@ -62,6 +62,7 @@ export class RetryingClient {
   ): Promise<Response> {
     const bytes = method.request.encode(request);
     const start = this.#clock.monotonic();
+    // `unreachableTimeoutMs` counts from the last attempt that may have reached a server.
     let reachedAt = start;
     let serverError: StoreError | undefined;
     for (let attempt = 1; ; attempt++) {

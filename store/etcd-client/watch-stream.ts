@@ -196,7 +196,8 @@ export class WatchStream {
       return;
     }
     if (id === broadcastWatchId) {
-      // Responses cannot be matched to requests, so with several outstanding the count stays.
+      // Responses cannot be matched to requests. If several were sent, another response may still
+      // arrive, so the count stays above 0 and this stream accepts no more watches.
       if (this.#pendingProgressRequests === 1) this.#pendingProgressRequests = 0;
       for (const watch of this.#byId.values()) watch.onProgress(revisionOf(response));
       return;

@@ -32,7 +32,7 @@ export class Watches implements WatchOwner, StreamOwner {
   readonly #streams = new Set<WatchStream>();
   readonly #all = new Set<RemoteWatch>();
   /** Watches without a start revision that the server has not created yet. */
-  readonly #beginning = new Map<RemoteWatch, () => void>();
+  readonly #starting = new Map<RemoteWatch, () => void>();
   #whenStarted: Promise<unknown> | undefined;
   #unassigned = new Set<RemoteWatch>();
   #failures = 0;
@@ -58,7 +58,7 @@ export class Watches implements WatchOwner, StreamOwner {
     else if (watch.next < 0) watch.fail(new StoreError('compacted'));
     else if (!signal.aborted) {
       this.#all.add(watch);
-      if (watch.next === 0) this.#begin(watch);
+      if (watch.next === 0) this.#trackStart(watch);
       this.#assignToStream(watch);
     }
     return watch.batches();
@@ -89,7 +89,7 @@ export class Watches implements WatchOwner, StreamOwner {
   created(watch: RemoteWatch, revision: Revision): void {
     const known = Math.max(this.#seen, watch.delivered);
     this.#failures = 0;
-    this.#hasBegun(watch);
+    this.#markStarted(watch);
     this.#seen = Math.max(this.#seen, revision);
     if (watch.wantsProgress && watch.next <= this.#seen)
       this.#scheduleProgressRequest(progressDelayMs);
@@ -119,7 +119,7 @@ export class Watches implements WatchOwner, StreamOwner {
     this.#unassigned.delete(watch);
     if (watch.isOver) {
       this.#all.delete(watch);
-      this.#hasBegun(watch);
+      this.#markStarted(watch);
     }
     for (const stream of this.#streams) {
       if (!stream.remove(watch)) continue;
@@ -131,7 +131,7 @@ export class Watches implements WatchOwner, StreamOwner {
   resume(watch: RemoteWatch, wasRefused: boolean): void {
     // The retry backs off, because the server may cancel the watch again.
     if (wasRefused) this.#failures += 1;
-    this.#hasBegun(watch);
+    this.#markStarted(watch);
     this.#unassigned.add(watch);
     this.#retrySoon();
   }
@@ -148,7 +148,7 @@ export class Watches implements WatchOwner, StreamOwner {
     this.#failures += 1;
     for (const watch of watches) {
       // Writes that wait for the watch to start must not block on an unreachable etcd.
-      this.#hasBegun(watch);
+      this.#markStarted(watch);
       this.#unassigned.add(watch);
     }
     if (watches.length > 0) this.#retrySoon();
@@ -189,9 +189,10 @@ export class Watches implements WatchOwner, StreamOwner {
       this.#scheduleProgressRequest(response === undefined ? retryMs.max : progressDelayMs);
   }
 
-  #begin(watch: RemoteWatch): void {
+  /** Makes writes wait until the server has created the watch, which would otherwise miss them. */
+  #trackStart(watch: RemoteWatch): void {
     const whenStarted = new Promise<void>((resolve) => {
-      this.#beginning.set(watch, resolve);
+      this.#starting.set(watch, resolve);
     });
     const all = Promise.all([this.#whenStarted, whenStarted]);
     this.#whenStarted = all;
@@ -200,9 +201,9 @@ export class Watches implements WatchOwner, StreamOwner {
     });
   }
 
-  #hasBegun(watch: RemoteWatch): void {
-    this.#beginning.get(watch)?.();
-    this.#beginning.delete(watch);
+  #markStarted(watch: RemoteWatch): void {
+    this.#starting.get(watch)?.();
+    this.#starting.delete(watch);
   }
 
   #assignToStream(watch: RemoteWatch): void {
@@ -248,6 +249,7 @@ export class Watches implements WatchOwner, StreamOwner {
       for (const stream of this.#streams)
         needsRetry = stream.requestProgress(this.#seen) || needsRetry;
       if (needsRetry) this.#scheduleProgressRequest(progressRetryMs);
+      // Only a watch that is limited to a prefix needs a write to observe progress.
       if (this.#coverage === allKeys || this.#progressWrittenAt >= this.#seen) return;
       if ([...this.#streams].some((stream) => stream.needsEvent(this.#seen)))
         void this.#writeProgressKey();

@@ -35,6 +35,7 @@ export function prepareHttp2Connection(
     for (let chunk = read(socket); chunk; chunk = read(socket)) frames.add(chunk);
     const { first, ack, bytes } = frames;
     const isLate = isIdle || bytes.length > maxBufferedBytes;
+    // Wait for the first request or ping, up to the time and size limits.
     if (first === undefined && !isLate) return;
     // Node did not send the empty SETTINGS frame, so it must not see the ACK.
     if (ack === undefined) {

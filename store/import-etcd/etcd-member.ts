@@ -157,6 +157,7 @@ interface ConfChange {
 
 const changeType = { add: 0, remove: 1, update: 2, addLearner: 3 } as const;
 
+/** Parses a raftpb.ConfChange. */
 function readChange({ index, type, data }: EtcdEntry): ConfChange {
   if (type === 'conf-change-v2')
     throw new BackupRejectedError(`entry ${index} changes several members at once`);

@@ -41,6 +41,7 @@ export function readNewestSnapshotMetadata(
   return undefined;
 }
 
+/** The file has a CRC (field 1) and a raftpb.Snapshot (2), whose own field 2 is the metadata. */
 function readSnapFile(file: Buffer): EtcdSnapshotMetadata {
   const outer = fieldMap(file);
   const data = outer.get(2)?.bytes;
@@ -54,6 +55,7 @@ function readSnapFile(file: Buffer): EtcdSnapshotMetadata {
   };
 }
 
+/** Parses a raftpb.ConfState. Fields 3 and 4 are set only during joint consensus. */
 function parseConfState(message: Buffer): Membership {
   const voters: bigint[] = [];
   const learners: bigint[] = [];

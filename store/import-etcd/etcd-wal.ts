@@ -104,6 +104,7 @@ class WalReader {
     this.#filter = filter;
   }
 
+  /** Reads a walpb.Record: type (1), CRC (2) and data (3). Each CRC continues the previous one. */
   record(bytes: Buffer): void {
     const fields = fieldMap(bytes);
     const type = getNumberField(fields, 1);
@@ -136,6 +137,10 @@ class WalReader {
     };
   }
 
+  /**
+   * The field numbers are those of etcdserverpb.Metadata, raftpb.HardState, walpb.Snapshot and
+   * raftpb.Entry.
+   */
   #applyRecord(type: number, data: Buffer): void {
     const fields = fieldMap(data);
     if (type === recordType.metadata) {

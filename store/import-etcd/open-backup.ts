@@ -97,6 +97,7 @@ async function openEtcdDatabase(
     const count = replayRequests(machine, requests);
     if (count > 0)
       onWarning(`etcd did not stop cleanly: ${count} writes were replayed from its WAL`);
+    // Whole pages without a digest mean a `db` file that was copied out of a data directory.
     if (member === undefined && source.sizeBytes % 512 === 0)
       onWarning(`${path} is a database without its WAL, so the newest writes may be missing`);
     return machine;

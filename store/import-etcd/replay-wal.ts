@@ -9,7 +9,7 @@ import type { Command, StateMachine } from '../state/state-machine.js';
 import type { EtcdEntry } from './etcd-wal.js';
 import { readProtoFields } from './proto-fields.js';
 
-/** A request that changes keys or leases, an alarm request, or any other change, as of a user. */
+/** A request that changes keys or leases, an alarm request, or another change, such as to a user. */
 export type WalRequest = Command | { readonly type: 'alarm-change' | 'other' };
 
 const toTxn = (op: Op): Command => ({
@@ -33,6 +33,7 @@ const decoders: Readonly<Record<number, (bytes: Buffer) => WalRequest | undefine
     type: 'lease-revoke',
     id: messageType('etcdserverpb.LeaseRevokeRequest').decode(bytes).ID,
   }),
+  // Action 0 only lists the alarms.
   10: (bytes) =>
     messageType('etcdserverpb.AlarmRequest').decode(bytes).action === 0
       ? undefined
@@ -66,7 +67,7 @@ function decodeRequest({ type, data }: EtcdEntry): WalRequest | undefined {
 export const isReplayable = (request: WalRequest): request is Command =>
   request.type !== 'alarm-change' && request.type !== 'other';
 
-/** Applies the requests that concern keys and leases. Returns how many of those it changed. */
+/** Applies the key and lease requests. Returns the number of new revisions plus changed leases. */
 export function replayRequests(machine: StateMachine, requests: readonly WalRequest[]): number {
   const { revision } = machine.status();
   const leaseIds = (): Set<bigint> => new Set(machine.leases.list().map(({ id }) => id));

@@ -106,13 +106,13 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
       monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
     }
     const { machine } = replica;
-    const writer = new Proposer(replica, counters, options);
+    const proposer = new Proposer(replica, counters, options);
     const deps = {
       options,
       replica,
       machine,
       transport,
-      proposer: writer,
+      proposer,
       counters,
       clock,
       random,

@@ -28,11 +28,11 @@ export async function publishAttributes(
   const { memberId: id } = replica.identity;
   // Like etcd, a multi-member cluster publishes at every start, because earlier versions did not
   // record that the member had started.
-  let hasProposed = replica.membership.voters.length === 1;
+  let mustPropose = replica.membership.voters.length !== 1;
   for (;;) {
     const known = machine.members.get(id);
     const isPublished =
-      hasProposed &&
+      !mustPropose &&
       known?.name === name &&
       known.clientUrls.join() === clientUrls.join() &&
       hasStarted(known) &&
@@ -40,7 +40,7 @@ export async function publishAttributes(
     if (isPublished) return;
     try {
       await replica.propose({ type: 'member-publish', id, name, clientUrls, peerUrls });
-      hasProposed = true;
+      mustPropose = false;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       if (error.code === 'member-not-found') return;

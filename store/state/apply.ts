@@ -57,6 +57,7 @@ export function tryApplyShortTxn(
       meter,
     );
   } catch (error) {
+    // Nothing was written, and applyCommand() will report the same StoreError as a result.
     if (!(error instanceof StoreError)) throw error;
   }
   if (result === undefined) return undefined;
@@ -80,6 +81,7 @@ export function* applyCommand(
   try {
     checkCommandAccess(access, command);
     if (command.type === 'txn') return yield* applyTxn(deps, command.txn, entry.meter);
+    // These two commands do their work incrementally. applySimpleCommand() only builds the result.
     if (command.type === 'lease-revoke') yield* revoke(deps, command.id, entry.meter);
     if (command.type === 'reset') yield* reset(deps, command.rows, entry.meter);
     return { ...applySimpleCommand(deps, command, entry.index), revision: keyspace.revision };
@@ -217,6 +219,7 @@ function* reset(
   const visible = (keyspace.open?.changes ?? []).filter(isVisible);
   yield* hub.publish({ revision: keyspace.revision + 1, changes: visible }, () => {
     keyspace.finalize();
+    // The second call adds the empty revision.
     keyspace.finalize();
   });
   compaction.scheduleAfterReset(keyspace.revision);

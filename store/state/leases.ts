@@ -207,6 +207,7 @@ export class Leases implements LeaseAttachments {
       const leftMs = state.deadlineMs - nowMs;
       // An expired lease cannot be renewed and is about to be revoked.
       if (leftMs <= 0) continue;
+      // A recently renewed lease gets a checkpoint of 0, so a new leader gives it the full TTL.
       const isNearFullTtl = leftMs >= state.ttlSeconds * 1000 - this.#checkpointMs / 2;
       due.push({ id: state.id, remainingSeconds: isNearFullTtl ? 0 : Math.ceil(leftMs / 1000) });
       if (!isNearFullTtl) state.isCheckpointing = true;

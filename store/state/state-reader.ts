@@ -81,7 +81,7 @@ export class StateReader {
 
   #read<T>(steps: Incremental<T>, revision: number | undefined, meter: WorkMeter): T | Promise<T> {
     const { reads, keyspace } = this.#state();
-    // A read whose callback throws may have used a whole slice.
+    // The cost is a fraction of a slice. A read whose callback throws may have used a whole one.
     let cost = 1;
     try {
       const result = this.#scheduler.run(steps, () => {
@@ -106,7 +106,7 @@ export class StateReader {
       if (cached) return cached;
       checkRevision(revision, this.#revision, state.compaction.revision);
       const at = revision > 0 ? revision : this.#revision;
-      // Installing a snapshot also invalidates the hash.
+      // Installing a snapshot also invalidates the hash, because NaN differs from every revision.
       const compactRevision = (): number =>
         this.#state() === state ? state.compaction.revision : NaN;
       const hash = await computeHashKv(state, at, compactRevision);

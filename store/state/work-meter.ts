@@ -13,7 +13,7 @@ export interface WorkMeter {
   work: number;
 }
 
-/** Adds `work` to the meter, and yields if that exhausts the budget. */
+/** Adds `work` to the meter, and yields if that exhausts the budget. Pass 0 to only check. */
 export function* chargeWork(meter: WorkMeter, work: number, maxWork: number): Incremental<void> {
   meter.work += work;
   if (meter.work < maxWork) return;

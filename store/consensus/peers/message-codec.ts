@@ -4,6 +4,7 @@
 import { Buffer } from 'node:buffer';
 import type { Entry, KnownCommit, MemberId, Message, SnapshotMetadata } from '../raft/message.js';
 
+/** A message type is encoded as its index in this list. */
 const types = [
   'append',
   'append-reply',

@@ -39,6 +39,7 @@ export interface PeerLinkDeps {
   readonly livenessTimeoutMs: number;
   readonly unreachable: () => void;
   readonly onRemoved: () => void;
+  /** See TransportHandlers.isEmpty. The peer uses it to detect that this member lost its data. */
   readonly isEmpty: () => boolean;
   readonly onDataLost: () => void;
 }

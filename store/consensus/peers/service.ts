@@ -15,6 +15,7 @@ import type { PeerCallError } from './connection.js';
 
 export type PeerResponse = { readonly reply: PeerReply } | { readonly error: StoreErrorCode };
 
+/** Forward responds with an index into this list, so its order is part of the protocol. */
 export const outcomes: readonly ForwardOutcome[] = ['accepted', 'not-leader', 'backlog-full'];
 
 const raw = (bytes: Buffer): Buffer => bytes;

@@ -1,10 +1,13 @@
 // The candidate role. A pre-vote first checks, without disrupting the cluster, whether an election
 // could be won (dissertation §9.6). The real election follows (Raft §5.2). The candidate's own vote
 // counts only once it is persisted.
+//
+// Unlike in the paper, vote requests and replies carry the sender's commit index. Without a leader,
+// that is the only way for a member to learn that a membership change is committed.
 
 import { countVotes } from './quorum.js';
 import { noMember } from './message.js';
-import { knownCommit, learnCommit } from './votes.js';
+import { adoptCommitIndex, getCommitPosition } from './votes.js';
 import type { Campaign, Core, RoleBehavior } from './core.js';
 import type { MemberId, Message, Role } from './message.js';
 
@@ -39,7 +42,7 @@ export class Candidate implements RoleBehavior {
         lastIndex: log.lastIndex,
         lastTerm: log.lastTerm,
         transfer: this.#campaign === 'transfer',
-        ...knownCommit(core),
+        ...getCommitPosition(core),
       };
       // A vote request waits for the save. Otherwise a crash could leave this member with a shorter
       // log in the same term, while votes granted to the longer log are in flight.
@@ -97,7 +100,8 @@ export class Candidate implements RoleBehavior {
 
   #handleVoteReply(reply: VoteReply): void {
     const core = this.#core;
-    if (learnCommit(core, reply) && !core.mayCampaign) {
+    const hasCommitAdvanced = adoptCommitIndex(core, reply);
+    if (hasCommitAdvanced && !core.mayCampaign) {
       // A membership change turns out to be committed, and must be applied before campaigning.
       core.transitions.follow(core.term);
       return;

@@ -81,9 +81,8 @@ export class Core {
     this.transitions = transitions;
     this.membership = config.membership;
     this.log = new ReplicatedLog(stable, config.hardState.commit, config.applied);
-    // A crash may tear a save after its entries and before its hard state. The vote of such a term
-    // was never promised to anyone, as promises wait for the whole save: the term is taken from the
-    // entries.
+    // A crash may tear a save after its entries and before its hard state. The term is then taken
+    // from the entries. No vote was sent in that term, because votes wait for the whole save.
     const isTorn = this.log.lastTerm > config.hardState.term;
     this.term = isTorn ? this.log.lastTerm : config.hardState.term;
     this.vote = isTorn ? noMember : config.hardState.vote;

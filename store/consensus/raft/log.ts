@@ -159,6 +159,7 @@ export class ReplicatedLog {
     }
   }
 
+  /** Returns true if the commit index advanced. */
   commitTo(index: number): boolean {
     if (index <= this.commit) return false;
     if (index > this.lastIndex) throw new CommittedEntryMissing(index, this.lastIndex);
@@ -193,6 +194,7 @@ export class ReplicatedLog {
     this.applied = snapshot.index;
     this.#restored = snapshot;
     this.#isRestoredEmitted = false;
+    // The saves in progress hold replaced entries, so they must not advance `stableIndex`.
     for (const save of this.#saves) save.lastIndex = 0;
   }
 

@@ -87,6 +87,9 @@ export class Progress {
     this.#nextIndex = Math.max(this.#nextIndex, this.#matchIndex + 1);
     this.#isQuiet = false;
     const isAllAcknowledged = this.#nextIndex === this.#matchIndex + 1;
+    // A follower that awaits a snapshot can resume only from entries that the leader still has.
+    const canStartReplicating =
+      this.#current === 'probe' ? hasAdvanced || isAllAcknowledged : hasAdvanced && isRetained;
     if (this.#current === 'replicate') {
       this.#inflightEnds = this.#inflightEnds.filter((end) => end > index);
       this.#window = Math.min(this.#window + 1, this.#maxWindow);
@@ -94,9 +97,7 @@ export class Progress {
         isAllAcknowledged || this.#inflightEnds.length > 0,
         'unacknowledged entries are in flight',
       );
-    } else if (
-      this.#current === 'probe' ? hasAdvanced || isAllAcknowledged : hasAdvanced && isRetained
-    ) {
+    } else if (canStartReplicating) {
       // The logs are now known to match at `matchIndex`, whichever index was being probed.
       this.#current = 'replicate';
       this.#nextIndex = this.#matchIndex + 1;

@@ -3,10 +3,10 @@
 // output is returned by takeReady().
 //
 // After any input, the driver calls takeReady() until it returns undefined. For each Ready, it
-// sends `send`, persists `save` atomically, calls saved(ready), sends `sendAfterSave`, applies
-// `apply` (passing each conf-change entry to applyConfChange) and serves `reads`. It may take the
-// next Ready while an earlier one is being saved, but saves, saved() calls and `sendAfterSave` must
-// stay in Ready order.
+// sends `send`, persists `save` atomically, calls saved(ready) and sends `sendAfterSave`. While the
+// save runs, it applies `apply` (passing each conf-change entry to applyConfChange) and serves
+// `reads`, which depend only on earlier saves. It may take the next Ready while an earlier one is
+// being saved, but saves, saved() calls and `sendAfterSave` must stay in Ready order.
 //
 // A membership change takes effect when it is applied, not when it is appended. This is safe
 // because the leader proposes a change only after applying the previous one. A member that stores

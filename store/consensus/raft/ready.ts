@@ -27,7 +27,7 @@ export class ReadyBuilder {
     const core = this.#core;
     const apply = core.takeApplicable(maxApplyBytes);
     role.onEntriesEmitted(apply);
-    // The commit index must be persisted before a membership change takes effect. See raft.ts.
+    // The Ready that applies a membership change also saves its commit index. See raft.ts.
     const isMembershipNew = apply.some(
       ({ type, index }) => type === 'conf-change' && index > this.#lastHardState.commit,
     );

@@ -138,6 +138,7 @@ export class Replication {
     const to = Math.min(reply.hintIndex, reply.index - 1);
     return (
       log.findLastWithTermAtMost(reply.hintTerm, from, to) ??
+      // The logs are known to agree at `match`, which can be probed unless it was compacted.
       (member.match === from ? from : undefined)
     );
   }

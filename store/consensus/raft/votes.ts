@@ -24,11 +24,12 @@ export function isUnderLease(core: Core, { transfer }: VoteRequest): boolean {
  * Learners respond like voters, because they may have been promoted without knowing it.
  */
 export function handleVoteRequest(core: Core, request: VoteRequest): void {
-  learnCommit(core, request);
+  adoptCommitIndex(core, request);
   const { from, term, lastIndex, lastTerm } = request;
+  // A member has one vote per term. Only a pre-vote can name a later term here.
   const canVote = term > core.term || (term === core.term && [noMember, from].includes(core.vote));
   const granted = canVote && core.log.isUpToDate(lastIndex, lastTerm);
-  const reply = { granted, ...knownCommit(core) };
+  const reply = { granted, ...getCommitPosition(core) };
   if (request.type === 'pre-vote') {
     core.sendNow(from, { type: 'pre-vote-reply', ...reply }, granted ? term : core.term);
     return;
@@ -40,7 +41,7 @@ export function handleVoteRequest(core: Core, request: VoteRequest): void {
   core.sendWhenSaved(from, { type: 'vote-reply', ...reply });
 }
 
-export function knownCommit({ log }: Core): KnownCommit {
+export function getCommitPosition({ log }: Core): KnownCommit {
   const commitTerm = log.term(log.commit);
   return commitTerm === undefined
     ? { commit: 0, commitTerm: 0 }
@@ -50,8 +51,8 @@ export function knownCommit({ log }: Core): KnownCommit {
 /**
  * Adopts the sender's commit index if the local log has the same term there (Log Matching, Raft
  * §5.3). Without this, an election can stall on a membership change that only some members know to
- * be committed.
+ * be committed. Returns true if the commit index advanced.
  */
-export function learnCommit({ log }: Core, { commit, commitTerm }: KnownCommit): boolean {
+export function adoptCommitIndex({ log }: Core, { commit, commitTerm }: KnownCommit): boolean {
   return commit > log.commit && log.matches(commit, commitTerm) && log.commitTo(commit);
 }

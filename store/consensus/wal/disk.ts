@@ -137,6 +137,7 @@ export function nodeDisk(dir: string, wrapSync: SyncWrapper = (sync) => sync()):
     },
     open(name) {
       const fd = fs.openSync(join(dir, name), 'r+');
+      // The unwritten part of an existing file is unknown, so no blocks are preallocated in it.
       return new NodeFile(fd, fs.fstatSync(fd).size, Infinity, wrapSync);
     },
     rename: (from, to) => {

@@ -211,6 +211,7 @@ function findLaterFrame(
   for (let at = 0; at + headerBytes <= buffer.length; at += frameAlignment) {
     if (buffer.readUInt32LE(at + 12) === 0) continue; // Fast path for zeros.
     const header = readHeader(buffer.subarray(at, at + headerBytes), seed);
+    // Sequence numbers wrap at 32 bits, and `| 0` gives their signed distance.
     const ahead = header ? (header.sequence - sequence) | 0 : 0;
     if (ahead > 0 && ahead <= maxFrames) return at;
   }

@@ -34,11 +34,9 @@ function checksForPath(path: string): readonly CheckName[] | undefined {
   const [, root = '', name, ...more] = path.replace(/\/$/, '').split('/');
   if ((root !== 'livez' && root !== 'readyz') || more.length > 0) return undefined;
   const names = checksByEndpoint[root];
-  return name === undefined
-    ? names
-    : names.some((each) => each === name)
-      ? [name as CheckName]
-      : undefined; // Safe because the name is in `names`.
+  if (name === undefined) return names;
+  const check = names.find((each) => each === name);
+  return check === undefined ? undefined : [check];
 }
 
 function versionPage(): Page {

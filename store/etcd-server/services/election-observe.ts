@@ -37,6 +37,8 @@ export async function* observeLeaders(
         yield { kv: leader, revision };
         lastYielded = leader.modRevision;
       }
+      // Without a leader, wait for a first candidate. Otherwise follow the leader until its key is
+      // deleted. In both cases, the outer loop then reads the leader at that revision.
       const watched =
         leader === undefined ? { ...candidates, noDelete: true } : { key: leader.key };
       for await (const batch of store.watch({ ...watched, startRevision: revision + 1 }, signal)) {

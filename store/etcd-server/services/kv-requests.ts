@@ -72,6 +72,7 @@ const maxTotalOps = 2_000;
 
 /** Throws StoreError `too-many-ops`. The store enforces the exact per-level limit, `maxOps`. */
 export function parseTxnRequest(request: wire.TxnRequest, maxOps: number): Txn {
+  // A txn without nesting may have `maxOps` in each of its three lists.
   if (countOps(request) > Math.max(maxTotalOps, 3 * maxOps)) throw new StoreError('too-many-ops');
   return convertTxn(request);
 }
@@ -105,6 +106,7 @@ function toCompare(compare: wire.Compare): Compare {
   const range = keyRangeOf(compare.key, compare.range_end);
   const result = compareResults[compare.result];
   // In etcd, an unknown operator evaluates to true, but a value comparison needs the key to exist.
+  // `version > -1` always holds, and `version > 0` holds if the key exists. Target 3 is the value.
   if (result === undefined)
     return {
       ...range,
@@ -131,6 +133,7 @@ function toCompare(compare: wire.Compare): Compare {
 /** etcd treats both sides of a comparison with an unknown target as equal. */
 function unknownTarget(range: KeyRange, result: CompareResult): Compare {
   const holds = result === 'equal';
+  // A version is never negative, so `> -1` always holds and `< -1` never does.
   return { ...range, result: holds ? 'greater' : 'less', target: 'version', number: -1 };
 }
 

@@ -137,7 +137,7 @@ function toAlarmMember({ memberId, alarm }: NodeAlarm): AlarmMember {
 function downgrade({ action, version }: DowngradeRequest): never {
   const { invalidArgument, unknown } = statusCode;
   if (action === enums.DowngradeAction.CANCEL)
-    throw new CallError(9, 'etcdserver: no inflight downgrade job');
+    throw new CallError(statusCode.failedPrecondition, 'etcdserver: no inflight downgrade job');
   if (action !== enums.DowngradeAction.VALIDATE && action !== enums.DowngradeAction.ENABLE)
     throw new CallError(unknown, `etcdserver: unknown downgrade action`);
   // Accepts major.minor with an optional patch, which is ignored.

@@ -94,7 +94,7 @@ export class ResponseMemoryBudget {
 
   free(bytes: number): void {
     this.#bytes -= bytes;
-    this.#next();
+    this.#admitWaiting();
   }
 
   /** True if at least half of the budget is in use. */
@@ -108,7 +108,7 @@ export class ResponseMemoryBudget {
 
   #end(reservation: ResponseReservation): void {
     this.#nonRestartable.delete(reservation);
-    if (this.#building.delete(reservation)) this.#next();
+    if (this.#building.delete(reservation)) this.#admitWaiting();
   }
 
   async #waitForCapacity(reservation: ResponseReservation, signal: AbortSignal): Promise<void> {
@@ -124,11 +124,11 @@ export class ResponseMemoryBudget {
         signal.removeEventListener('abort', onAbort);
         resolve();
       });
-      this.#next();
+      this.#admitWaiting();
     });
   }
 
-  #next(): void {
+  #admitWaiting(): void {
     for (const [reservation, begin] of this.#waiting) {
       if (!this.#hasCapacityFor(reservation)) return;
       this.#waiting.delete(reservation);
@@ -137,6 +137,7 @@ export class ResponseMemoryBudget {
     }
   }
 
+  /** A restartable response is admitted only as the oldest one, so it is not restarted again. */
   #hasCapacityFor({ isNonRestartable }: ResponseReservation): boolean {
     return (
       !this.#isFull &&

@@ -62,8 +62,7 @@ export class LeaseExpiry {
 
   /** Runs as soon as leadership changes, so that leases granted right afterwards get deadlines. */
   #syncLeadership(): void {
-    const { isLeading, term: now } = this.#replica;
-    const term = isLeading ? now : 0;
+    const term = this.#replica.isLeading ? this.#replica.term : 0;
     if (term === this.#leadingTerm) return;
     this.#leadingTerm = term;
     const { leases } = this.#replica.machine;

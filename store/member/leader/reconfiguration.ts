@@ -52,6 +52,7 @@ function requireMember(members: readonly MemberInfo[], id: bigint): MemberInfo {
 export function checkAdd(members: readonly MemberInfo[], isLearner: boolean, health: Health): void {
   const voters = votersAmong(members);
   const total = voters.length + 1;
+  // A cluster may have only one learner.
   if (isLearner && voters.length < members.length) throw new StoreError('too-many-learners');
   // A single member must be able to grow to two in order to reach three.
   const isAlone = voters.length === 1;
@@ -82,6 +83,7 @@ export function checkPromote(
 ): void {
   const learner = requireMember(members, id);
   if (!learner.isLearner) throw new StoreError('member-not-learner');
+  // As in etcd, the learner must have at least 90% of the log.
   if (match === undefined || match.learner * 10 < match.leader * 9)
     throw new StoreError('learner-not-ready');
   const voters = [...votersAmong(members), learner];

@@ -142,6 +142,7 @@ export class Compaction {
   async #recordHash(revision: number, compactedAt: number): Promise<void> {
     if (revision === this.#unhashed) return;
     try {
+      // NaN differs from every revision, so stopping cancels the hash.
       const hash = await this.#hash(revision, () => (this.#isStopped ? NaN : compactedAt));
       if (hash) this.#hashes = [...this.#hashes, hash].slice(-maxHashes);
     } catch {

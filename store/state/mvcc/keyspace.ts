@@ -150,7 +150,10 @@ export class Keyspace {
   /** Deletes the live keys of a range in key order, and returns their number. */
   *deleteRange(range: KeyRange, meter: WorkMeter): Incremental<number> {
     const found: KeyEntry[] = [];
-    const visit = (entry: KeyEntry): number => found.push(entry) && 1;
+    const visit = (entry: KeyEntry): number => {
+      found.push(entry);
+      return 1; // The work units for this key.
+    };
     yield* forEachLiveKey(this, range, this.openRevision, visit, meter);
     yield* this.#deleteAll(found, meter);
     return found.length;

@@ -28,7 +28,10 @@ export interface TxnContext {
   readonly hasLease: (id: bigint) => boolean;
   /** Returns the current revision, which is the transaction's own once it has written anything. */
   readonly now: () => number;
-  /** Filters the key-values that are read. It may throw to abort a read-only transaction. */
+  /**
+   * Returns false to omit the key-values that were read, and may throw to abort a read-only
+   * transaction. A call with an empty list asks whether further key-values are wanted at all.
+   */
   readonly shouldReturn?: KeyValuesFilter | undefined;
 }
 
@@ -104,6 +107,7 @@ function tryCompareSync(
   meter: WorkMeter,
 ): boolean | undefined {
   const { key, end, target } = compare;
+  // A single key costs at most two work units: one for the lookup, and one if the key is live.
   if (target === 'value' || meter.work + 2 >= keyspace.sliceBudget) return undefined;
   if (end === undefined || end.length === 0) {
     const record = liveRecord(keyspace, key, now());
@@ -121,16 +125,17 @@ function* evaluateCompare(
   compare: Compare,
   meter: WorkMeter,
 ): Incremental<boolean> {
-  const outcome = { isFound: false, isHeld: true };
+  const outcome = { isFound: false, holds: true };
   const visit = (_: unknown, record: KeyRecord): number => {
     outcome.isFound = true;
-    outcome.isHeld = compareRecord(keyspace, compare, record);
-    if (!outcome.isHeld) return stopIteration;
+    outcome.holds = compareRecord(keyspace, compare, record);
+    if (!outcome.holds) return stopIteration;
     return compare.target === 'value' ? entryWork(record.bytes) : 1;
   };
   yield* forEachLiveKey(keyspace, compare, now(), visit, meter);
   yield* chargeWork(meter, 0, keyspace.sliceBudget);
-  if (outcome.isFound) return outcome.isHeld;
+  if (outcome.isFound) return outcome.holds;
+  // As in etcd, a missing key has zeros in all numeric fields and fails every value comparison.
   return compare.target !== 'value' && compareRecord(keyspace, compare, noRecord);
 }
 
@@ -151,6 +156,7 @@ function compareRecord(keyspace: Keyspace, compare: Compare, record: KeyRecord):
 }
 
 function compareOrder(keyspace: Keyspace, compare: Compare, record: KeyRecord): number {
+  // A WAL from an earlier version can contain arguments of the wrong type.
   const isMalformed =
     compare.target === 'value'
       ? !ArrayBuffer.isView(compare.value)

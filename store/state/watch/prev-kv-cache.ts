@@ -27,6 +27,7 @@ export class PrevKvCache {
     if (change.eventWithPrevious) return change.eventWithPrevious;
     const known = this.#large.get(change)?.deref();
     if (known !== undefined) return known;
+    // The first lookup of a synchronous run schedules the release of all of them.
     if (this.#populated.push(change) === 1)
       void Promise.resolve().then(() => {
         this.#release();
@@ -52,6 +53,7 @@ export class PrevKvCache {
   #find({ key, event }: KeyChange, { keyspace, compaction }: ReadableState): WatchEvent {
     const { modRevision, version } = event.kv;
     const before = modRevision - 1;
+    // A newly created key has no previous value, and a compacted one can no longer be read.
     if ((event.type === 'put' && version === 1) || before < compaction.revision) return event;
     const entry = keyspace.index.get(key);
     const record = entry && recordAt(entry, before);

@@ -257,7 +257,7 @@ export class WatchHub implements WatcherSource {
         bytes >= 2 * maxReplayBytes ||
         work > 2 * sliceBudget
       ) {
-        // This revision exceeds the budget, so resume within it in the next step.
+        // A step normally ends between revisions. At twice the limits, it ends within one.
         watcher.positionSub = sub;
         return;
       }

@@ -36,6 +36,7 @@ export interface WatcherSource {
   remove(watcher: Watcher): void;
 }
 
+/** A call to next() that is waiting for a batch. */
 interface Pull {
   readonly resolve: (result: IteratorResult<WatchBatch, undefined>) => void;
   readonly reject: (error: StoreError) => void;
@@ -161,6 +162,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
       this.#pull = undefined;
       resolve(this.#emit(batch));
     } else if (this.isSynced && !this.hasCapacity) {
+      // The queue is full. The batch is dropped, and replayed from history when there is room.
       this.position = revision;
       this.#source.unsync(this);
     } else {
