@@ -17,6 +17,7 @@ const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags];
  */
 export function splitCommand(argv: readonly string[]): readonly [string, readonly string[]] {
   let index = 0;
+  // A flag that is listed with `=` takes a value, which is the next word unless it is attached.
   while (includesFlag(clientFlags, flagNameOf(argv[index] ?? '')))
     index += clientFlags.includes(`${argv[index] ?? ''}=`) ? 2 : 1;
   const name = argv[index] ?? '';

@@ -171,6 +171,7 @@ async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): 
   let isFirst = true;
   for await (const { keys, revision, count } of keyPages) {
     if (response.destroyed) return;
+    // The empty first page lets every real page start with a comma.
     if (isFirst) response.type('json').write(`{"revision":${revision},"count":${count},"keys":[[]`);
     isFirst = false;
     if (!response.write(`,${JSON.stringify(keys)}`)) await waitForDrain(response);

@@ -217,6 +217,7 @@ export class ControlCommands {
     this.#links.get(member)?.sendCommand({ type: 'release', id });
   }
 
+  /** Releases one paused write, or all of them if `id` is empty. */
   #release(id: string): void {
     const held = [...this.#held].filter(([each]) => id === '' || each === id);
     for (const [each, { member }] of held)

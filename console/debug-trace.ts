@@ -50,6 +50,7 @@ function record(
       });
     unreadBytes += chunk.length;
   };
+  // Stopping the recorder flushes its last events, which must not end the trace a second time.
   let isEnding = false;
   const end = (): void => {
     isEnding = true;

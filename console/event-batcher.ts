@@ -16,6 +16,7 @@ export class EventBatcher {
   }
 
   add(event: ConsoleEvent): void {
+    // Only the first event of a batch starts the timer.
     if (this.#events.push(event) > 1) return;
     this.#clock.after(flushIntervalMs, () => {
       this.flush();

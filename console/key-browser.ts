@@ -26,7 +26,7 @@ export class KeyBrowser {
 
   /**
    * @param root The key prefix, such as `/registry`.
-   * @param measuresAll Lists the size of every key, which means reading the whole store.
+   * @param listsAllSizes Lists the size of every key, which means reading the whole store.
    */
   constructor(store: KeyValueStore, root: string, listsAllSizes = false) {
     this.#listsAllSizes = listsAllSizes;

@@ -73,6 +73,7 @@ export async function* listKeys(
     if (!page.more || last === undefined || listedCount >= maxKeys) return;
     const fitting = Math.floor((maxPageBytes * page.kvs.length) / bytes);
     valueLimit = Math.min(valuesPerPage, Math.max(1, fitting));
+    // Appending a zero byte gives the smallest key after the last one.
     key = Uint8Array.from([...last.key, 0]);
   }
 }
@@ -85,6 +86,7 @@ async function forEachYielding(
   kvs: readonly KeyValue[],
   task: (kv: KeyValue) => void,
 ): Promise<number> {
+  // This starts at 1, because the caller divides by it.
   let bytes = 1;
   let bytesSinceYield = 0;
   for (const kv of kvs) {

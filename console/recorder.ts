@@ -124,7 +124,10 @@ export class Recorder {
     if ('id' in traceMark) {
       const request = this.#requests.get(traceMark.id);
       if (request) this.#onRequestMark(request, traceMark);
-    } else if (this.#filter === undefined || this.#requests.size > 0) this.#onSharedMark(traceMark);
+    } else if (this.#filter === undefined || this.#requests.size > 0) {
+      // A trace exporter needs these marks only while it records a request.
+      this.#onSharedMark(traceMark);
+    }
     return true;
   }
 

@@ -72,7 +72,7 @@ export async function applyClientSide(
     // Only managedFields record what that apply set, so the server removes the dropped fields.
     live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
   }
-  const isPatched = await patchLive(endpoint, rebased(desired, before, live), live);
+  const isPatched = await patchLive(endpoint, rebasePrecondition(desired, before, live), live);
   return isPatched || contentOf(live) !== contentOf(before) ? 'configured' : 'unchanged';
 }
 
@@ -132,10 +132,14 @@ export async function applyServerSide(
     return 'created';
   }
   const adopted = await adoptClientSideFields(endpoint, live, managers);
-  const applied = await endpoint.patch('apply', rebased(manifest, live, adopted ?? live), {
-    // A dry run does not store the adoption, so the adopted fields would still conflict.
-    force: force || (adopted !== undefined && dryRun !== 'none'),
-  });
+  const applied = await endpoint.patch(
+    'apply',
+    rebasePrecondition(manifest, live, adopted ?? live),
+    {
+      // A dry run does not store the adoption, so the adopted fields would still conflict.
+      force: force || (adopted !== undefined && dryRun !== 'none'),
+    },
+  );
   return applied !== undefined && contentOf(applied) === contentOf(live)
     ? 'unchanged'
     : 'configured';
@@ -168,7 +172,11 @@ async function adoptClientSideFields(
 }
 
 /** Moves a manifest's resourceVersion precondition past a write that this command has made. */
-function rebased(manifest: KubeObject, before: KubeObject, after: KubeObject): KubeObject {
+function rebasePrecondition(
+  manifest: KubeObject,
+  before: KubeObject,
+  after: KubeObject,
+): KubeObject {
   const { resourceVersion } = after.metadata;
   if (resourceVersion === undefined) return manifest;
   if (manifest.metadata.resourceVersion !== before.metadata.resourceVersion) return manifest;

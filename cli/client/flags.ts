@@ -260,7 +260,7 @@ export function flagsForCommand(command: ClientCommand): FlagTable {
   return { ...Object.fromEntries(flags), ...overrides };
 }
 
-/** Splits combined shorthands that start with a switch: `-Rf` becomes `-R -f`. */
+/** Splits combined shorthands that start with a switch (-R, -A or -w): `-Rf` becomes `-R -f`. */
 export function splitShorthands(argv: readonly string[]): string[] {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   return argv.flatMap((word, index) =>

@@ -47,6 +47,9 @@ const flagWords = (flags: FlagTable): string =>
     .map(([name, { value }]) => `--${name}${value === '' ? '' : '='}`)
     .join(' ');
 
+/**
+ * A line without a command completes the flags of the first entry, which is the default, `serve`.
+ */
 function bashScript(entries: readonly CommandCompletions[]): string {
   const names = entries.map(({ name }) => name).join(' ');
   const cases = entries

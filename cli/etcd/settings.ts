@@ -105,6 +105,7 @@ function parse(words: readonly string[], variables: Environment): Values {
     // The parsed table includes every supported flag with its type.
     return flags;
   } catch (error) {
+    // A stray positional argument stays a UsageError, so that the exit code is 1.
     if (error instanceof UsageError && !error.message.endsWith('is not a valid flag')) {
       throw new FlagError(error.message);
     }

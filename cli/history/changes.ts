@@ -28,6 +28,7 @@ export interface HistoryStart {
 
 /** One line of the streamed response. */
 interface Line {
+  /** Absent on the first line, which has the object at the `oldest` revision. */
   readonly type?: 'put' | 'delete';
   readonly revision?: number;
   readonly oldest?: number;

@@ -24,6 +24,7 @@ export async function log(argv: readonly string[]): Promise<number> {
   for await (const change of readChanges(args, (start) => (historyStart = start))) {
     total++;
     texts.push(formatLogEntry(change));
+    // Trimming at twice the limit avoids copying the array for every change.
     if (texts.length >= 2 * limit) texts = texts.slice(-limit);
   }
   client.close();

@@ -69,6 +69,7 @@ export function writersOf(
 /** Returns the managers with the most recent managedFields entry. */
 export function lastWriterOf(object: KubernetesObject): WriteAuthors {
   const time = latestTime(entriesOf(object));
+  // Compared with itself, the object has no new entries, so this selects those of that second.
   return time === undefined ? { managers: [], time } : writersOf(object, object, time);
 }
 
@@ -94,12 +95,14 @@ export function childOwners(
   isItem: boolean,
 ): readonly FieldOwner[] {
   return owners.flatMap((owner) => {
+    // An empty set covers the whole value, and therefore each of its children.
     if (Object.keys(owner.fields).length === 0) return [owner];
     const fields = isItem ? itemFields(owner.fields, value) : owner.fields[`f:${name}`];
     return fields === undefined ? [] : [{ ...owner, fields }];
   });
 }
 
+/** FieldsV1 names a list item by its value (`v:`) or by its key fields (`k:`). */
 function itemFields(fields: Fields, item: unknown): Fields | undefined {
   const found = Object.keys(fields).find((element) => {
     if (element.startsWith('v:')) return element.slice(2) === stringifyJson(toJson(item));

@@ -60,7 +60,8 @@ export function readConfig(
   const variables = Object.entries(env).filter(([name]) => testVariables.test(name));
   const parse = (table: FlagTable) => parseArguments(table, argv, Object.fromEntries(variables));
   const parsed = parse(kubeApiserverFlags);
-  // Workloads also need the garbage collector, ServiceAccounts and so on, so the default is `*`.
+  // Workloads on simulated nodes also need the garbage collector, ServiceAccounts and so on. The
+  // arguments are then parsed again, with `*` as the default of --controllers.
   const { flags: provided, positionals } =
     parsed.flags['simulated-nodes'] === 0
       ? parsed

@@ -37,6 +37,7 @@ export async function learn(argv: readonly string[]): Promise<number> {
   if (dataDirFlag === undefined) cleanups.push(() => rm(dir, { recursive: true, force: true }));
   try {
     const starting = startLearnCluster(dir, Number(requireFlag(flags, 'members')), flags, cleanups);
+    // The result is the instructions to print, or the name of a signal that arrived during startup.
     const text = await Promise.race([starting, shutdownRequested]);
     if (text !== 'SIGINT' && text !== 'SIGTERM') {
       process.stdout.write(text);

@@ -10,6 +10,7 @@ export type Template = (root: Json) => string;
 /** Compiles `{.a.b}`, in which the braces and the first dot are optional. */
 export function parseFieldPath(text: string): FieldPath {
   const inner = text.replace(/^\{(.*)\}$/s, '$1').trim();
+  // Escapes and bracketed parts may contain any character, so they are left out of this check.
   const unexpected = /[\s,{}\]'"]/.exec(inner.replace(/\\.|\[.*\]/gs, ''))?.[0];
   if (unexpected !== undefined)
     throw new JsonPathError(`unexpected ${JSON.stringify(unexpected)} in ${JSON.stringify(text)}`);
@@ -53,6 +54,7 @@ function parsePart(token: string, remainingTokens: string[]): Template {
 }
 
 function unescape(text: string): string {
+  // JSON has no `\'`, and needs the double quotes of a single-quoted string escaped.
   const json = text.replace(/\\.|"/gs, (it) => (it === "\\'" ? "'" : it === '"' ? '\\"' : it));
   try {
     return String(JSON.parse(`"${json}"`));

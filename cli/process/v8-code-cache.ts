@@ -72,6 +72,7 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const save = (workMs: number): void => {
     const data = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
+    // Smaller data has lost such code, and must not replace the cache.
     if (data.length < savedBytes) return;
     savedBytes = data.length;
     writeCache(cachePath, checksum, { data, workMs });

@@ -31,6 +31,7 @@ export class Baseline {
       ),
     );
     for (const run of runs) this.add(run);
+    // Step 0 starts the controller. Only a resource that it watches in every run counts.
     const watched = this.checkpoints(0).map(({ requests }) =>
       requests
         .filter((record) => record.verb === 'watch' && !isRejected(record) && !isBackground(record))

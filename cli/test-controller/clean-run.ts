@@ -27,7 +27,7 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
   for (;;) {
     await run.tick();
     checkProcess(run, stopwatch);
-    // A controller that has started its watches has nothing else to wait for.
+    // The start step needs a shorter quiet period once the controller has started its watches.
     const isStarted = step.action.type === 'start' && run.watches().length > 0;
     const isQuiet = run.quietMs >= (isStarted ? quietMs / 3 : quietMs);
     const isExpired =

@@ -83,11 +83,13 @@ function compareFields(
   const reducePath = learnRandomSuffixes(cleanPaths);
   const paths = new Set([...cleanPaths.flat(), ...actual.fields().keys()]);
   return [...paths].flatMap((field): Difference[] => {
+    // A path with a random part, such as a generated map key, has no counterpart in other runs.
     if (reducePath(field) !== field) return [];
     const [expected, ...others] = clean.map((group) => valueAt(group.fields(), field));
     const value = valueAt(actual.fields(), field);
     const isMasked = others.some((other) => other !== expected);
     const isMissing = value === undefined && ![expected, ...others].includes(undefined);
+    // A masked field may have any value, but it must be set if every clean run sets it.
     if (isMasked && !isMissing) return compareChanges(object, field, clean, actual);
     if (value === expected) return [];
     const isSecret = object.startsWith('Secret ') && /^data\b/.test(field);

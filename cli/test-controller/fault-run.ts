@@ -112,13 +112,19 @@ export class FaultRun {
     });
   }
 
-  /** Waits until the state is that of the clean runs, or cannot become it in time. */
+  /**
+   * Waits until the state after a step is that of the clean runs, and then returns undefined.
+   * Returns a deviation if the controller never stops writing, has done something that it cannot
+   * undo, or has not reached that state at the timeout. `fault` is undefined before the fault is
+   * applied.
+   */
   async #wait(index: number, step: Step, fault?: ActiveFault): Promise<Deviation | undefined> {
     const run = this.#run;
     const { baseline } = this.#options;
     const clean = baseline.checkpoints(index);
     const extraMs = fault === undefined ? run.settings.quietMs : this.#options.timeoutMs;
     const timeoutMs = extraMs + Math.max(...clean.map(({ idleMs }) => idleMs));
+    // A controller that keeps writing may never be idle, so writes and real time limit it too.
     const maxWrites = 20 + 5 * Math.max(...clean.map(({ writeCount }) => writeCount));
     const stopwatch = new Stopwatch(run);
     let observed: { changeCount: number; state: State; differences: Difference[] } | undefined;
@@ -129,7 +135,10 @@ export class FaultRun {
       const keepsWriting =
         !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > maxWrites;
       const isExpired = stopwatch.idleMs >= timeoutMs && run.quietMs >= minQuietMs;
-      if (!keepsWriting && !isExpired && !(isQuiet && this.#isReady())) continue;
+      const hasTimedOut = keepsWriting || isExpired;
+      const isAtRest = isQuiet && this.#isReady();
+      if (!hasTimedOut && !isAtRest) continue;
+      // A snapshot lists every written kind, so it is reused until an object changes.
       const { changeCount } = run.environment.journal;
       if (observed?.changeCount !== changeCount) {
         const state = baseline.normalize(await run.snapshot());
@@ -138,14 +147,14 @@ export class FaultRun {
       const { state, differences } = observed;
       const unmet = await run.unmetConditions(step);
       const isAsExpected = unmet.length === 0 && !differences.some(isCorrectable);
+      // The state proves nothing until the fault has fired.
       if (fault?.hasFired() === false) {
-        if (keepsWriting || isExpired || (isAsExpected && run.quietMs >= run.settings.quietMs))
+        if (hasTimedOut || (isAsExpected && run.quietMs >= run.settings.quietMs))
           throw new InconclusiveError('the fault never applied, because the request was not sent');
         continue;
       }
       const judgeHistory = () => this.#judgeHistory(index, state);
-      const permanent = judgeHistory();
-      const hasTimedOut = keepsWriting || isExpired;
+      const irreversible = judgeHistory();
       const report = (problem: Problem, persists: () => boolean): Deviation => ({
         ...problem,
         ...collectEvidence(run, this.#afterId),
@@ -153,18 +162,20 @@ export class FaultRun {
         hasTimedOut,
         persists,
       });
-      if (keepsWriting) return report(this.#describeEndlessWrites(permanent), () => true);
-      if (permanent !== undefined) return report(permanent, () => judgeHistory() !== undefined);
+      if (keepsWriting) return report(this.#describeEndlessWrites(irreversible), () => true);
+      if (irreversible !== undefined)
+        return report(irreversible, () => judgeHistory() !== undefined);
       if (isAsExpected && this.#isReady()) {
         this.#noteWarnings(index, state);
         return undefined;
       }
       if (!hasTimedOut) continue;
+      // If the state is right at the timeout, only `#isReady` can have failed.
       if (isAsExpected && !stopwatch.isCrashLooping)
         throw new InconclusiveError('the controller did not start its watches again');
       const lines = [...unmet, ...differences.filter(isCorrectable).map(({ message }) => message)];
       // Further clean runs can explain a difference, but not an unmet condition or a crash loop.
-      const isCertain = unmet.length > 0 || isAsExpected;
+      const isCertain = unmet.length > 0 || (isAsExpected && stopwatch.isCrashLooping);
       return report(
         this.#describeTimeout(stopwatch, lines),
         () => isCertain || baseline.compare(index, state).some(isCorrectable),
@@ -234,9 +245,9 @@ export class FaultRun {
       this.warnings.add(`${message} after a restart`);
   }
 
-  #describeEndlessWrites(permanent: Problem | undefined): Problem {
+  #describeEndlessWrites(irreversible: Problem | undefined): Problem {
     const writes = summarizeWrites(this.#run, this.#afterId);
-    const differences = [...(permanent?.differences ?? []), ...writes];
+    const differences = [...(irreversible?.differences ?? []), ...writes];
     return { type: 'never-at-rest', summary: 'the controller never comes to rest', differences };
   }
 
@@ -251,6 +262,7 @@ export class FaultRun {
       .requests(this.#afterId)
       .filter((record) => !isBackground(record))
       .findLast(({ changed, fault }) => changed === true || fault !== undefined);
+    // A successful write after the last injected fault shows that the controller did resume work.
     return last?.changed === true && last.fault === undefined
       ? {
           type: 'different-end-state',

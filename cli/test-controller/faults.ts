@@ -56,6 +56,7 @@ const failWrite =
 async function crash(context: FaultContext): Promise<ActiveFault> {
   const { run, planned } = context;
   const handle = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
+  // The response is held, so the controller is killed before it learns that the write succeeded.
   run.crashRuleId = handle.id;
   let hasCrashed = false;
   run.onTick = async (): Promise<void> => {

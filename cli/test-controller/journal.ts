@@ -111,6 +111,7 @@ export class Journal {
         latest.metadata.name === request.name &&
         latest.metadata.namespace === request.namespace,
     );
+    // Such a write is recorded for the last known state. It counts as a change, except for a scale.
     if (history !== undefined && (subresource === 'scale' || verb !== 'patch'))
       this.#recordObject(history.latest, request, false, subresource !== 'scale');
   }
@@ -126,6 +127,7 @@ export class Journal {
     const { kind, metadata } = object;
     const { uid = '', name = '', annotations, resourceVersion, ownerReferences = [] } = metadata;
     const isController = user.name === controllerUser;
+    // Leader election records are renewed all the time, so they get no history.
     if (kind === 'Lease' || annotations?.[leaderAnnotation] !== undefined) {
       if (isController) this.locks.set(uid, object);
       return;

@@ -15,7 +15,7 @@ export interface PlannedRun {
   readonly index: number;
   readonly step: Step;
   readonly description: string;
-  /** For a fault at a write, selects the request. */
+  /** For a fault at a write, selects the request: the first match after `skip` earlier ones. */
   readonly target?: { readonly match: RequestMatch; readonly skip: number };
   /** Why the fault cannot affect this controller. */
   readonly notApplicable?: string | undefined;

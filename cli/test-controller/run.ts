@@ -131,8 +131,8 @@ export class Run {
     // While this process is blocked or descheduled, the controller gets no responses or events.
     // A late tick therefore counts for more only after several ticks without any work.
     this.#idleTicks = isBusy ? 0 : this.#idleTicks + 1;
-    const maxMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
-    const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxMs);
+    const maxIdleMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
+    const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxIdleMs);
     this.#hasRequested = false;
     const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size}`;
     this.idleMs += idleMs;

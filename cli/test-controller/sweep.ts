@@ -29,7 +29,7 @@ export interface SweepOptions {
 const cleanRunCount = 3;
 const cleanRunId = 'clean';
 const maxAttempts = 4;
-/** The first attempt has shown that waiting does not help. */
+/** The timeout for confirming a deviation that has already outlasted the full timeout. */
 const repeatTimeoutMs = 5000;
 
 /** The clean runs are not a usable reference, which ends the sweep. */
@@ -78,6 +78,7 @@ export class Sweep {
       diagnosis = { message: error.message, details: [], requests: [], log: [] };
     else signal.throwIfAborted();
     const order = runs.map(({ id }) => id);
+    // Findings are dropped if the clean runs have turned out to be no usable reference.
     const findings = error instanceof DiagnosisError ? [] : this.#findings;
     const isInconclusive =
       diagnosis !== undefined || runs.some(({ result }) => result === 'inconclusive');
@@ -252,24 +253,29 @@ export class Sweep {
     });
   }
 
-  /** Repeats the run until it passes, deviates twice at the same step, or has no attempts left. */
+  /**
+   * Repeats the run, up to `maxAttempts` times, until it has a verdict. A deviation that a longer
+   * clean run does not explain becomes `unconfirmed`. From then on the run cannot pass: it fails if
+   * another attempt deviates at the same step, and is otherwise inconclusive.
+   */
   async #judgeFault(baseline: Baseline, planned: PlannedRun): Promise<Outcome> {
     const { timeoutMs, stallTimeoutMs } = this.#settings;
     const fullTimeoutMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
     let unconfirmed: Deviation | undefined;
+    // This initial reason stands if the clean runs explain the deviation of every attempt.
     let lastError = new InconclusiveError('the clean runs vary too much');
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      // The number of writes that change nothing varies, so a later attempt skips none.
+      // The number of writes that change nothing varies, so `skip` can pass over the target. After
+      // two attempts without a result, the fault therefore applies to the first matching request.
       const skipsNone = attempt > 1 && unconfirmed === undefined;
-      const target = skipsNone && planned.target && { ...planned.target, skip: 0 };
-      const result = await this.#attempt(
-        baseline,
-        target ? { ...planned, target } : planned,
+      const { target } = planned;
+      const variant =
+        skipsNone && target ? { ...planned, target: { ...target, skip: 0 } } : planned;
+      const limitMs =
         unconfirmed?.hasTimedOut === true
           ? Math.min(fullTimeoutMs, repeatTimeoutMs)
-          : fullTimeoutMs,
-        unconfirmed,
-      );
+          : fullTimeoutMs;
+      const result = await this.#attempt(baseline, variant, limitMs, unconfirmed);
       if (result === undefined && unconfirmed === undefined) return { result: 'passed' };
       if (result instanceof InconclusiveError) {
         lastError = result;
@@ -289,7 +295,10 @@ export class Sweep {
     return { result: 'inconclusive', reason, details: unconfirmed.differences };
   }
 
-  /** @param unconfirmed The deviation of an earlier attempt, which this one may confirm. */
+  /**
+   * Resolves to the deviation, to an InconclusiveError, or to undefined if the run passed.
+   * @param unconfirmed The deviation of an earlier attempt, which this one may confirm.
+   */
   #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number, unconfirmed?: Deviation) {
     return this.#withRun(planned, async (run) => {
       const faultRun = new FaultRun(run, { baseline, planned, timeoutMs });

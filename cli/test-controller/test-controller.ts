@@ -162,6 +162,7 @@ function formatReplayCommand(ownArgs: readonly string[], id: string, command: re
   const keptArgs: string[] = [];
   for (let index = 0; index < ownArgs.length;) {
     const word = ownArgs[index] ?? '';
+    // `--flag` and `-f` are followed by their value. `--flag=value` and `-fvalue` include it.
     const wordCount = /^(?:--[^=]+|-.)$/.test(word) ? 2 : 1;
     const pair =
       /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1) ?? ownArgs.slice(index, index + wordCount);

@@ -183,6 +183,7 @@ export class History {
         (error: unknown) => (error instanceof ApiError && error.code === 404 ? [] : undefined),
       );
       if (items === undefined) continue;
+      // The next loop clears the flag for each object that is still listed.
       for (const entry of known) entry.isGone = true;
       for (const item of items) {
         const object = { ...item, ...kind };

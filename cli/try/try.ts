@@ -307,6 +307,7 @@ async function waitForWorkloads(
     const isDone = leftMs === 0 || [...results.values()].every(({ ready }) => ready);
     if (simulation === undefined || isDone || simulation.pendingWork(leftMs).timers.length === 0)
       return { results, errors: [], hasAdvanced: elapsedMs > 0 };
+    // The steps double in length, so that a long wait needs few refreshes.
     const stepMs = Math.min(leftMs, elapsedMs + 5000);
     const errors = await reportTimeout(simulation.advanceTime(stepMs, idle));
     if (errors.length > 0) return { results, errors, hasAdvanced: true };

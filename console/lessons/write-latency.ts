@@ -27,6 +27,7 @@ export class WriteLatencyTracker {
     if (event.type !== 'txn' && event.type !== 'response') return;
     const create = this.#creates.get(event.id);
     if (create === undefined) return;
+    // The name is the last segment of the key, without a numeric suffix.
     if (event.type === 'txn') create.name = event.key.replace(/^.*\/|-\d+$/g, '');
     else if (create.name !== undefined && event.code < 400)
       this.#add(create.name, create.at, event.at);

@@ -143,6 +143,7 @@ const frame = (at: number): void => {
 };
 requestAnimationFrame(frame);
 // The server replays its buffered events on each connection, so the timeline is rebuilt.
+// Reading `showsBackground` subscribes to it, so that a change of that switch reconnects.
 effect(() => {
   app.showsBackground.valueOf();
   return connectEventSource(app, lessons);

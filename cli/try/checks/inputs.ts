@@ -62,7 +62,7 @@ export async function checkSubdirectories(filename: string, history: History): P
     (await findManifestFiles(paths, { recursive: false })).map((file) => resolve(file)),
   );
   const directories = new Set<string>();
-  let hasWorkloads = false;
+  let skipsWorkloads = false;
   // A subdirectory that cannot be read is no reason to fail, because the user did not ask for it.
   for (const file of await findManifestFiles(paths, { recursive: true }).catch(() => [])) {
     if (readFiles.has(resolve(file))) continue;
@@ -70,15 +70,19 @@ export async function checkSubdirectories(filename: string, history: History): P
       .then((bytes) => readManifests(bytes, file))
       .catch(() => []);
     if (manifests.length > 0) directories.add(dirname(file));
-    hasWorkloads ||= manifests.some(({ object }) => workloadKind.test(object.kind));
+    skipsWorkloads ||= manifests.some(({ object }) => workloadKind.test(object.kind));
   }
   if (directories.size === 0) return [];
-  const isEmpty = !history.entries.some(
+  const hasNoWorkloads = !history.entries.some(
     ({ isUserCreated, type }) => isUserCreated && workloadKind.test(type),
   );
   const message = `the manifests in ${[...directories].join(', ')} were not read; add -R to include subdirectories`;
   return [
-    { rule: 'skipped-directory', severity: isEmpty && hasWorkloads ? 'error' : 'warning', message },
+    {
+      rule: 'skipped-directory',
+      severity: hasNoWorkloads && skipsWorkloads ? 'error' : 'warning',
+      message,
+    },
   ];
 }
 

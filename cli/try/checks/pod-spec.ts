@@ -117,7 +117,9 @@ export function* checkSubPaths(subject: Subject): Iterable<Problem> {
       const path = posix.join('.', subPath, '.');
       const volume = pod?.spec.volumes?.find((each) => each.name === mount.name);
       const files = volume && path !== '.' ? filesOf(subject, volume) : undefined;
-      if (files?.every((file) => !posix.join(file, '/').startsWith(`${path}/`)) !== true) continue;
+      // The subPath may name a file, or a directory that contains one.
+      const isInSubPath = (file: string): boolean => posix.join(file, '/').startsWith(`${path}/`);
+      if (files === undefined || files.some(isInSubPath)) continue;
       const message =
         `volume ${mount.name} has no key "${subPath}" (subPath in container ${name}), so an empty ` +
         `directory is mounted at ${mountPath}${suggest(subPath, files, 'it has')}`;

@@ -220,52 +220,63 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
     ...(pod === undefined ? [] : fromPod(pod, subject)),
     ...(referencesByType[entry.type]?.(object) ?? []),
   ];
-  for (const { kind, name = '', from, keys = [], port, ...reference } of references) {
-    if (name === '') continue;
-    const { rule, isNamespaced } = targetKinds[kind];
-    const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
-    const target = { kind, namespace, name };
-    const found = subject.find(kind, namespace, name);
-    const namespaceSuffix =
-      namespace === undefined || namespace === subject.namespace
-        ? ''
-        : ` in namespace ${namespace}`;
-    const label = `${kind.toLowerCase()} "${name}"`;
-    const issued = kind === 'Secret' ? certificateKeys(subject, namespace, name) : [];
-    if (found === undefined && issued.length === 0) {
-      if (isProvidedElsewhere(subject, target)) continue;
-      const message = `${label} not found${namespaceSuffix} (${from})${explainAbsence(subject, target)}`;
-      yield { rule, target, message };
-      continue;
-    }
-    if (from === 'imagePullSecrets' && !pullSecretTypes.includes(getString(found, 'type'))) {
-      const advice = `so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
-      const message = `${label} has type ${getString(found, 'type')} (${from}), ${advice}`;
-      yield { rule, target, message };
-    }
-    const present = [...dataKeysOf(found), ...issued];
-    for (const key of keys.filter((each) => !present.includes(each))) {
-      const advice = suggest(key, present, 'it has');
-      yield {
-        rule: 'missing-key',
-        target,
-        message: `${label} has no key "${key}" (${from})${advice}`,
-      };
-    }
-    const ports = getObjects(found, 'spec', 'ports')
-      .map((each) =>
-        typeof port === 'string' ? getString(each, 'name') : getOptionalInt(each, 'port'),
-      )
-      .filter((each) => each !== '');
-    if (port === undefined || ports.includes(port)) continue;
-    if (getString(found, 'spec', 'type') === 'ExternalName') continue;
-    const advice =
-      typeof port === 'string'
-        ? suggest(port, ports.map(String), 'it has') || '; its ports have no names'
-        : `; it has ${ports.join(', ') || 'none'}`;
-    const message = `${label}${namespaceSuffix} has no port ${JSON.stringify(port)} (${from})${advice}`;
-    yield { rule: 'missing-port', target, message };
+  for (const reference of references) yield* checkReference(subject, reference);
+}
+
+/** Checks that the target exists, and then that it has the type, keys and port that are needed. */
+function* checkReference(subject: Subject, reference: Reference): Iterable<Problem> {
+  const { kind, name = '', from, keys = [], port } = reference;
+  if (name === '') return;
+  const { rule, isNamespaced } = targetKinds[kind];
+  const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
+  const target = { kind, namespace, name };
+  const found = subject.find(kind, namespace, name);
+  const namespaceSuffix =
+    namespace === undefined || namespace === subject.namespace ? '' : ` in namespace ${namespace}`;
+  const label = `${kind.toLowerCase()} "${name}"`;
+  // A Secret that cert-manager would issue counts as existing, with the keys that it would have.
+  const issuedKeys = kind === 'Secret' ? certificateKeys(subject, namespace, name) : [];
+  if (found === undefined && issuedKeys.length === 0) {
+    if (isProvidedElsewhere(subject, target)) return;
+    const message = `${label} not found${namespaceSuffix} (${from})${explainAbsence(subject, target)}`;
+    yield { rule, target, message };
+    return;
   }
+
+  if (from === 'imagePullSecrets' && !pullSecretTypes.includes(getString(found, 'type'))) {
+    const advice = `so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
+    const message = `${label} has type ${getString(found, 'type')} (${from}), ${advice}`;
+    yield { rule, target, message };
+  }
+
+  const presentKeys = [...dataKeysOf(found), ...issuedKeys];
+  for (const key of keys.filter((each) => !presentKeys.includes(each))) {
+    const message = `${label} has no key "${key}" (${from})${suggest(key, presentKeys, 'it has')}`;
+    yield { rule: 'missing-key', target, message };
+  }
+
+  const advice = port === undefined ? undefined : explainMissingPort(found, port);
+  if (advice === undefined) return;
+  const message = `${label}${namespaceSuffix} has no port ${JSON.stringify(port)} (${from})${advice}`;
+  yield { rule: 'missing-port', target, message };
+}
+
+/** Returns a message suffix, or undefined if the Service accepts this port name or number. */
+function explainMissingPort(
+  service: AnyObject | undefined,
+  port: string | number,
+): string | undefined {
+  // An ExternalName Service is only a DNS alias, so it need not declare ports.
+  if (getString(service, 'spec', 'type') === 'ExternalName') return undefined;
+  const ports = getObjects(service, 'spec', 'ports')
+    .map((each) =>
+      typeof port === 'string' ? getString(each, 'name') : getOptionalInt(each, 'port'),
+    )
+    .filter((each) => each !== '');
+  if (ports.includes(port)) return undefined;
+  return typeof port === 'string'
+    ? suggest(port, ports.map(String), 'it has') || '; its ports have no names'
+    : `; it has ${ports.join(', ') || 'none'}`;
 }
 
 type Target = NonNullable<Problem['target']> & Pick<Reference, 'kind'>;
@@ -306,6 +317,7 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
       // A binding takes effect again whenever Helm creates the hook's account.
       if (subject.pod === undefined && history.named(kind, namespace, name).some((it) => it.isHook))
         return true;
+      // The built-in bindings name the accounts of a real cluster's controllers.
       return history
         .list('ClusterRoleBinding')
         .flatMap(({ isUserCreated, object }) =>
@@ -321,6 +333,7 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
     default:
       return false;
   }
+  // An operator may create it, unless it existed at another time or the name looks like a typo.
   return (
     isNamedAfterCustomResource(subject, target) &&
     history.named(kind, namespace, name).length === 0 &&
@@ -328,37 +341,41 @@ function isProvidedElsewhere(subject: Subject, target: Target): boolean {
   );
 }
 
+const confusableKinds: Partial<Record<Reference['kind'], Reference['kind']>> = {
+  Role: 'ClusterRole',
+  ClusterRole: 'Role',
+  Secret: 'ConfigMap',
+  ConfigMap: 'Secret',
+};
+
+/**
+ * Returns a message suffix with the likeliest reason why the target is missing, or an empty string.
+ * It tries a wrong time, a wrong kind, a wrong namespace and a wrong name, in this order.
+ */
 function explainAbsence(subject: Subject, target: Target): string {
   const { kind, namespace, name } = target;
   const { history, entry } = subject;
-  const other = history.named(kind, namespace, name).at(-1);
-  if (other !== undefined) {
-    if (other.createdAtMs < entry.createdAtMs || (!entry.isGone && other.isGone))
+  // The history also has the objects that existed only while the subject could not use them.
+  const unusable = history.named(kind, namespace, name).at(-1);
+  if (unusable !== undefined) {
+    if (unusable.createdAtMs < entry.createdAtMs || (!entry.isGone && unusable.isGone))
       return '; it was deleted';
     return entry.isHook
       ? '; it is created only after this hook, for which Helm waits'
       : `; it was created only after this ${entry.object.kind} was deleted`;
   }
-  const alternativeKind = {
-    Role: 'ClusterRole',
-    ClusterRole: 'Role',
-    Secret: 'ConfigMap',
-    ConfigMap: 'Secret',
-  }[kind as string];
-  if (
-    alternativeKind &&
-    subject.find(
-      alternativeKind,
-      alternativeKind === 'ClusterRole' ? undefined : subject.namespace,
-      name,
-    )
-  )
-    return `; there is a ${alternativeKind} of that name`;
+
+  const otherKind = confusableKinds[kind];
+  const otherKindNamespace = otherKind === 'ClusterRole' ? undefined : subject.namespace;
+  if (otherKind && subject.find(otherKind, otherKindNamespace, name))
+    return `; there is a ${otherKind} of that name`;
+
   const names = [
     ...namesIn(subject, target),
     ...namesCreatedByControllers(subject, kind, namespace),
   ];
   // A close name in the right namespace is a better hint than the same name in another one.
+  // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
   const isTypo = closestName(name, names) !== undefined;
   const inOtherNamespace =
     name === 'default' || isTypo
@@ -368,15 +385,21 @@ function explainAbsence(subject: Subject, target: Target): string {
     return `; it is in namespace ${inOtherNamespace.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
+
   if (targetKinds[kind].rule === 'missing-class') {
     const advice = isTypo ? suggest(name, names) : '';
     return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
   }
   const advice = suggest(name, names);
   if (advice !== '' || (kind !== 'Secret' && kind !== 'ConfigMap')) return advice;
+  return explainRunTimeCreation(subject, target);
+}
+
+/** Returns a message suffix if a workload may create this Secret or ConfigMap, or a similar one. */
+function explainRunTimeCreation(subject: Subject, target: Target): string {
   const creators = findCreators(subject, target);
   const intended = closestTo(
-    name,
+    target.name,
     creators.flatMap(({ words }) => words),
   );
   if (intended !== undefined) return `; did you mean "${intended}"?`;
@@ -384,6 +407,7 @@ function explainAbsence(subject: Subject, target: Target): string {
   return creator ? `; ${creator.label} may create it at run time` : '';
 }
 
+/** The API group of each built-in kind that has a scale subresource. */
 const scalableKinds: Readonly<Record<string, string>> = {
   Deployment: 'apps',
   ReplicaSet: 'apps',

@@ -57,6 +57,7 @@ export class Subject {
     const { type, isGone, isHook, createdAtMs, deletedAtMs = Infinity } = entry;
     const runsOnce =
       type === 'Job' || (type === 'Pod' && this.pod?.spec.restartPolicy !== 'Always');
+    // A subject that keeps running needs its objects at the end, which Infinity stands for.
     this.#fromMs = isGone || isHook || runsOnce ? createdAtMs : Infinity;
     // Helm creates nothing else until a hook's Job or Pod has finished.
     const blocksHelm = isHook && (type === 'Job' || type === 'Pod');
@@ -71,9 +72,11 @@ export class Subject {
 
   /** Whether the object existed at a time when the subject could use it. */
   canUse({ isGone, createdAtMs, deletedAtMs = Number.MAX_VALUE }: Entry): boolean {
+    // A deletion without a time, as by a controller, is later than any time but `Infinity`.
     return createdAtMs <= this.#untilMs && (!isGone || deletedAtMs >= this.#fromMs);
   }
 
+  /** Returns the objects that the subject can use, as they were at the end of its interval. */
   list(type: string, namespace?: string): AnyObject[] {
     return this.history
       .list(type, namespace)
@@ -114,6 +117,7 @@ export class Subject {
       .filter((entry) => entry.isUserCreated || entry.type === 'Pod')
       // A NetworkPolicy, for example, may be meant for a hook that has already finished.
       .filter((entry) => this.canUse(entry) || entry.isHook || entry.type === 'Job');
+    // These are relabeled as Deployments, so that `podOf` reads their `spec.template`.
     const custom = this.customResources(namespace)
       .filter(({ object }) => getObjects(object, 'spec', 'template', 'spec', 'containers').length)
       .map((entry) => ({ ...entry, type: 'Deployment' }));

@@ -63,6 +63,8 @@ export function* checkWebhooks(subject: Subject): Iterable<Problem> {
         'exclude them with a namespaceSelector or an objectSelector';
       yield { rule: 'webhook-blocks-own-pods', message };
     }
+    // The server counts as ready once the user has checked readiness, or has paused for long
+    // enough.
     const startMs = (history.rootOf(first) ?? first).createdAtMs;
     const waitMs = history.waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity;
     const readyMs = Math.min(waitMs, startMs + minPauseMs);

@@ -38,6 +38,7 @@ export function actionCaption(eventStore: EventStore, action: ActionView | undef
     : state?.version === 1
       ? 'creates a'
       : 'updates the';
+  // The summary of a Pod names its node once it has one (see value-summary.ts).
   const isBinding = user === 'kube-scheduler' && state?.summary.includes(', on ') === true;
   const reason = cause ? `Its watch reported that ${describeChange(eventStore, cause)}. ` : '';
   const value = state?.summary ? `: ${state.summary}` : '';

@@ -14,7 +14,7 @@ export const isWorkloadKey = (key: string): boolean =>
 
 export const nameInKey = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
-/** Returns the resource of a key, such as `pods`. */
+/** Returns the resource of a key, such as `pods`. Kubernetes stores Nodes under `minions`. */
 export const resourceInKey = (key: string): string => {
   const [, , first = '', second = ''] = key.split('/');
   return first.includes('.') ? second : first === 'minions' ? 'nodes' : first;

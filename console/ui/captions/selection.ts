@@ -65,7 +65,7 @@ export const collapseVerboseFields = (yaml: string): string =>
 
 type Change = Pick<KeyResponse['history'][number], 'type' | 'changes'>;
 
-/** Returns true if the change creates the object, in which case there is no diff to show. */
+/** Returns true if the change creates the object, which shows as the addition of its `kind`. */
 const isCreation = ({ type, changes }: Change): boolean =>
   type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
 

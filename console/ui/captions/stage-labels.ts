@@ -22,8 +22,9 @@ export function stageNote(
 ): string {
   const { txn, response, defaulted = [], verb, plural, passed } = request;
   const code = response?.code ?? 0;
-  // Other errors, such as a conflict or a lost quorum, are not decisions of these stages.
   const isRejectedHere = isRejected && passed[stage] === undefined;
+  // Other codes, such as those of a conflict or a lost quorum, are not decisions of authorization,
+  // admission or validation, so those stages show no note.
   if (
     isRejectedHere &&
     ![400, 401, 403, 422].includes(code) &&

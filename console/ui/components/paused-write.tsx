@@ -9,6 +9,7 @@ export function PausedWriteControls({ app }: { readonly app: AppState }) {
   const { narrated } = app.frame.value;
   const mayControl = app.hello.value?.mayControl === true;
   // When playback is in the past, it may show a write that has since been released.
+  // The time Infinity selects the latest known state.
   const isStillPaused =
     narrated && breakpointAt(app.scheduler.eventStore, narrated.request, Infinity) !== undefined;
   const breakpoint = isStillPaused === true ? narrated.breakpoint : undefined;

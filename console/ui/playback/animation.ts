@@ -22,6 +22,7 @@ export function positionAt({ scrolls, start }: Schedule, playbackTime: number): 
   const last = lastIndexAtMost(scrolls, playbackTime, ({ from }) => from);
   const initialPosition = scrolls[0]?.columnNumber ?? 0;
   if (last < 0) return initialPosition + Math.min(0, playbackTime - start);
+  // Scrolls can overlap. Each one in progress adds its part to the target of the last finished one.
   let position = 0;
   let index = last;
   for (; index > 0; index--) {
@@ -40,6 +41,7 @@ export function playbackTimeOfColumn(schedule: Schedule, columnNumber: number): 
   const { scrolls, start, end } = schedule;
   const initialPosition = scrolls[0]?.columnNumber ?? 0;
   if (columnNumber < initialPosition) return start - (initialPosition - columnNumber);
+  // The position has no closed-form inverse, so this bisects to a millisecond.
   let [before, after] = [start, end];
   while (after - before > 0.001) {
     const middle = (before + after) / 2;

@@ -23,8 +23,10 @@ const maxRows = 6;
 export class PlaybackCursor {
   readonly schedule = new Schedule();
   readonly #userKeys = new Set<string>();
+  /** The real time and the playback time of the last keyframe. Both are 0 before the first. */
   #realTime: Time = 0;
   #playbackTime = 0;
+  /** The minimum playback time between the last keyframe and the next, as set by `showFor`. */
   #displaySeconds = 0;
   /** The seconds of playback that remain for a viewer who has watched continuously. */
   #backlogSeconds = 0;

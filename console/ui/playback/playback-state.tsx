@@ -22,6 +22,7 @@ export class PlaybackState {
   );
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #exactTime = 0;
+  /** The playback time at which a step forward pauses, or Infinity if none is in progress. */
   #stopAt = Infinity;
   /** True if playback is paused only while a selection is open. */
   #shouldResume = false;
@@ -65,6 +66,7 @@ export class PlaybackState {
     if (this.#shouldResume) this.play(true);
   }
 
+  /** Seeks within the schedule, or to the columns before it, which take one second each. */
   goTo({ schedule, eventStore }: PlaybackSource, playbackTime: number, isPlaying: boolean): void {
     const earlierColumns =
       (schedule.scrolls[0]?.columnNumber ?? 0) - eventStore.firstColumnNumber - 1;

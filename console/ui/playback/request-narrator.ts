@@ -32,6 +32,7 @@ export class RequestNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
   #current: NarratedRequest | undefined;
+  /** The real time at which the narration ends. It is Infinity until that is known. */
   #closesAt = Infinity;
   #hasNarratedWrite = false;
   #focus: LessonFocus | undefined;

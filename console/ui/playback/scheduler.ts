@@ -18,6 +18,7 @@ import { MemberNarrator } from './member-narrator.js';
 export const lookAheadMs = 120;
 /** How long playback stays in busy mode after a `rate` event. */
 const busyMs = 2500;
+/** The display time of a column that is not narrated, if playback has time to spare. */
 const quietDisplaySeconds = 0.7;
 const announcementSeconds = 3;
 
@@ -27,6 +28,7 @@ export class PlaybackScheduler {
   readonly #requestNarrator: RequestNarrator;
   readonly #memberNarrator: MemberNarrator;
   readonly #controllerNarrator: ControllerNarrator;
+  /** The highest log index that each kind of log event has reported. */
   readonly #highestIndexes = new Map<string, number>();
   #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;

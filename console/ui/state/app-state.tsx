@@ -204,6 +204,7 @@ export class AppState {
     return performance.now() + this.#clockOffsetMs;
   }
 
+  /** Passes on the events that the background filter has delayed for long enough. */
   #releaseEvents(): void {
     this.scheduler.handleEvents(this.#backgroundFilter?.take(this.#now) ?? []);
   }

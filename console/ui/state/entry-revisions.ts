@@ -1,14 +1,16 @@
-// Maps log entries to the revisions that they wrote. Batched writes share an entry, but each has
-// its own revision.
+// Maps a timeline column, which stands for one Raft log entry, to the revisions that it wrote.
+// Batched writes share an entry, but each has its own revision.
 import type { EventStore } from './event-store.js';
 import type { Column, RequestRecord, RevisionRecord } from './records.js';
 
 type ColumnChanges = Pick<RevisionRecord, 'changes' | 'more'>;
 
 export function revisionsIn(eventStore: EventStore, column: Column): readonly RevisionRecord[] {
+  // The entry has not been applied yet, or it changed no key.
+  if (column.revision === undefined) return [];
   const { revision, firstRevision = revision } = column;
   const records: RevisionRecord[] = [];
-  for (let each = firstRevision ?? 0; each <= (revision ?? -1); each++) {
+  for (let each = firstRevision; each <= revision; each++) {
     const record = eventStore.revisions.get(each);
     if (record) records.push(record);
   }
@@ -20,7 +22,7 @@ export function revisionOf(
   eventStore: EventStore,
   { columnNumber, txn }: RequestRecord,
 ): RevisionRecord | undefined {
-  const column = eventStore.column(columnNumber ?? Infinity);
+  const column = columnNumber === undefined ? undefined : eventStore.column(columnNumber);
   const records = column ? revisionsIn(eventStore, column) : [];
   return (
     records.find(({ changes }) => changes.some(({ key }) => key === txn?.key)) ?? records.at(-1)
@@ -30,9 +32,7 @@ export function revisionOf(
 /** Caches the result for complete columns, because it is needed on every frame. */
 const cache = new WeakMap<Column, ColumnChanges>();
 
-/**
- * Returns the key changes of a column, and the number of further changes that were not reported.
- */
+/** Returns the key changes of a column. `more` is the number of changes that were not reported. */
 export function changesIn(eventStore: EventStore, column: Column): ColumnChanges {
   const cached = cache.get(column);
   if (cached) return cached;
@@ -40,6 +40,7 @@ export function changesIn(eventStore: EventStore, column: Column): ColumnChanges
   const changes = records.flatMap((each) => each.changes);
   const all = { changes, more: records.reduce((sum, { more }) => sum + more, 0) };
   const { revision = 0, firstRevision = revision } = column;
-  if (records.length === revision - firstRevision + 1 && changes.length > 0) cache.set(column, all);
+  const isComplete = records.length === revision - firstRevision + 1 && changes.length > 0;
+  if (isComplete) cache.set(column, all);
   return all;
 }

@@ -13,6 +13,7 @@ export function connectEventSource(app: AppState, lessons: LessonsState): () => 
   source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
+    // The URL follows the view, so the link is saved now and restored after the replay.
     link = location.hash.slice(1);
     app.begin(hello);
     lessons.begin(hello);

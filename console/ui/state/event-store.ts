@@ -97,6 +97,7 @@ export class EventStore {
     });
   }
 
+  /** Returns undefined for an unknown column, so callers pass Infinity if they have no number. */
   column(columnNumber: number): Column | undefined {
     return columnNumber >= this.#columnsStart
       ? this.#columns[columnNumber - this.#columnsStart]
@@ -251,6 +252,7 @@ export class EventStore {
     }
     column.appliedAt = Math.min(at, column.appliedAt ?? at);
     if (revision === undefined || column.revision !== undefined) return;
+    // The entry's revisions start after those of the previous entry, which may have no column.
     const hidden = this.#hiddenRevision <= revision ? this.#hiddenRevision : 0;
     const before = Math.max(this.revisionUpTo(column.columnNumber - 1), hidden);
     // The entry changed no key.

@@ -20,6 +20,7 @@ export interface MemberDeath {
   readonly columnNumber: number;
 }
 
+/** `realTime` is 0 while playback is before the first event, where columns have no timestamps. */
 export interface Frame {
   readonly playbackTime: number;
   readonly realTime: Time;

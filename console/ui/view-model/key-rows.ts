@@ -54,6 +54,7 @@ const growSeconds = 0.7;
 export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowContext) {
   const { playbackTime, revision, first, view, groupSize } = context;
   const sizes = sizesAt(schedule, playbackTime, view);
+  // A key that the narrated request is creating gets its row before it exists.
   const pendingKey =
     context.narrated?.secondsSinceSubmit === undefined ? '' : context.narrated.request.txn?.key;
   const rows = view.listed

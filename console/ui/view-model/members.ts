@@ -70,6 +70,9 @@ export function membersAt(eventStore: EventStore, at: Time): readonly MemberView
   });
 }
 
+/**
+ * Returns the leader that the status with the highest term names, if that leader sends no events.
+ */
 function reportedLeader(eventStore: EventStore, at: Time): string | undefined {
   const statuses = [...eventStore.members.values()].flatMap(
     ({ raftStatuses }) =>

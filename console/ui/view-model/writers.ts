@@ -25,6 +25,7 @@ export function causeOf(eventStore: EventStore, revision: number): KeyRevision |
   const key = changes.find((change) => nameInKey(change.key) === cause.name)?.key;
   if (key === undefined) return undefined;
   if (!cause.isDeletion) return { key, revision: cause.revision };
+  // The cause of a deletion names the object's last write, so the deletion is the next state.
   const deletion = eventStore.key(key)?.states.find((state) => state.revision > cause.revision);
   return deletion && { key, revision: deletion.revision };
 }

@@ -242,6 +242,7 @@ function FlowMarker({
   // Draw a paused request in front of the breakpoint instead of on top of it.
   const preferredX = isWaiting && marker.expansion > 0.9 ? marker.x - width / 2 - 8 : marker.x;
   const x = Math.max(preferredX, flow.pad + width / 2);
+  // Once the marker has reached the log, the entry's cell represents the request.
   const isEntry =
     frame.columns.some(({ isNarrated }) => isNarrated) &&
     narrated.to === 'log' &&

@@ -38,6 +38,7 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
   const { right, logY, smallFontSize } = layout;
   const bottom = bottomOf(layout);
   const term = Math.max(...frame.members.map((member) => member.term));
+  // A column from before the first event has term 0, and no term is known to start after it.
   const firstEntries = frame.columns
     .map(({ column }) => column)
     .filter((column, n, columns) => column.term > (columns[n - 1]?.term || Infinity));

@@ -73,6 +73,7 @@ function RequestPath(context: TimelineContext & { narrated: RequestPosition }) {
     (narrated.isRejected
       ? narrated.request.response?.code === 409
       : comparisonOpacity > 0 && !isApplied(context));
+  // The write has been submitted but not applied, so its dot is only an outline.
   const isTentative =
     compareSeconds !== undefined &&
     narrated.to !== 'key' &&

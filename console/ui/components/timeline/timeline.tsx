@@ -159,6 +159,7 @@ function Columns({ layout, frame, x, fade }: TimelineContext) {
 function ColumnLabels(context: TimelineContext) {
   const { groupSize, columns } = context.frame;
   const labelSpacing = labelInterval(context);
+  // Only the last column of each group is drawn, so an exact multiple may not be among them.
   const hasLabel = ({ column: { columnNumber }, isNarrated }: ColumnView): boolean =>
     isNarrated ||
     (groupSize > 1
