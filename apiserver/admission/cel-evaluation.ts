@@ -168,6 +168,7 @@ export async function evaluate(
   values: CelVariables,
   signal?: AbortSignal,
 ): Promise<ReturnType<Evaluation['run']>> {
+  // `chargeIteration` takes a fraction of a time slice, and returns true if it is time to yield.
   if (chargeIteration(startupCost / costPerTimeSlice)) await yieldToEventLoop();
   const evaluation = program.startEvaluation(values);
   return runUntilComplete(() => {

@@ -152,6 +152,7 @@ export class AdmissionChain {
     for (const plugin of plugins) {
       count++;
       const running = run(plugin);
+      // The loop stays synchronous until a plugin returns a promise, and then resumes after it.
       if (running !== undefined)
         return this.#waitFor(plugin, running).then(() => this.#runAll(plugins.slice(count), run));
     }

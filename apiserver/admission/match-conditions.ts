@@ -11,6 +11,7 @@ import { evaluate, type CelVariables } from './cel-evaluation.js';
 export interface MatchCondition {
   readonly name: string;
   readonly expression: string;
+  /** A string is the compilation error. */
   readonly program: CompiledExpression | string;
 }
 

@@ -45,6 +45,7 @@ export class ReinvocationContext {
   shouldInvoke(key: unknown): boolean {
     return (
       this.#firstPass === undefined ||
+      // A key that has not opted in counts as up to date.
       (this.#seenGenerations?.get(key) ?? this.#generation) < this.#generation
     );
   }

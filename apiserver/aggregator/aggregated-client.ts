@@ -116,6 +116,7 @@ export function createAggregatedClient(
       await request({ ...ref, method: 'DELETE', body });
     },
     updateMetadata: async (ref, { metadata }) => {
+      // In a merge patch, null removes a field.
       const { uid, resourceVersion, ownerReferences = null, finalizers = null } = metadata;
       const body = { metadata: { uid, resourceVersion, ownerReferences, finalizers } };
       await request({ ...ref, method: 'PATCH', body });

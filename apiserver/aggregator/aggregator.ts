@@ -21,7 +21,7 @@ import { compareVersions } from '../kinds/resource-registry.js';
 import { getObject, getString, getStrings, isSet } from '../kinds/validation/field-accessors.js';
 import { createAggregatedClient } from './aggregated-client.js';
 import { ExtensionServer, type ExtensionServerDeps } from './extension-server.js';
-import type { Failure } from './resolve-service.js';
+import type { CheckResult } from './resolve-service.js';
 import type { ControllerApi } from '../controllers/framework/controller-api.js';
 import { listerFor } from '../controllers/framework/listed-kinds.js';
 
@@ -35,7 +35,7 @@ export interface AggregatorDeps extends Pick<
   readonly rejectsRedirects: boolean;
 }
 
-export interface Availability extends Failure {
+export interface Availability extends CheckResult {
   readonly status: 'True' | 'False';
 }
 
@@ -190,6 +190,7 @@ export class Aggregator implements AggregatedApis {
     const server = this.#findByPath(context.info.path);
     if (server === undefined) return handleLocally(context);
     context.releaseSeats?.();
+    // Only the first check shows whether the backend is simulated.
     return server.checked.then(() =>
       server.isSimulated ? handleLocally(context) : this.#forward(context, server),
     );

@@ -105,6 +105,7 @@ export function readSwagger(document: JsonObject, root: string): SwaggerPart {
   );
   const definitions = new Map<string, JsonObject>();
   const pending: unknown[] = [...paths.values()];
+  // The loop also visits the definitions that it appends, and so follows references transitively.
   for (const node of pending)
     for (const [, ref = ''] of JSON.stringify(node).matchAll(/"\$ref":"([^"]*)"/g)) {
       const name = ref.replace(/^#\/definitions\//, '');

@@ -16,7 +16,7 @@ import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import { tlsOptionsFor, type WebhookTlsConfig } from '../webhook-client/webhook-agent.js';
 import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
-import { resolveService, simulatedReason, type Failure } from './resolve-service.js';
+import { resolveService, simulatedReason, type CheckResult } from './resolve-service.js';
 
 export interface ExtensionServerDeps {
   readonly clock: Clock;
@@ -75,8 +75,8 @@ export async function withTimeout<T>(
 export class ExtensionServer {
   /** Resolves after the first check. */
   readonly checked: Promise<void>;
-  /** The reason and the message of the Available condition. Undefined before the first check. */
-  result: Failure | undefined;
+  /** Undefined before the first check. */
+  result: CheckResult | undefined;
   /** Undefined unless the last check passed. */
   endpoint: Endpoint | undefined;
   /** True if its Pods only run in the simulation, so that clients should not expect an answer. */
@@ -149,14 +149,7 @@ export class ExtensionServer {
     ).catch((error: unknown) => ({ reason: failedCheckReason, message: messageOf(error) }));
     const previousState = [this.result, this.isSimulated, this.#documents];
     if ('reason' in outcome) {
-      // The Pods and the Service of a simulated backend are absent while its chart is installed or
-      // removed.
-      const assumesSimulated =
-        this.isSimulated ||
-        (this.#deps.services.simulated?.skipsWebhooks === true && this.#documents === undefined);
-      this.isSimulated =
-        outcome.reason === simulatedReason ||
-        (outcome.reason !== failedCheckReason && assumesSimulated);
+      this.isSimulated = this.#isSimulatedAfter(outcome);
       this.result = outcome;
       this.endpoint = undefined;
     } else {
@@ -169,9 +162,20 @@ export class ExtensionServer {
       this.#deps.onChange();
   }
 
+  #isSimulatedAfter(failure: CheckResult): boolean {
+    if (failure.reason === simulatedReason) return true;
+    if (failure.reason === failedCheckReason) return false;
+    // The other reasons mean that the Service, its port or its endpoints are missing, as they are
+    // while a chart is installed or removed. A simulated backend then stays simulated. With
+    // simulated nodes and without strict mode, one that has never answered is assumed to be, too.
+    const isLenientSimulation = this.#deps.services.simulated?.skipsWebhooks === true;
+    const hasNeverAnswered = this.#documents === undefined;
+    return this.isSimulated || (isLenientSimulation && hasNeverAnswered);
+  }
+
   async #probe(
     signal: AbortSignal,
-  ): Promise<Failure | { endpoint: Endpoint; documents: Documents }> {
+  ): Promise<CheckResult | { endpoint: Endpoint; documents: Documents }> {
     const resolved = await resolveService(this.#spec, this.#deps.services);
     if ('reason' in resolved) return resolved;
     const problem = validateCaBundle(getString(this.#spec, 'caBundle'));

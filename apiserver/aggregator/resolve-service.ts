@@ -11,8 +11,8 @@ export interface Address {
   readonly port: number;
 }
 
-/** The reason and the message of an Available condition that is False. */
-export interface Failure {
+/** The reason and the message of an APIService's Available condition. */
+export interface CheckResult {
   readonly reason: string;
   readonly message: string;
 }
@@ -26,10 +26,11 @@ export interface ResolvedService {
 
 export const simulatedReason = 'SimulatedEndpoints';
 
+/** Returns the addresses of the Service, or the reason why it has none that can be called. */
 export async function resolveService(
   spec: JsonObject,
   lookup: ServiceLookup,
-): Promise<ResolvedService | Failure> {
+): Promise<ResolvedService | CheckResult> {
   const namespace = getString(spec, 'service', 'namespace');
   const name = getString(spec, 'service', 'name');
   const port = getInt(spec, 'service', 'port');
@@ -41,6 +42,7 @@ export async function resolveService(
   if (override !== undefined) {
     const address = hostAndPort(override);
     const names = [dnsName, address.host];
+    // An override is verified only if the APIService has a CA bundle.
     const tls = { names, caBundle, skipsVerification: skipsVerification || caBundle === undefined };
     return { addresses: [address], authority, tls };
   }
@@ -60,7 +62,7 @@ async function findAddresses(
   name: string,
   port: number,
   lookup: ServiceLookup,
-): Promise<readonly Address[] | Failure> {
+): Promise<readonly Address[] | CheckResult> {
   const subject = `service/${name} in "${namespace}"`;
   const service = await lookup.service(`${namespace}/${name}`);
   if (service === undefined)

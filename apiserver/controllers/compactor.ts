@@ -59,16 +59,16 @@ export function startCompactor(
  */
 async function claimRound(
   store: KeyValueStore,
-  { number, revision: seen }: Round,
+  { number, revision: lastRoundRevision }: Round,
 ): Promise<{ next: Round; target: Revision }> {
   const key = compactRevKey;
   const { succeeded, revision, responses } = await store.txn({
     compare: [{ key, target: 'version', result: 'equal', number }],
-    success: [{ type: 'put', key, value: encodeUtf8(String(seen)) }],
+    success: [{ type: 'put', key, value: encodeUtf8(String(lastRoundRevision)) }],
     failure: [{ type: 'range', key }],
   });
-  if (succeeded) return { next: { number: number + 1, revision }, target: seen };
-  const [now] = responses;
-  const version = now?.type === 'range' ? (now.kvs[0]?.version ?? 0) : 0;
+  if (succeeded) return { next: { number: number + 1, revision }, target: lastRoundRevision };
+  const [current] = responses;
+  const version = current?.type === 'range' ? (current.kvs[0]?.version ?? 0) : 0;
   return { next: { number: version, revision }, target: 0 };
 }

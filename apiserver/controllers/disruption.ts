@@ -92,8 +92,10 @@ function reconcileBudget(budget: Budget, { cluster, nowMs, now }: ReconcileConte
   );
   const expiryOf = ([, time]: [string, string]): number => Date.parse(time) + deletionTimeoutMs;
   const disrupted = Object.entries(budget.status.disruptedPods ?? {}).filter(
-    (entry) => expiryOf(entry) > nowMs && live.delete(entry[0]),
+    (entry) => expiryOf(entry) > nowMs && live.has(entry[0]),
   );
+  // An evicted Pod does not count as healthy while its deletion is expected.
+  for (const [name] of disrupted) live.delete(name);
   const currentHealthy = [...live.values()].filter(isPodReady).length;
   const allowed = expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0;
   const write = updateStatus(budget, {

@@ -177,6 +177,7 @@ export function signCsr(ca: KeyPair, caName: string, template: CertificateTempla
   const { subject, publicKey, subjectAltNames, usages, validity } = template;
   const usageBits = usages.flatMap((usage) => keyUsages[usage] ?? []);
   const extendedUsageOids = usages.flatMap((usage) => extendedUsages[usage] ?? []);
+  // In a BIT STRING, bit 0 is the most significant, and DER omits the zeros after the last set bit.
   const mask = usageBits.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
   const highestBit = Math.max(...usageBits, 0);
   return signCertificate({

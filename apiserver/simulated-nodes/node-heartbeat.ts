@@ -39,6 +39,7 @@ export function reportNodeStatus(node: Node, { now }: ReconcileContext): Result 
     (all, condition) => withCondition(all, { ...condition, lastHeartbeatTime: now }, now),
     node.status.conditions ?? [],
   );
+  // Fields that a user has set stay. These two stay only if a kubelet version is reported.
   const { nodeInfo, daemonEndpoints, ...reported } = node.status;
   const status = { ...initial, ...reported, conditions };
   if (nodeInfo?.kubeletVersion) Object.assign(status, { nodeInfo, daemonEndpoints });

@@ -22,7 +22,7 @@ import { isSimulatedNode } from './nodes.js';
 
 type Taint = NonNullable<Node['spec']['taints']>[number];
 
-/** The condition lets a Job's failure policy tell a disruption from a failure of the Pod. */
+/** Returns a status patch. It lets a Job's failure policy tell a disruption from a failure. */
 function markDisrupted(pod: Pod, reason: string, message: string, now: string) {
   const condition = { type: 'DisruptionTarget', status: 'True', reason, message };
   const conditions = withCondition(pod.status.conditions, condition, now);
@@ -35,6 +35,7 @@ const patchStatus = (pod: Pod, status: Pod['status']): Write =>
 const evictingTaints = (node: Node | undefined): Taint[] =>
   node?.spec.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
 
+/** Returns -Infinity if the Pod does not tolerate the taint, and Infinity if it always does. */
 function toleratedMs({ spec }: Pod, taint: Taint): number {
   const toleration = spec.tolerations?.find((each) => tolerates(each, taint));
   return toleration === undefined ? -Infinity : (toleration.tolerationSeconds ?? Infinity) * 1000;
@@ -69,7 +70,8 @@ export function createTaintEvictionController(): Reconciler {
         const delayMs = Math.min(...taints.map((taint) => toleratedMs(pod, taint)));
         const scheduledMs = earlier?.get(pod.metadata.uid) ?? Infinity;
         // A scheduled eviction can be canceled, but another `tolerationSeconds` does not move it.
-        return Number.isFinite(delayMs + scheduledMs) ? scheduledMs : nowMs + delayMs;
+        const keepsSchedule = Number.isFinite(delayMs) && Number.isFinite(scheduledMs);
+        return keepsSchedule ? scheduledMs : nowMs + delayMs;
       };
       if (taints.length === 0) schedules.delete(name);
       else schedules.set(name, new Map(pods.map((pod) => [pod.metadata.uid, evictAtMs(pod)])));

@@ -103,13 +103,17 @@ export class Simulation {
   start(deps: SimulationDeps): void {
     const { api, signal, leadership, report } = deps;
     this.#api = api;
+    // A pause counts as a loss of leadership, so the controllers restart from scratch after it.
     const isRunning = (): boolean => leadership.isLeader && this.#isEnabled && this.#pauses === 0;
     void runWhileLeader({
       leadership: {
         get isLeader() {
           return isRunning();
         },
-        onChange: (listener) => leadership.onChange((this.#onPauseChange = listener)),
+        onChange: (listener) => {
+          this.#onPauseChange = listener;
+          return leadership.onChange(listener);
+        },
       },
       clock: api.clock,
       signal,

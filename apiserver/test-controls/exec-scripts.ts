@@ -127,6 +127,7 @@ function offerCommand(run: ExecFunction, target: ExecTarget): Promise<ScriptedCo
     })();
     output.then(
       (result) => {
+        // This has no effect if `stdin` has already resolved the promise.
         resolve(result && (() => Promise.resolve(result)));
       },
       (error: unknown) => {

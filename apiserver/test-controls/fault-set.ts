@@ -49,6 +49,10 @@ export class FaultSet {
     ];
   }
 
+  /**
+   * Serves one request. A rule can act before the handler runs, replace a read with a stale one,
+   * attach to a watch, or act after a write is committed.
+   */
   readonly intercept = async (logged: LoggedRequest): Promise<RestReply> => {
     const { request, record, context } = logged;
     if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(logged);
@@ -85,6 +89,7 @@ export class FaultSet {
   async #readStale(logged: LoggedRequest): Promise<RestReply | undefined> {
     const { request, record } = logged;
     const isWholeObject = request.subresource === undefined && isStored(request);
+    // Only a client that sends resourceVersion=0 has agreed to receive stale data.
     if (record.resourceVersion !== '0' || !isWholeObject || request.query.get('continue'))
       return undefined;
     const fault = this.#findFault(record, ({ action }) => action.type === 'stale-read');
@@ -142,6 +147,7 @@ export class FaultSet {
     watch.affect(fault);
   }
 
+  /** Notes that a client has listed again, which lets it resume a watch after an expiry. */
   #noteList(record: RequestRecord): void {
     for (const fault of this.#faults) {
       const client = this.#endedClients.get(fault)?.get(clientOf(record));

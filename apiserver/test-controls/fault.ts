@@ -17,7 +17,8 @@ export class Fault {
   readonly revision: number;
   count = 0;
   isRemoved = false;
-  #skipped = 0;
+  #matchCount = 0;
+  /** One callback for each request or watch that the rule now delays. Calling it ends the delay. */
   readonly #holders = new Set<(release: ReleaseMode) => void>();
   /** The callbacks of `waitForCount`, which run when the count changes or the rule is removed. */
   readonly #waiters = new Set<() => void>();
@@ -45,7 +46,9 @@ export class Fault {
       verbsOf(this.action).includes(record.verb) &&
       !isExempt(match, record) &&
       matchesRequest(match, record);
-    return isMatch && this.#skipped++ >= skip;
+    if (!isMatch) return false;
+    this.#matchCount += 1;
+    return this.#matchCount > skip;
   }
 
   countRequest(record: MutableRecord): void {

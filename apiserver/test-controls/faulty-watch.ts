@@ -32,6 +32,7 @@ export class FaultyWatch implements WatchSink {
   #isStopped = false;
   /** True until a streaming list has sent its initial events, during which it cannot expire. */
   #isListing: boolean;
+  /** Carries out an expiry that was injected while the initial events were being sent. */
   #afterListing: (() => void) | undefined;
 
   constructor(
@@ -52,6 +53,7 @@ export class FaultyWatch implements WatchSink {
     return this.#queue.length > 0 && this.#lagMs < Infinity;
   }
 
+  /** The longest delay of the faults. It is Infinity for a stall, which only a release ends. */
   get #lagMs(): number {
     const lags = [...this.#delays.keys()].map(({ action }) =>
       action.type === 'watch-lag' ? action.ms : Infinity,
@@ -132,7 +134,7 @@ export class FaultyWatch implements WatchSink {
   }
 
   async #deliver(): Promise<void> {
-    // The caller must store this promise before the last line clears it.
+    // This await also lets `#enqueue` set `#delivering` before the last line can clear it.
     await this.#sink.drained?.();
     for (let [batch] = this.#queue; batch !== undefined; [batch] = this.#queue) {
       const waitMs = batch.sentAtMs + this.#lagMs - systemClock.monotonic();

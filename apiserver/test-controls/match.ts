@@ -35,7 +35,7 @@ export function matchesRequest(match: RequestMatch, record: RequestRecord): bool
     (field === 'name' && generateName !== undefined && matchesAny(match.name, generateName));
   return (
     patternFields.every(matchesField) &&
-    (match.hasPrecondition ?? hasPrecondition) === hasPrecondition
+    (match.hasPrecondition === undefined || match.hasPrecondition === hasPrecondition)
   );
 }
 

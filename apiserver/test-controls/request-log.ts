@@ -86,6 +86,7 @@ export class RequestLog {
     if (context.rawPath.startsWith(testControlsPrefix)) return;
     const record = this.#createRecord(context.receivedAtMs, context.userAgent);
     this.#open.set(record, context);
+    // A stream stays open after its status is sent, and an open record has no code.
     let streamCode: number | undefined;
     const finish = (): void => {
       if (!this.#open.delete(record)) return;
@@ -102,6 +103,7 @@ export class RequestLog {
       }
     });
     context.onSettled(finish);
+    // The resource routes call this in place of the REST handler.
     context.intercept = (original, rest) => {
       this.#refresh(record, context);
       const request = observeRequest(original, record);
@@ -200,7 +202,8 @@ export class RequestLog {
     } else if (reply.type === 'object' && isStored(request)) {
       // Safe because the server serialized the object.
       const { name, resourceVersion } = JSON.parse(metadataText(reply.entry.bytes)) as ObjectMeta;
-      // Safe because the field is optional. Most writes return their WriteResult.
+      // Safe because the field is optional. Most writes return their WriteResult. For the others,
+      // a newer resourceVersion shows that the object has changed.
       const { type } = reply.entry as Partial<WriteResult>;
       if (name !== undefined) record.name = name;
       if (resourceVersion !== undefined) record.revision = Number(resourceVersion);

@@ -190,6 +190,7 @@ export const createTestControlRoutes =
 
 function findRoute({ method, info }: RequestContext): { route: Route; id: string } {
   const [version, ...segments] = info.path.slice(testControlsPrefix.length).split('/');
+  // The second segment is always an ID: `faults/7/release` is the route `faults/ID/release`.
   const path = segments.map((segment, index) => (index === 1 ? 'ID' : segment)).join('/');
   const names = Object.keys(routes);
   if (version !== 'v1' || !names.some((name) => name.endsWith(` ${path}`))) {

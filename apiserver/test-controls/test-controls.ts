@@ -73,7 +73,10 @@ export class TestControls {
   readonly #execScripts: ExecScripts;
   readonly #stopped = new AbortController();
   #lastRuleId = 0;
-  /** The initial rules span all tests, so they are reported only if none of their copies applied. */
+  /**
+   * Each reset adds a new copy of each initial rule. This holds the first copy that applied, or
+   * else the latest, so that a rule is reported only if it affected nothing in any test.
+   */
   readonly #initialFaults = new Map<FaultRule, Fault>();
 
   constructor(deps: TestControlsDeps) {
@@ -254,6 +257,7 @@ export class TestControls {
     const { api, simulation, requestLog } = this.#deps;
     const defaults = { quietMs: 200, timeoutMs: defaultTimeoutMs };
     const durations = readDurations('settled', options, defaults);
+    // A write that is rejected repeatedly shows that a client is still retrying.
     const rejected = new Set(this.#recentRequests().filter(isRejectedWrite).map(attemptOf));
     let retryCount = 0;
     const stopCounting = requestLog.onFinished((record) => {

@@ -41,6 +41,7 @@ export function checkResponseValues(
   request: string,
   extraValues = defaultExtraValues,
 ): void {
+  // Most responses are within the allowance alone, which saves counting the request.
   if (countValues(response, extraValues) < extraValues) return;
   const maxValues = extraValues + countValues(request);
   if (countValues(response, maxValues) === maxValues)

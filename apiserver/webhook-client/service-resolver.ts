@@ -85,6 +85,7 @@ async function resolveClientConfig(
       address,
       names: [dnsName, address.host],
       caBundle,
+      // An override is verified only if the webhook has a CA bundle.
       skipsVerification: caBundle === undefined,
     };
   }

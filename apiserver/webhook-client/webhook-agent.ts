@@ -62,6 +62,7 @@ export class WebhookAgent extends Agent {
       const socket = super.createConnection(options);
       if (socket) onCreated(null, socket);
     };
+    // In any other state, `#nextIteration` is already scheduled.
     if (this.#waiting.size === 0 && this.#handshakesStarted === 0)
       setImmediate(this.#nextIteration);
     const { fairnessKey = '' } = options;
@@ -92,6 +93,7 @@ export class WebhookAgent extends Agent {
     if (next === undefined) return undefined;
     const [fairnessKey, queue] = next;
     const connect = queue.shift();
+    // Reinsertion moves the user to the end of the map.
     this.#waiting.delete(fairnessKey);
     if (queue.length > 0) this.#waiting.set(fairnessKey, queue);
     return connect;

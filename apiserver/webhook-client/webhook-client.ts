@@ -231,6 +231,7 @@ async function exchange(call: CallContext): Promise<[WebhookResponse, Buffer]> {
     const body = await readBody(response, call);
     const delayMs = retryDelayMs(response);
     if (delayMs === undefined || retries === maxRetries) return [response, body];
+    // Sleeps for the delay, or rejects when the call is aborted.
     await once(AbortSignal.timeout(delayMs), 'abort', { signal: call.signal });
   }
 }

@@ -21,7 +21,7 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
       organizations === undefined
         ? 'unable to parse CSR: its subject cannot be read'
         : `use of ${signer} signer with ${mastersGroup} group is not allowed`;
-    if (organizations?.includes(mastersGroup) !== false)
+    if (organizations === undefined || organizations.includes(mastersGroup))
       throw forbidden(request.resource, displayName(request), message);
   },
 };

@@ -46,6 +46,7 @@ function findAdminAccessField(
 ): string | undefined {
   const isClaim = resource.plural === 'resourceclaims';
   if (isClaim && subresource === 'status') {
+    // An allocation that already has admin access was checked when it was written.
     if (indexOfAdminAccess(allocationResults(oldObject)) >= 0) return undefined;
     return adminAccessPath(
       'status.allocation.devices.results',

@@ -29,6 +29,7 @@ export function checkMountableSecrets(
   for (const { messagePrefix, name } of secretReferences(spec, lists))
     if (!allowed.has(name))
       return `${messagePrefix} secret.secretName="${name}" is not allowed because service account ${accountName} does not reference that secret`;
+  // An update of ephemeral containers cannot change the volumes or the pull secrets.
   if (!lists.includes('containers')) return undefined;
   const pullSecrets = namesOf(serviceAccount, 'imagePullSecrets');
   for (const [index, secret] of getObjects(spec, 'imagePullSecrets').entries()) {

@@ -8,8 +8,10 @@ const maxReportedPaths = 100;
 
 export function rejectAtomicFields(type: Type, value: Json): void {
   const found: string[] = [];
-  for (const path of atomicFieldPaths(type, value, ''))
-    if (found.push(path) === maxReportedPaths) break;
+  for (const path of atomicFieldPaths(type, value, '')) {
+    found.push(path);
+    if (found.length === maxReportedPaths) break;
+  }
   if (found.length > 0)
     throw new Error(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${found.join(', ')}`,

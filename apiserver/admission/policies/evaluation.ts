@@ -41,10 +41,12 @@ export class PolicyEvaluation {
     this.#values = this.#withVariables(inputs);
   }
 
+  /** A string in place of a program is its compilation error, which becomes the result. */
   run(program: CompiledExpression | string): Promise<CelResult> {
     return this.#run(program, this.#values);
   }
 
+  /** Runs a messageExpression. */
   message(program: CompiledExpression | string): Promise<CelResult> {
     this.#messageValues ??= this.#withVariables(withoutAuthorizer(this.#inputs));
     return this.#run(program, this.#messageValues);

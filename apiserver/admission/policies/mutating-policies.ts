@@ -220,6 +220,7 @@ async function applyMutation(
     replaceFields(object, await convertForAdmission(defaulted, matched, resource, { user }));
     return undefined;
   } catch (error) {
+    // A failed `test` operation skips the patch, and is not an error.
     if (isFailedTest(error)) return undefined;
     if (error instanceof InvalidPatchResultError) throw internalError(error.message, error);
     const { message, cause } = error instanceof Error ? error : new Error(String(error));

@@ -78,6 +78,7 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
     const warning = warningEvent(hpa, 'AmbiguousSelector', message);
     return fail(warning.reason, message, message, [warning]);
   }
+  /** Returns a fraction. The default is 10%. */
   const toleranceOf = (direction: string): number =>
     (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
   const tolerance = { down: toleranceOf('scaleDown'), up: toleranceOf('scaleUp') };
@@ -121,6 +122,7 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
   };
 }
 
+/** `excess` is the stabilized replica count minus the one that the metrics recommend now. */
 function describeStabilization(excess: number): Condition {
   if (excess === 0)
     return ['AbleToScale', true, 'ReadyForNewScale', 'recommended size matches current size'];
@@ -165,10 +167,11 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
   const { cluster, now, nowMs, state } = context;
   const { kind, name } = hpa.spec.scaleTargetRef;
   const target = findScalable(cluster, hpa.metadata.namespace, hpa.spec.scaleTargetRef);
-  if (typeof target !== 'object') {
-    const detail = target
-      ? `the simulated autoscaler scales only ${scalableKinds.join(', ')}`
-      : `${kind.toLowerCase()}s${kind === 'ReplicationController' ? '' : '.apps'} "${name}" not found`;
+  if (target === undefined || target === 'unsupported') {
+    const detail =
+      target === 'unsupported'
+        ? `the simulated autoscaler scales only ${scalableKinds.join(', ')}`
+        : `${kind.toLowerCase()}s${kind === 'ReplicationController' ? '' : '.apps'} "${name}" not found`;
     const message = `the HPA controller was unable to get the target's current scale: ${detail}`;
     const write = writeStatus(hpa, {}, [['AbleToScale', false, 'FailedGetScale', message]], now);
     return { writes: [write], events: write && [warningEvent(hpa, 'FailedGetScale', detail)] };

@@ -60,6 +60,7 @@ export const limitMessages = {
 function limitOf(rules: Rules, sign: number, current: number, history: History, nowMs: number) {
   const policies = rules.selectPolicy === 'Disabled' ? [] : (rules.policies ?? []);
   const allowances = policies.map(({ type, value, periodSeconds }) => {
+    // Undoing the period's changes gives the replica count at its start.
     const start = history.changes
       .filter(({ atMs }) => atMs + periodSeconds * 1000 > nowMs)
       .reduce((count, { delta }) => count - delta, current);
@@ -81,11 +82,13 @@ export function decide(spec: Spec, current: number, history: History, nowMs: num
     history.recommendations
       .filter(({ untilMs }) => untilMs + windowMs > nowMs)
       .map(({ replicas }) => replicas);
+  // Scaling down stops at the highest recommendation within its window.
   let stabilized = Math.max(...recent(downMs));
   // Without `behavior`, the count may double, or grow to 4, once per sync period.
   const hasJustChanged = history.changes.some(({ atMs }) => atMs + syncPeriodMs > nowMs);
   let [lowest, highest] = [0, hasJustChanged ? current : Math.max(2 * current, 4)];
   if (behavior !== undefined) {
+    // Scaling up stops at the lowest recommendation within its window.
     stabilized = Math.min(stabilized, Math.max(current, Math.min(...recent(upMs))));
     lowest = limitOf(scaleDown, -1, current, history, nowMs);
     highest = limitOf(scaleUp, 1, current, history, nowMs);

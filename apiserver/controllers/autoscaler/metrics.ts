@@ -43,7 +43,7 @@ export function toMillis(value: Json | undefined): number | undefined {
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
-/** Returns a message if one of the containers has no request. */
+/** Returns the request in thousandths, or a message if one of the containers has none. */
 function requestOf(pod: Pod, resource: string, containerName: string | undefined): number | string {
   const { containers, initContainers = [] } = pod.spec;
   const podLevel =
@@ -54,7 +54,7 @@ function requestOf(pod: Pod, resource: string, containerName: string | undefined
   const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
   let total = 0;
   for (const { name, resources } of [...containers, ...sidecars]) {
-    if (name !== (containerName ?? name)) continue;
+    if (containerName !== undefined && name !== containerName) continue;
     const request = toMillis(resources?.requests?.[resource]);
     if (request === undefined)
       return `missing request for ${resource} in container ${name} of Pod ${pod.metadata.name}`;
@@ -139,7 +139,7 @@ function measure(
   if (isTerminating(pod) || pod.status.phase === 'Failed') return { state: 'ignored', usage: 0 };
   if (pod.status.phase === 'Pending') return { state: 'unready', usage: 0 };
   const values = (['cpu', 'memory'].includes(resource) ? podUsage(pod) : [])
-    .filter(({ name }) => name === (containerName ?? name))
+    .filter(({ name }) => containerName === undefined || name === containerName)
     .map(({ cpuMillis, memoryBytes }) => (resource === 'cpu' ? cpuMillis : memoryBytes * 1000));
   if (values.length === 0) return { state: 'missing', usage: 0 };
   // The CPU use of a Pod that is still starting says nothing about the load.
@@ -147,6 +147,7 @@ function measure(
   return { state: 'measured', usage: sum(values) };
 }
 
+/** Returns the usage as a percentage of the requests, or else the average usage per Pod. */
 function valueOf(
   samples: readonly Sample[],
   { isUtilization }: Omit<Target, 'targetValue'>,
@@ -179,5 +180,6 @@ function replicasFor(
   if (isHigh ? ratio <= 1 + tolerance.up : ratio >= 1 - tolerance.down) return replicas;
   const proposed = Math.ceil(ratio * (measured.length + assumed.length));
   if (assumed.length === 0) return proposed;
+  // Assumed usage must not reverse the direction of the change.
   return isHigh ? Math.max(proposed, replicas) : Math.min(proposed, replicas);
 }

@@ -65,7 +65,10 @@ function buildEndpoint(
 /** An empty list is stored as null. */
 const listOf = <T>(list: T[] | null | undefined): T[] => list ?? [];
 
-/** Distributes a group over the slices that have its ports, and then over new ones. */
+/**
+ * Distributes a group over the slices that have its ports, and then over new ones. In the result,
+ * a slice that does not exist yet is undefined.
+ */
 function distribute(
   service: Service,
   { ports, backends }: BackendGroup,
@@ -116,6 +119,7 @@ function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): 
     wanted.push(...contents);
   }
   const writes = wanted.map(([slice, content]) => {
+    // An unused slice is rewritten rather than deleted while another is created.
     const target = slice ?? [...unused].find((each) => each.addressType === content.addressType);
     if (target) unused.delete(target);
     return writeSlice(service, target, content, now);

@@ -50,6 +50,7 @@ function buildSubsets(service: Service, cluster: ClusterView) {
   const groups = groupBackends(service, ipFamilies[0] ?? 'IPv4', cluster).filter(
     ({ ports }) => ports.length > 0 || declared.length === 0,
   );
+  // Ready addresses come first, so that truncation drops the others before them.
   const listed = groups
     .flatMap(({ backends }) => backends)
     .filter(({ pod }) => publishNotReadyAddresses === true || !isTerminating(pod))
@@ -105,7 +106,10 @@ function reconcileEndpoints(service: Service, { cluster, now }: ReconcileContext
 }
 
 export function createEndpointsController(): Reconciler {
-  /** The UIDs of the Endpoints whose Service was deleted. Others may still be waiting for theirs. */
+  /**
+   * The UIDs of the Endpoints whose Service was deleted, by key. Other Endpoints that a user wrote
+   * are kept without a Service, because it may not have been created yet.
+   */
   const abandoned = new Map<string, string>();
   return reconcilerFor({
     kind: 'Service',

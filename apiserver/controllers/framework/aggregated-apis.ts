@@ -60,6 +60,7 @@ export function resourcesWithVerbs(
   verbs: readonly string[],
 ): ReadonlyMap<string, AggregatedResource> {
   const found = new Map<string, AggregatedResource>();
+  // In reverse order, the preferred version is set last and replaces the others.
   for (const resource of apis.resources().toReversed())
     if (verbs.every((verb) => resource.verbs.includes(verb)))
       found.set(resourceKey(resource), resource);

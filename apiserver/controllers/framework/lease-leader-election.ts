@@ -86,6 +86,7 @@ class LeaseElector implements LeaseLeadership {
           if (isTimeout(error) && this.#lease === lease) void this.resign();
           throw error;
         });
+      // Without the nested result, the comparison failed: the key has another lease or is gone.
       const [result] = responses;
       if (result?.type !== 'txn') throw new StoreError('not-leader');
       return { succeeded: result.succeeded, responses: result.responses, revision };

@@ -68,6 +68,7 @@ export class WorkQueue<T> {
       priority,
       (this.#keysByPriority.get(priority) ?? new Set<string>()).add(key),
     );
+    // Work starts in a microtask, so that keys added together are deduplicated and ordered first.
     if (this.#processing.size < this.#maxConcurrency)
       void Promise.resolve().then(() => this.#processNext());
   }

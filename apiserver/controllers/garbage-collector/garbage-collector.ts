@@ -249,6 +249,7 @@ class GarbageCollector {
       if (stale.length > 0) await this.#dropReferences(item, object, stale);
       return;
     }
+    // An owner in foreground deletion must also wait for the dependents of this object.
     const hasDependents = this.#graph.dependentsOf(uid).length > 0;
     const propagationPolicy =
       hasWaitingOwner && hasDependents ? 'Foreground' : propagationPolicyOf(object);

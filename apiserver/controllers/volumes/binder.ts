@@ -207,10 +207,11 @@ function reconcileVolume(volume: Volume, { cluster }: ReconcileContext): Result 
   const claim = cluster.get('PersistentVolumeClaim', undefined, claimKeyOf(volume));
   const { [boundByControllerAnnotation]: byController, ...annotations } =
     metadata.annotations ?? {};
+  // When the volume is freed, a reservation that a user made stays, but without the UID.
   const claimRef = byController ? undefined : { ...spec.claimRef, uid: undefined };
   const freed = { ...volume, metadata: { ...metadata, annotations }, spec: { ...spec, claimRef } };
   if (claim?.metadata.uid === spec.claimRef.uid) {
-    if ((claim.spec.volumeName ?? metadata.name) === metadata.name) return {};
+    if (claim.spec.volumeName === undefined || claim.spec.volumeName === metadata.name) return {};
     // The claim got another volume. One that was provisioned for it is reclaimed instead.
     if (annotations[provisionedByAnnotation] === undefined) return { writes: [update(freed)] };
   }

@@ -82,6 +82,7 @@ function inDeletionOrder(pods: readonly Pod[]): Pod[] {
     // The first value that differs decides, and the Pod with the lower one is deleted first.
     values: [
       Number(pod.spec.nodeName !== undefined),
+      // Pending gives -1, so the order is Pending, Unknown, Running.
       ['Unknown', 'Running'].indexOf(pod.status.phase ?? ''),
       Number(isPodReady(pod)),
       Number(pod.metadata.annotations?.['controller.kubernetes.io/pod-deletion-cost']) || 0,

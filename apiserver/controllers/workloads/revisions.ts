@@ -51,6 +51,7 @@ export function readHistory(
   const revision = (older[0]?.revision ?? 0) + 1;
   if (latest !== undefined && latest.revision >= revision) return { latest, older };
   if (isTerminating(workload)) return { writes: [] };
+  // After a rollback, an old revision has the template again and gets the next number.
   if (latest !== undefined) return { writes: [patch(latest, { revision })] };
   const next = buildRevision(workload, hashLabel, revision);
   const { namespace, name = '' } = next.metadata;

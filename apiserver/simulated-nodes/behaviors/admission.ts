@@ -18,6 +18,7 @@ import { parseBehaviorAnnotation } from './parse.js';
 import { behaviorAnnotation, overrideAnnotation } from './plan.js';
 
 const template = ['spec', 'template'];
+/** The path of the Pod or the Pod template in each kind. */
 const podPaths = new Map<string, readonly string[]>([
   ['Pod', []],
   ['CronJob', ['spec', 'jobTemplate', ...template]],
@@ -30,6 +31,7 @@ export const podBehaviorAdmission: AdmissionPlugin = {
   name: 'PodBehavior',
   validate: ({ resource, object, oldObject, name, warn }) => {
     const path = resource.isCustom === true ? undefined : podPaths.get(resource.kind);
+    // Keys are checked in the object's own metadata and in that of its template, if it has one.
     for (const parentPath of [[], path?.length ? path : template])
       for (const message of checkKeys(object, oldObject, [...parentPath, 'metadata']))
         warn(message);

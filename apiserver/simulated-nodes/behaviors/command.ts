@@ -49,6 +49,7 @@ function splitScript(script: string): Step[] | undefined {
     else if (operator !== undefined && step.words.length > 0)
       steps.push((step = { operator, words: [] }));
   }
+  // The pattern is sticky, so matching stops early at syntax that is not understood.
   return length === script.length ? steps.filter(({ words }) => words.length > 0) : undefined;
 }
 
@@ -59,12 +60,14 @@ function run(steps: readonly Step[], exitsOnError: boolean): Prediction | undefi
   const state: Prediction = { durationMs: 0, exitCode: 0, logs: [] };
   let isStrict = exitsOnError;
   for (const [index, { operator, words }] of steps.entries()) {
+    // A shell skips the command after `||` on success, and the one after `&&` on failure.
     if (operator === (state.exitCode === 0 ? '||' : '&&')) continue;
     const [name, ...args] = words[0] === 'exec' ? words.slice(1) : words;
     const exitCode = execute(baseName(name), args, state);
     if (exitCode === undefined) return undefined;
     state.exitCode = exitCode;
     if (name === 'set' && /^-\w*e/.test(args[0] ?? '')) isStrict = true;
+    // With `set -e`, a failure ends the script unless `&&` or `||` follows.
     const hasFailed = exitCode !== 0 && isStrict && !isConditional(steps[index + 1]);
     if (hasFailed || name === 'exit' || words[0] === 'exec' || state.durationMs === Infinity) break;
   }

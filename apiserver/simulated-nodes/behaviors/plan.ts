@@ -69,6 +69,7 @@ export function planPod(pod: Pod, sources: BehaviorSources, options: PlanOptions
     if (configError !== undefined) return { ...plan, configError };
     return hasBehavior(container) ? plan : withSpecRules(pod, plan, options);
   });
+  // An explicit behavior overrides the failures that the spec alone would cause.
   const followsSpec = !pod.spec.containers.some(hasBehavior);
   const node = pod.spec.os && cluster?.get('Node', undefined, pod.spec.nodeName ?? '');
   return {
@@ -97,6 +98,7 @@ function chooseForPod(pod: Pod, { podBehavior }: BehaviorSources): Behavior[] | 
   return text === undefined ? undefined : parseBehaviorAnnotation(text);
 }
 
+/** With `takesUnnamed`, a behavior that names no container applies if none names this one. */
 const findForContainer = (
   behaviors: readonly Behavior[],
   { name }: Container,
@@ -116,6 +118,7 @@ function findByRule(
   for (const rule of rules) {
     const { image, command, behaviors } = rule;
     const isMatch = matchesRule(rule, pod, container);
+    // A rule that selects by image or command can apply to a container in any role.
     const takesUnnamed = role === 'main' || image !== undefined || command !== undefined;
     const behavior = isMatch ? findForContainer(behaviors, container, takesUnnamed) : undefined;
     if (behavior !== undefined) return behavior;

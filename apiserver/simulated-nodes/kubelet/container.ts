@@ -46,6 +46,7 @@ export function advanceContainer(
       status = awaitingRestart(status);
     } else {
       status = run ? keepRunning(sync, plan, status) : tryToStart(sync, plan, status);
+      // The container has settled if it still runs, or still waits to start.
       if (run ? status.state?.running : status.state?.waiting) return status;
     }
   }
@@ -106,6 +107,7 @@ function exitOf({ container, startError, logs = [] }: ContainerPlan, run: Run): 
   const { exitCode, reason, exitAfterMs } = run;
   const usesLogs = exitCode !== 0 && container.terminationMessagePolicy === 'FallbackToLogsOnError';
   const lines = usesLogs ? logs.filter(({ afterMs }) => afterMs <= exitAfterMs) : [];
+  // A kubelet limits a message from the logs to 80 lines and 2048 bytes.
   return { exitCode, reason, message: formatOutput(lines.slice(-80)).slice(-2048) || undefined };
 }
 
@@ -134,6 +136,7 @@ function tryToStart(
     if (!isDue(sync, sync.startMs + plan.createAfterMs))
       return waiting(status, 'ContainerCreating');
   } else if (status.image === plan.container.image) {
+    // The back-off grows with the restarts since `restartsBeforeBackOff`. A stable run resets it.
     const runMs = timeOf(last.finishedAt) - timeOf(last.startedAt);
     if (runMs >= stableRunMs && last.reason !== 'StartError')
       sync.memory.set(`${name}/restartsBeforeBackOff`, restartCount);
@@ -166,7 +169,7 @@ function backOff(
   return waiting(status, 'CrashLoopBackOff', message);
 }
 
-/** Returns the waiting status while the image cannot be pulled. */
+/** Returns the waiting status while the image cannot be pulled, and undefined once it is. */
 function pull(
   sync: SyncContext,
   plan: ContainerPlan,
@@ -225,6 +228,8 @@ function start(sync: SyncContext, plan: ContainerPlan, status: ContainerStatus):
     }
     return waiting(status, 'CreateContainerConfigError', configError);
   }
+  // `startedAfter` holds the ID of the previous run while the postStart hook of this one lasts, so
+  // that the start is recorded only once.
   if (rememberIfChanged(sync, `${name}/startedAfter`, status.containerID ?? '')) {
     sync.memory.set(`${name}/started`, sync.nowMs);
     recordPull(sync, plan);

@@ -78,7 +78,7 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       const { uid, namespace, name } = pod.metadata;
       const memory = new Map(podMemories.get(uid));
       const options = { plan, isStrict, hostIp: addressOf(node), memory, allocateIp };
-      // The memory must describe the stored status, so a pass whose write fails leaves none.
+      // The memory must describe the stored status, so the copy is kept only if the write succeeds.
       const andThen = (error: unknown) => {
         const exists = cluster.get('Pod', namespace, name)?.metadata.uid === uid;
         if (error === undefined && exists) podMemories.set(uid, memory);

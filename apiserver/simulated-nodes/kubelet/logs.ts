@@ -53,6 +53,7 @@ export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink:
   const countLogged = ({ finishedAt }: LoggedRun): number =>
     lines.filter(({ atMs }) => atMs <= (finishedAt ? timeOf(finishedAt) + 999 : clock.now()))
       .length;
+  // Drops all but the last `tailLines` lines so far. A negative count drops none.
   lines.splice(0, countLogged(run) - Number(query.get('tailLines') ?? Infinity));
   let bytesLeft = Number(query.get('limitBytes') ?? Infinity);
 
@@ -117,6 +118,7 @@ function onRunEnd(
   const path = keyOf(pod);
   let hasEnded = false;
   const end = (): void => {
+    // `countLogged` adds 999 ms to `finishedAt`, so this selects the lines up to now.
     if (!hasEnded) onEnd({ ...run, finishedAt: formatMicroTime(clock.now() - 999) });
     hasEnded = true;
   };

@@ -101,6 +101,7 @@ export function buildPodStatus(
 /** Why a condition is false. */
 type Problem = { readonly reason?: string; readonly message?: string } | undefined;
 
+/** Returns the problem for each condition type. Undefined means that the condition is true. */
 function findProblems(
   pod: Pod,
   states: readonly ContainerState[],

@@ -70,6 +70,7 @@ export function checkReferences(
   const { namespace = '' } = pod.metadata;
   const isNew = pod.status.startTime === undefined;
   if (isNew) checkPullSecrets(sync, cluster);
+  // In strict mode a Pod is checked while it is pending. Otherwise it gets one warning when new.
   if (isStrict ? pod.status.phase !== 'Pending' : !isNew) return [];
   const missing = requiredReferences(pod).flatMap((reference) => {
     const message = findProblem(reference, namespace, cluster, isStrict);

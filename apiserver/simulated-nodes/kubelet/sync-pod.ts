@@ -64,6 +64,7 @@ export interface SyncOptions {
 export function syncPod(pod: Pod, options: SyncOptions, context: ReconcileContext): Result {
   const { cluster, nowMs, now } = context;
   const { plan, memory } = options;
+  // A kubelet confirms that a Pod has stopped by deleting it again without a grace period.
   const mustRemove = isTerminating(pod) && pod.metadata.deletionGracePeriodSeconds !== 0;
   const removal = mustRemove ? remove(pod, { gracePeriodSeconds: 0 }) : undefined;
   if (isPodFinished(pod)) return { writes: [removal] };
@@ -234,6 +235,7 @@ function advanceContainers(
 function restartAllIfDue(sync: SyncContext, states: readonly ContainerState[]): boolean {
   const cause = states.find((state) => {
     const exitCode = exitCodeOf(state);
+    // The action cannot be `Restart`, because such a container has left the terminated state.
     return exitCode !== undefined && actionAfter(sync, state.plan, exitCode) !== undefined;
   });
   if (cause === undefined) return false;

@@ -93,6 +93,7 @@ export class Placements {
       for (const { pod, nodeName } of this.#byUid.values())
         if (matches(pod)) increment(counter.byNode, nodeName, 1);
     }
+    // Reinsertion keeps the map in least recently used order.
     this.#counters.delete(id);
     this.#counters.set(id, counter);
     const [oldest = ''] = this.#counters.keys();

@@ -104,7 +104,9 @@ class Scheduler {
     }
     if (after.spec.nodeName === undefined) return [];
     placements.place(after, after.spec.nodeName);
+    // Every waiting Pod is in `capacity`.
     if (waitingFor.capacity.size === 0) return [];
+    // A newly bound Pod frees nothing, but can satisfy an affinity or a spread constraint.
     if (before?.spec.nodeName === undefined) return drain(waitingFor.neighbors);
     return hasSameFootprint(before, after) ? [] : drain(waitingFor.capacity);
   }
@@ -124,6 +126,7 @@ class Scheduler {
     const { name } = node.metadata;
     // The Pod counts from now on, because other Pods are scheduled while its writes are in flight.
     placements.place(pod, name);
+    // A Pod with unbound claims first gets volumes. It is bound in a later attempt.
     const claimWrites = planClaims(attempt, node) ?? [];
     if (claimWrites.length > 0) {
       this.#withChosenVolumes.add(pod.metadata.uid);

@@ -166,6 +166,7 @@ function spreadOf({ pod, nodes, placements }: Attempt, whenUnsatisfiable: string
       if (isEligible)
         counts.set(domain, (counts.get(domain) ?? 0) + (byNode.get(node.metadata.name) ?? 0));
     }
+    // `maxCount` is the most matching Pods that a domain may already have to take this one.
     const min = counts.size < (constraint.minDomains ?? 1) ? 0 : Math.min(...counts.values());
     return { constraint, counts, maxCount: min + constraint.maxSkew - (matches(pod) ? 1 : 0) };
   });
@@ -189,6 +190,7 @@ export const preferredTopologySpread: Score = (attempt) => {
   if (spreads.length === 0) return undefined;
   return (node) =>
     spreads.reduce((sum, { constraint, counts }) => {
+      // A Node without the topology label ranks below the fullest domain.
       const hasLabel = domainOf(node, constraint) !== undefined;
       return (
         sum -

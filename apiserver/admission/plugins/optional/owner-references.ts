@@ -39,6 +39,7 @@ export const ownerReferences = (
     ): Promise<void> => {
       const { user } = request;
       const { allowed, reason } = await authorizer.authorize({ user, verb, resource, path: '' });
+      // kube-apiserver's message ends with the authorizer's error, which Go prints as `<nil>`.
       if (!allowed) throw admissionForbidden(request, `${message}: ${reason}, <nil>`);
     };
     if (operation === 'UPDATE')

@@ -17,11 +17,13 @@ export interface InternedToleration {
   readonly seconds: number;
 }
 
+const emptyStringId = 0;
+
 /**
  * Returns a function that interns tolerations. Only results of the same function are comparable.
  */
 export function createTolerationInterner(): (toleration: JsonObject) => InternedToleration {
-  const ids = new Map([['', 0]]);
+  const ids = new Map([['', emptyStringId]]);
   const intern = (value: string): number => {
     const id = ids.get(value) ?? ids.size;
     ids.set(value, id);
@@ -50,7 +52,7 @@ const isSame = (a: InternedToleration, b: InternedToleration): boolean =>
 export function isSuperset(superset: InternedToleration, subset: InternedToleration): boolean {
   if (isSame(superset, subset)) return true;
   const matchesAnyValue = superset.operator === 'Exists';
-  const hasKey = superset.key === subset.key || (matchesAnyValue && superset.key === 0);
+  const hasKey = superset.key === subset.key || (matchesAnyValue && superset.key === emptyStringId);
   const hasEffect = superset.effect === subset.effect || superset.effect === '';
   const isLongEnough = superset.effect !== 'NoExecute' || subset.seconds <= superset.seconds;
   // The subset must set `Equal` explicitly, although an empty operator means the same.
@@ -71,6 +73,7 @@ export const dropRedundantTolerations = (
         (other, otherIndex) =>
           otherIndex !== index &&
           isSuperset(other, toleration) &&
+          // If two tolerations are equivalent, the first is kept.
           (otherIndex < index || !isSuperset(toleration, other)),
       ),
   );

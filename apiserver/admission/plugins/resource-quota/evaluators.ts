@@ -151,6 +151,7 @@ function pvcUsage(pvc: KubeObject): UsageList {
   const allocated = asQuantity(getObject(pvc, 'status', 'allocatedResources')?.['storage']);
   const largest =
     allocated !== undefined && allocated.nano > requested.nano ? allocated : requested;
+  // Storage is charged in whole bytes, rounded up.
   charge('requests.storage', { ...largest, nano: quantityValue(largest) * 10n ** 9n });
   return used;
 }
@@ -161,6 +162,7 @@ const maxDevicesPerRequest = 32;
 function deviceUsage(claim: KubeObject): UsageList {
   const used = new Map<string, number>();
   for (const request of getObjects(claim, 'spec', 'devices', 'requests')) {
+    // Only one alternative of a request is allocated, so each class is charged for its largest.
     const largest = new Map<string, number>();
     const { exactly } = request;
     const options = isJsonObject(exactly) ? [exactly] : getObjects(request, 'firstAvailable');

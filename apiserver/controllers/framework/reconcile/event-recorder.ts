@@ -73,8 +73,12 @@ export class EventRecorder {
     );
     let series = similar.find(({ message }) => message === event.message);
     if (series === undefined) {
+      // The last allowed series collects all further messages with this reason.
       series = similar[maxSimilarEvents - 1];
-      if (series === undefined) history.series.push((series = this.#begin(identity, event, nowMs)));
+      if (series === undefined) {
+        series = this.#begin(identity, event, nowMs);
+        history.series.push(series);
+      }
       if (similar.length >= maxSimilarEvents - 1)
         series.message = `(combined from similar events): ${event.message}`;
     }
@@ -107,6 +111,7 @@ export class EventRecorder {
     this.#lastNanos = nanos > this.#lastNanos ? nanos : this.#lastNanos + 1n;
     return {
       identity,
+      // With the dot and 16 hexadecimal digits, the name has at most 253 characters.
       name: `${name.slice(0, 236).replace(/[.-]+$/, '')}.${this.#lastNanos.toString(16)}`,
       involvedObject: { kind, namespace, name, uid, apiVersion, resourceVersion, fieldPath },
       type,
@@ -137,6 +142,7 @@ export class EventRecorder {
       const { count } = series;
       // An Event is not worth a retry. Its namespace may be terminating, for example.
       await send(() => this.#write(series, count)).catch(() => undefined);
+      // Repeats that were recorded during the write need another one.
       series.isQueued = series.count > count;
       if (series.isQueued) this.#queue.push(series);
       if (signal.aborted) this.#queue.length = 0;

@@ -54,6 +54,7 @@ interface Pass {
   readonly cause: WatchCause | undefined;
   hasWritten: boolean;
   requeueAtMs: number;
+  /** The first write that the API rejected. */
   failure?: { readonly write: Write; readonly error: ApiError };
 }
 

@@ -43,7 +43,8 @@ function parse(kind: Kind, entry: StoredEntry): Observed {
   const object = parseTrustedJson(textWithoutManagedFields(entry.bytes)) as JsonObject & Observed;
   // An assignment keeps the object's hidden class, which `delete` would not.
   Object.assign(object.metadata, { managedFields: undefined });
-  // The values of ConfigMaps and Secrets can be large, and only those in commands matter.
+  // Long values are dropped to save memory. The simulation reads the values of ConfigMaps and
+  // Secrets only to expand $(NAME) references.
   if (kind === 'ConfigMap' || kind === 'Secret')
     for (const data of [getObject(object, 'data') ?? {}, getObject(object, 'binaryData') ?? {}])
       for (const [key, value] of Object.entries(data))

@@ -117,6 +117,7 @@ function planRun(
     nowMs - (spec.startingDeadlineSeconds ?? Infinity) * 1000 - 1,
   );
   const { dueMs, dueCount } = findDueRun(schedule, afterMs, nowMs);
+  // If runs were missed and none of them is made up, the next one is the first after now.
   const requeueAtMs = nextTimeMs(schedule, dueMs ?? (dueCount > 0 ? nowMs : afterMs));
   if (requeueAtMs === Infinity) {
     const message = `invalid schedule: ${spec.schedule} : time difference between two schedules is less than 1 second`;

@@ -21,6 +21,7 @@ function offsetAt(atMs: number, timeZone: string | undefined): string {
 
 /** Returns a Date whose UTC fields are the local time. */
 const localTime = (atMs: number, offset: string): Date =>
+  // Local midnight at the epoch, parsed with its offset, is minus that offset in milliseconds.
   new Date(atMs - Date.parse(`1970-01-01T00:00:00${offset}`));
 
 export function formatLocalTime(atMs: number, { timeZone }: Schedule): string {

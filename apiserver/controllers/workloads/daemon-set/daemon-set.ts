@@ -147,6 +147,7 @@ function plan(state: State): Changes {
     const kept =
       maxSurge > 0 ? [active.find(isUpdated), active.find((pod) => !isUpdated(pod))] : [active[0]];
     changes.remove.push(...pods.filter((pod) => !isTerminating(pod) && !kept.includes(pod)));
+    // Without a surge, a terminating Pod blocks its replacement until it has stopped.
     const occupying =
       maxSurge > 0 ? active : pods.filter((pod) => !isPodFinished(pod) || !isTerminating(pod));
     if (placement === 'run' && occupying.length === 0) changes.create.push(name);
@@ -184,6 +185,7 @@ function surge(
   limit: number,
 ): Changes {
   const changes: Changes = { create: [], remove: [] };
+  // These Nodes need the budget. One whose old Pod is unavailable gets a new Pod without it.
   const waiting: string[] = [];
   let budget = limit;
   for (const { name, pods } of nodes) {

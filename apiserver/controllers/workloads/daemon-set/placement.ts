@@ -42,7 +42,8 @@ export function withDaemonTolerations(spec: PodSpec): PodSpec {
 /** `keep` means that an existing Pod may stay on the Node, but that none is created there. */
 export function placementOn(node: Node, spec: PodSpec): 'run' | 'keep' | 'remove' {
   const { name } = node.metadata;
-  if ((spec.nodeName ?? name) !== name || !matchesNodeAffinity(spec, node)) return 'remove';
+  const namesOtherNode = spec.nodeName !== undefined && spec.nodeName !== name;
+  if (namesOtherNode || !matchesNodeAffinity(spec, node)) return 'remove';
   if (findUntoleratedTaint(spec, node) === undefined) return 'run';
   const { taints = [] } = node.spec;
   const evicts = taints.some((taint) => taint.effect === 'NoExecute' && !isTolerated(taint, spec));

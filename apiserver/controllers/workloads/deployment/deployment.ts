@@ -88,6 +88,7 @@ function createReplicaSet(rollout: Rollout, step: Step, context: ReconcileContex
   const { initialSize: size = 0 } = step;
   const set = buildReplicaSet(rollout, size);
   const { namespace, name } = set.metadata;
+  // If the name is taken, a higher count gives the next pass another hash.
   const collisionCount = (deployment.status.collisionCount ?? 0) + 1;
   if (cluster.get('ReplicaSet', namespace, name) !== undefined && collisionCount <= maxCollisions)
     return { writes: [updateStatus(deployment, { ...deployment.status, collisionCount })] };

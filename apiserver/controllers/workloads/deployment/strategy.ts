@@ -26,6 +26,7 @@ const availableIn = (set: ReplicaSet | undefined): number =>
 export function planStep(rollout: Rollout, hasPods: (set: ReplicaSet) => boolean): Step {
   const { deployment, sets, replicas, isRolling } = rollout;
   const active = sets.filter((set) => sizeOf(set) > 0);
+  // Each ReplicaSet records the `spec.replicas` for which it was last scaled.
   const wasResized = active.some(
     (set) => (numberAnnotation(set, desiredAnnotation) ?? replicas) !== replicas,
   );
@@ -103,6 +104,7 @@ function scaleProportionally(
     (a, b) => sizeOf(b) - sizeOf(a),
   );
   const sizes = new Map<ReplicaSet, number>();
+  /** Changes a size by up to `wanted`, within what is left of `remainder` and not below zero. */
   const add = (set: ReplicaSet, wanted: number): void => {
     const size = sizes.get(set) ?? sizeOf(set);
     const change = Math.min(
@@ -117,6 +119,7 @@ function scaleProportionally(
     const share = sizeOf(set) / (previousTarget > 0 ? previousTarget : total);
     add(set, Math.round(share * target) - sizeOf(set));
   }
+  // The remainder after rounding goes to the largest ReplicaSets.
   for (const set of largestFirst) add(set, remainder);
   return sizes;
 }

@@ -37,6 +37,7 @@ export function unionOf(a: Indexes, b: Indexes): Indexes {
 /** Yields the indexes below `completions` that are not in the set, in ascending order. */
 export function* missingIndexes(indexes: Indexes, completions: number): Generator<number> {
   let index = 0;
+  // The extra interval makes the loop also yield the gap after the last real one.
   for (const [first, last] of [...indexes, [completions, completions] as const]) {
     for (; index < first; index++) yield index;
     index = last + 1;

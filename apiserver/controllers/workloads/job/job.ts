@@ -41,6 +41,7 @@ function reconcileJob(job: Job, context: ReconcileContext): Result {
   if (transfers.length > 0) return { writes: [...transfers, ...trackAdopted(transfers)] };
   const { suspend = false, activeDeadlineSeconds = Infinity } = job.spec;
   const wasSuspended = findCondition(job.status.conditions, 'Suspended')?.status === 'True';
+  // Resuming a Job resets its start time, and with it the active deadline.
   const startTime = suspend || !wasSuspended ? job.status.startTime : undefined;
   const deadlineMs = suspend
     ? Infinity
@@ -80,6 +81,7 @@ function reconcileJob(job: Job, context: ReconcileContext): Result {
   };
 }
 
+/** Adds the tracking finalizer to each Pod that is being adopted. */
 const trackAdopted = (transfers: readonly Write[]): Write[] =>
   transfers.flatMap((write) =>
     write.verb === 'patch' && controllerOf(write.object) === undefined

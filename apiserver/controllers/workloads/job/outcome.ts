@@ -72,6 +72,7 @@ function findSuccess({ spec }: Job, pods: readonly Pod[], tally: Tally): Outcome
     const wanted = parseIndexes(getString(rule, 'succeededIndexes'), Infinity);
     const count = getInt(rule, 'succeededCount');
     if (wanted.length === 0) return count > 0 && succeeded >= count;
+    // The union exceeds the completed indexes by the wanted ones that have not succeeded.
     const missing = countIndexes(unionOf(wanted, completedIndexes)) - succeeded;
     return missing === 0 || (count > 0 && countIndexes(wanted) - missing >= count);
   });

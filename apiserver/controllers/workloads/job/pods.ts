@@ -71,7 +71,9 @@ export function applyFailurePolicy(pod: Pod, { spec }: Job): FailurePolicyMatch 
     const suffix = `matching ${action} rule at index ${ruleIndex}`;
     for (const { name: container, state } of onExitCodes ? containerStatusesOf(pod) : []) {
       const code = state?.terminated?.exitCode ?? 0;
-      if (code === 0 || (onExitCodes?.containerName ?? container) !== container) continue;
+      const isOtherContainer = (onExitCodes?.containerName ?? container) !== container;
+      if (code === 0 || isOtherContainer) continue;
+      // The operator `In` matches a listed code, and `NotIn` any other.
       if (onExitCodes?.values.includes(code) !== (onExitCodes?.operator === 'In')) continue;
       const message = `Container ${container} for pod ${name} failed with exit code ${code} ${suffix}`;
       return { action, message };

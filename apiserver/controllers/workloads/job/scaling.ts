@@ -42,6 +42,7 @@ export function scaleJob(job: Job, pods: readonly Pod[], tally: Tally, nowMs: nu
   const occupying = awaitsTermination(job) ? pods.filter((pod) => !isPodFinished(pod)) : active;
   const count = Math.min(wanted - occupying.length, maxPodWritesPerPass);
   if (surplus.length > 0 || count <= 0) return { surplus, creations: [], retryAtMs: Infinity };
+  // With `backoffLimitPerIndex`, each index has its own back-off, in `createIndexed`.
   const retryAtMs = backoffLimitPerIndex === undefined ? backoffEndMs(pods) : -Infinity;
   if (retryAtMs > nowMs) return { surplus, creations: [], retryAtMs };
   if (isIndexed(job)) return { surplus, ...createIndexed(job, occupying, tally, count, nowMs) };
@@ -49,7 +50,7 @@ export function scaleJob(job: Job, pods: readonly Pod[], tally: Tally, nowMs: nu
   return { surplus, creations, retryAtMs: Infinity };
 }
 
-/** Keeps the Pods that have come furthest, and at most one for each index. */
+/** Returns the Pods to delete. Those that have come furthest stay, at most one for each index. */
 function findSurplus(job: Job, active: readonly Pod[], wanted: number): Pod[] {
   if (!isIndexed(job) && active.length <= wanted) return [];
   const progress = (pod: Pod): number =>
@@ -120,7 +121,9 @@ function createIndexed(
   let retryAtMs = Infinity;
   let slots = count;
   for (const index of missingIndexes(taken, job.spec.completions ?? 0)) {
-    if (slots-- === 0) break;
+    // An index that is backing off also takes a slot.
+    if (slots === 0) break;
+    slots -= 1;
     const last = unreplaced.get(index);
     const dueMs = last ? finishTimeMs(last) + backoffMs(attemptOf(last) + 1) : nowMs;
     if (dueMs > nowMs) {

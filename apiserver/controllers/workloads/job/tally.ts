@@ -41,16 +41,14 @@ export function tallyPods(job: Job, pods: readonly Pod[]): Tally {
   const unrecorded = ended.filter((pod) => !recorded.has(uidOf(pod)));
   const successes = unrecorded.filter(hasSucceeded);
   const failures = unrecorded.filter((pod) => isCountedFailure(pod, job));
+  /** Parses `list` and adds the indexes of the Pods in `more`, unless they are in `except`. */
   const addIndexes = (list: string | undefined, more: readonly Pod[], except: Indexes): Indexes => {
     const indexes = more.map((pod) => indexOf(pod, job));
     const added = indexes.filter((index) => index >= 0 && !hasIndex(except, index));
     return unionOf(parseIndexes(list, spec.completions ?? 0), toIndexes(added));
   };
-  const completedIndexes = addIndexes(
-    status.completedIndexes,
-    successes,
-    addIndexes(status.failedIndexes, [], []),
-  );
+  const storedFailedIndexes = addIndexes(status.failedIndexes, [], []);
+  const completedIndexes = addIndexes(status.completedIndexes, successes, storedFailedIndexes);
   const lastAttempts = failures.filter(
     (pod) =>
       earlierFailures(pod).counted >= (spec.backoffLimitPerIndex ?? Infinity) ||
@@ -86,6 +84,7 @@ export function recordPods(
   const listed = new Set([...succeeded, ...failed]);
   const recorded = settled.slice(0, maxPodWritesPerPass);
   const unrecorded = recorded.filter((pod) => !listed.has(uidOf(pod)));
+  /** Moves the UIDs whose Pods have lost the finalizer into the counter, and lists `added`. */
   const advanceCounter = (counter = 0, uids: readonly string[], added: readonly Pod[]) => {
     const waiting = uids.filter((uid) => tracked.has(uid));
     const uncounted = [...waiting, ...added.map(uidOf)];

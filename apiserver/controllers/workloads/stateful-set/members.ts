@@ -47,6 +47,7 @@ const identityLabels = (name: string): Record<string, string> => ({
 
 function eventsFor(set: StatefulSet, verb: 'Create' | 'Delete', subject: string): WriteEvents {
   const action = `${verb.toLowerCase()} ${subject} in StatefulSet ${set.metadata.name}`;
+  // kube-controller-manager's Events use different words for claims and Pods.
   const outcome = subject.startsWith('Claim') ? 'success' : 'successful';
   return {
     onSuccess: () => normalEvent(set, `Successful${verb}`, `${action} ${outcome}`),

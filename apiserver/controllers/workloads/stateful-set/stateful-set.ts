@@ -160,6 +160,7 @@ function scaleInOrder(state: State): Write[] | undefined {
     if (!isHealthy(state, state.pods.get(ordinal))) return ensurePod(state, ordinal);
   const [last, ...others] = surplusPods(state);
   if (last === undefined) return undefined;
+  // Surplus Pods go one at a time. An unhealthy one waits while a lower one is unhealthy too.
   const mustWait =
     isTerminating(last) ||
     (!isHealthy(state, last) && others.some((pod) => !isHealthy(state, pod)));
@@ -191,7 +192,8 @@ function replaceOutdated(state: State): Write[] {
   const [[highest, next] = []] = outdated;
   if (highest === undefined || next === undefined) return [];
   const limit = Math.max(1, resolveCount(rollingUpdate?.maxUnavailable, end - start, Math.floor));
-  // One at a time, a Pod waits only for those above it, so a broken Pod can itself be replaced.
+  // Each unhealthy Pod uses up one unit of the budget. With a limit of 1, only the Pods above the
+  // next one to replace count, so that a broken Pod can itself be replaced.
   let budget = limit === 1 && isTerminating(next) ? 0 : limit;
   for (let ordinal = limit === 1 ? highest + 1 : start; ordinal < end && budget > 0; ordinal += 1)
     if (!isHealthy(state, pods.get(ordinal))) budget -= 1;
