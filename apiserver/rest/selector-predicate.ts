@@ -32,9 +32,10 @@ export function selectionOf(
     ...(namespace === undefined ? [] : [namespace]),
   ];
   const isEmpty = new Set(names).size > 1 || new Set(namespaces).size > 1;
+  const keyFields =
+    resource.scope === 'Namespaced' ? ['metadata.name', 'metadata.namespace'] : ['metadata.name'];
   const isIndexed = fields.requirements.every(
-    ({ path, operator }) =>
-      operator === '=' && (path === 'metadata.name' || path === 'metadata.namespace'),
+    ({ path, operator }) => operator === '=' && keyFields.includes(path),
   );
   // A name without a namespace is not a cache key, so every object must be scanned.
   const isKey = resource.scope === 'Cluster' || namespaces.length > 0;

@@ -47,6 +47,19 @@ describe('list watch', () => {
       ]);
     });
 
+    it('of a cluster-scoped kind matches no namespace, and neither does its deletion', async () => {
+      const classes = { group: 'scheduling.k8s.io', resource: 'priorityclasses' };
+      await fixture.create({ ...classes, body: { metadata: { name: 'a' }, value: 1 } });
+      const query = 'fieldSelector=metadata.namespace%3Dfoo';
+      expect((await fixture.list({ ...classes, query })).names).toEqual([]);
+      await fixture.handle('deletecollection', { ...classes, query });
+      const unset = await fixture.list({
+        ...classes,
+        query: 'fieldSelector=metadata.namespace%3D',
+      });
+      expect(unset.names).toContain('a');
+    });
+
     it('of one name reveals nothing about other objects at any revision', async () => {
       for (const name of ['a', 'b', 'c']) await make(name);
       const { revision } = await fixture.store.status();
