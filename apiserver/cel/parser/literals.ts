@@ -31,7 +31,9 @@ export function readStringLiteral({ text }: Token): LiteralResult {
   return { value: raw === '' ? unescapeBytes(plain) : encodeUtf8(plain) };
 }
 
-const escape = /\\(?:[uU]([0-9a-fA-F]+)|[xX]([0-9a-fA-F]{2})|([0-3][0-7]{2})|([^]))/g;
+/** `\u` takes exactly four hex digits and `\U` eight, even if more of them follow. */
+const escape =
+  /\\(?:[uU]((?<=u)[0-9a-fA-F]{4}|(?<=U)[0-9a-fA-F]{8})|[xX]([0-9a-fA-F]{2})|([0-3][0-7]{2})|([^]))/g;
 const namedEscapes: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',

@@ -52,6 +52,7 @@ it.each([
   `[3, 1, 2].sort() == [1, 2, 3] && [[1], [2, 3]].flatten() == [1, 2, 3]`,
   `lists.range(3) == [0, 1, 2] && [1, 1, 2].distinct() == [1, 2] && [1, 2, 3].slice(1, 3) == [2, 3]`,
   `sets.contains([1, 2, 3], [2]) && sets.intersects([1], [1, 2]) && sets.equivalent([1, 2], [2, 1, 1])`,
+  String.raw`'d\u00e9cor' == 'décor' && '\U0001F600abc' == '😀abc'`,
   `jsonpatch.escapeKey('a/b~c') == 'a~1b~0c'`,
   `['b', 'a'].sortBy(x, x) == ['a', 'b'] && [{'n': 2}, {'n': 1}].sortBy(x, x.n)[0].n == 1`,
   '[,] == [] && {,} == {} && [1,] == [1]',
