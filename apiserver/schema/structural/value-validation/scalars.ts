@@ -81,7 +81,10 @@ export function checkNumber(
     errors.push(
       pathlessError(`Checked value must be of type integer with format int32 in ${path}`),
     );
-  if (isNumber(multipleOf) && !isMultiple(value, multipleOf))
+  if (isNumber(multipleOf) && multipleOf <= 0) {
+    const detail = `factor MultipleOf declared for ${path} must be positive: ${multipleOf}`;
+    errors.push(invalidValue(path, multipleOf, detail));
+  } else if (isNumber(multipleOf) && !isMultiple(value, multipleOf))
     report(`should be a multiple of ${multipleOf}`);
   if (isNumber(maximum)) {
     const isExclusive = node['exclusiveMaximum'] === true;

@@ -45,6 +45,11 @@ describe('a value', () => {
       ['a: Invalid value: 5: a in body should be a multiple of 2'],
     ],
     [
+      4,
+      { type: 'integer', multipleOf: 0 },
+      ['a: Invalid value: 0: factor MultipleOf declared for a must be positive: 0'],
+    ],
+    [
       2 ** 31,
       { type: 'integer', format: 'int32' },
       ['<nil>: Invalid value: "": Checked value must be of type integer with format int32 in a'],
