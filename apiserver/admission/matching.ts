@@ -75,20 +75,16 @@ function matchesRule(
 
 /**
  * Matches `resource` and `resource/subresource` patterns, in which either part may be `*`. A lone
- * `*` does not match subresources.
+ * `*` does not match subresources, but `pods/*` also matches `pods` itself, as in kube-apiserver.
  */
 function matchesResource(
   names: ReadonlySet<string>,
   plural: string,
   subresource: string | undefined,
 ): boolean {
-  if (names.has('*/*')) return true;
+  if (names.has('*/*') || names.has(`${plural}/*`)) return true;
   if (subresource === undefined) return names.has('*') || names.has(plural);
-  return (
-    names.has(`${plural}/${subresource}`) ||
-    names.has(`${plural}/*`) ||
-    names.has(`*/${subresource}`)
-  );
+  return names.has(`${plural}/${subresource}`) || names.has(`*/${subresource}`);
 }
 
 /** Returns the resource in the version that a rule matches, or undefined if no rule matches. */

@@ -146,11 +146,11 @@ async function evaluateValidations(
       violations.push({ ...bound, ...failure, index });
     if (failure?.message === outOfBudget.message) return false;
   }
-  for (const { name, expression, program } of failsClosed ? annotations : []) {
+  for (const { name, expression, program } of annotations) {
     const value = await evaluation.run(program);
     if (typeof value === 'string' && value.trim() !== '')
       annotate?.(`${policy}/${name}`, value.trim());
-    if (!(value instanceof CelError)) continue;
+    if (!(value instanceof CelError) || !failsClosed) continue;
     const message = formatExpressionError(expression, value);
     violations.push({ ...bound, message, reason: 'Invalid', forcedBy: 'binding' });
   }

@@ -1,9 +1,13 @@
 // Tests ValidatingAdmissionPolicy and MutatingAdmissionPolicy.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { getInt } from '../../../apiserver/kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../support/until-object.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { itSlow } from '../../support/slow.js';
 
 let cluster: Cluster;
@@ -190,6 +194,38 @@ it.each([
   const paramRef = { name: 'none', parameterNotFoundAction: 'Deny' };
   await admin.create(binding({ validationActions: ['Warn'], paramRef }));
   await expect(admin.create(configMap('a', { a: 'b' }))).rejects.toThrow(why);
+});
+
+it('matches a resource itself with the pattern of all its subresources', async () => {
+  const admin = cluster.client();
+  const matchConstraints = matchResource('configmaps/*');
+  await admin.create(policy({ matchConstraints, validations: [{ expression: 'false' }] }));
+  await admin.create(binding());
+  await expect(admin.create(configMap('a'))).rejects.toThrow(denied);
+});
+
+it('publishes audit annotations and skips their errors under failurePolicy Ignore', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'frontdesk-policy-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [auditPolicyFile, auditLogPath] = ['policy', 'log'].map((name) => join(directory, name));
+  const rules = [{ level: 'Metadata' }];
+  writeFileSync(
+    auditPolicyFile,
+    JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules }),
+  );
+  const audited = await startCluster({ auditPolicyFile, auditLogPath });
+  try {
+    const auditAnnotations = [
+      { key: 'failing', valueExpression: 'string(object.data.missing)' },
+      { key: 'name', valueExpression: 'string(object.metadata.name)' },
+    ];
+    await audited.client().create(policy({ failurePolicy: 'Ignore', auditAnnotations }));
+    await audited.client().create(binding());
+    await audited.client().create(configMap('a'));
+  } finally {
+    await audited.stop();
+  }
+  expect(readFileSync(auditLogPath, 'utf8').match(/"p\/\w+":"\w*"/g)).toEqual(['"p/name":"a"']);
 });
 
 it('rejects a policy whose expression does not compile', async () => {
