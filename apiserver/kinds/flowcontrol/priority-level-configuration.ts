@@ -24,13 +24,6 @@ const positive = atLeast(1, 'must be positive');
 /** kube-apiserver's shuffle sharding deals a whole hand of queues from a single hash value. */
 const maxEntropyBits = 60;
 
-function hasEnoughEntropy(queues: number, handSize: number): boolean {
-  let bits = 0;
-  for (let card = 0; card < handSize && bits <= maxEntropyBits; card++)
-    bits += Math.log2(queues - card);
-  return Math.ceil(bits) <= maxEntropyBits;
-}
-
 const queuing = objectValidator(
   { queueLengthLimit: positive, queues: positive, handSize: positive },
   { queues: atMost(10_000_000, 'must not be greater than 10000000') },
@@ -39,7 +32,7 @@ const queuing = objectValidator(
     const handSize = getInt(queuing, 'handSize');
     if (handSize > queues)
       ctx.invalid('handSize', handSize, `should not be greater than queues (${queues})`);
-    else if (!hasEnoughEntropy(queues, handSize))
+    else if (Math.log2(queues) * handSize > maxEntropyBits)
       ctx.invalid(
         'handSize',
         handSize,
