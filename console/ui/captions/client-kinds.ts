@@ -8,7 +8,7 @@ const interactiveClients = new Set([
   'k9s',
   'kustomize',
   'Mozilla',
-  'frontdesk-cli',
+  'frontdesk',
 ]);
 
 /** Returns the product name of a User-Agent: `kubectl` for `kubectl/v1.36.0 (linux/amd64) …`. */

@@ -24,7 +24,9 @@ export function tableCaption(
   const headline = `${shortKey(prefix)} at revision ${revision}`;
   if (table === undefined) return { headline, description: 'Loading…' };
   const { columns, rows, count } = table;
-  const [plural = ''] = shortKey(prefix).split('/');
+  // The keys of a custom resource start with its API group, which contains a dot.
+  const [first = '', second = ''] = shortKey(prefix).split('/');
+  const plural = first.includes('.') ? `${second}.${first}` : first;
   if (count === 0)
     return {
       headline,
