@@ -23,7 +23,10 @@ import type { MemberApi } from './member-api.js';
 
 export type { EtcdServer } from './etcd-server/server.js';
 
-export interface EtcdApiOptions extends Omit<EtcdServerOptions, 'more' | 'http' | 'metrics'> {
+export interface EtcdApiOptions extends Omit<
+  EtcdServerOptions,
+  'extraHandlers' | 'http' | 'metrics'
+> {
   /** etcd --listen-metrics-urls: /metrics, /health and the like, without gRPC and the gateway. */
   readonly listenMetricsUrls?: readonly string[];
   /**
