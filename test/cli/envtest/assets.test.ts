@@ -233,7 +233,10 @@ describe('the control plane', () => {
     // Even short-lived processes write the code cache, so that the next start is fast. An unbundled
     // build writes none.
     const cacheFiles = await readdir(join(assets, 'compiled')).catch(() => []);
-    expect(cacheFiles).toHaveLength(program.includes('bundle') ? 2 : 0);
+    // Node.js 22 and later keep their own compile cache in the same directory.
+    expect(cacheFiles.filter((name) => name.startsWith('frontdesk-'))).toHaveLength(
+      program.includes('bundle') ? 2 : 0,
+    );
     // kubectl stores its discovery cache in .kube.
     expect((await readdir(workDir)).filter((name) => name !== '.kube')).toEqual([]);
   });
