@@ -74,9 +74,11 @@ describe('parseRequestInfo', () => {
   });
 
   it('keeps the path segments after the subresource', () => {
-    const rest = ['a', 'b'];
-    expect(parse('GET', '/api/v1/namespaces/x/pods/p/proxy/a/b')).toMatchObject({ rest });
-    expect(parse('GET', '/api/v1/proxy/nodes/n/a/b/')).toMatchObject({ rest });
+    const trailingSegments = ['a', 'b'];
+    expect(parse('GET', '/api/v1/namespaces/x/pods/p/proxy/a/b')).toMatchObject({
+      trailingSegments,
+    });
+    expect(parse('GET', '/api/v1/proxy/nodes/n/a/b/')).toMatchObject({ trailingSegments });
   });
 
   it.each([
