@@ -6,8 +6,8 @@
 // Jest's own --watch and --coverage need its module loader, so this script provides them.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { watch } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { readdirSync, watch } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fromRoot, root, sourceDirectories } from './project.mjs';
 
@@ -23,20 +23,31 @@ const commandWithout = (flag) => [
 const watchFlag = /^--watch(All)?$/;
 const coverageFlag = /^--coverage$/;
 
+/**
+ * Lists a directory and all directories below it.
+ *
+ * @param {string} path
+ * @returns {string[]}
+ */
+const listDirectories = (path) => [
+  path,
+  ...readdirSync(path, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => listDirectories(join(path, name))),
+];
+
 /** Each run is a new process, because Node.js cannot reload a module. */
 async function runOnEachChange() {
-  const changes = new EventTarget();
-  let changeCount = 0;
-  for (const directory of [...sourceDirectories, 'test'])
-    watch(fromRoot(directory), { recursive: true }, () => {
-      changeCount += 1;
-      changes.dispatchEvent(new Event('change'));
-    });
   for (;;) {
-    const countAtStart = changeCount;
+    // On Linux, a recursive watch in Node.js 20 loses a file that an editor saves by replacing it.
+    const watchers = [...sourceDirectories, 'test']
+      .flatMap((directory) => listDirectories(fromRoot(directory)))
+      .map((directory) => watch(directory));
+    const changed = Promise.race(watchers.map((watcher) => once(watcher, 'change')));
     await once(spawn(process.execPath, commandWithout(watchFlag), { stdio: 'inherit' }), 'exit');
     console.error('\nWaiting for a file to change. Press Ctrl-C to stop.');
-    if (changeCount === countAtStart) await once(changes, 'change');
+    await changed;
+    for (const watcher of watchers) watcher.close();
     // An editor or a formatter often writes several files.
     await sleep(100);
   }
