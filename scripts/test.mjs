@@ -85,7 +85,7 @@ async function runJest() {
   // Jest is imported here because the build may have just installed it.
   const { buildArgv, run } = await import('jest');
   const jestArgs = args.map(toTranspiledPath);
-  const { _: positionals, testPathPatterns = [] } = await buildArgv(jestArgs);
+  const { _: positionals, testPathPatterns = [], testTimeout } = await buildArgv(jestArgs);
   const paths = [...positionals, ...testPathPatterns].map(String);
   const defaults = [
     ...['unit', 'integration', 'smoke'],
@@ -98,7 +98,8 @@ async function runJest() {
 
   // These projects start processes, which can take long while other tests share the cores.
   const startsProcesses = projects.includes('e2e') || projects.includes('long');
-  const timeout = startsProcesses ? ['--testTimeout=120000'] : [];
+  // Jest turns a repeated flag into an array, with which every asynchronous test times out.
+  const timeout = startsProcesses && testTimeout === undefined ? ['--testTimeout=120000'] : [];
   await run([...timeout, ...jestArgs, '--selectProjects', ...projects]);
 }
 
