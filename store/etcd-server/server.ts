@@ -65,6 +65,7 @@ export interface EtcdServer {
 }
 
 const minProgressIntervalMs = 100;
+const lingerMs = 100;
 const overheadBytes = 512 * 1024;
 
 /** Returns the handlers of etcd's core services and of `options.extraHandlers`. */
@@ -135,6 +136,12 @@ export async function startEtcdServer(
   const close = async (graceMs = 1000): Promise<void> => {
     const stopped = listening.stop();
     await grpc.close(graceMs);
+    // Destroying a socket resets the connection, and the client then loses the final status of its
+    // streams. Most clients close first if they get a moment.
+    await new Promise<void>((resolve) => {
+      const cancel = systemClock.after(Math.min(graceMs, lingerMs), resolve);
+      void stopped.then(cancel).then(resolve);
+    });
     listening.destroy();
     http1.close();
     await stopped;

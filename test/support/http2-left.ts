@@ -1,7 +1,6 @@
 // A child process that should exit immediately. It breaks an HTTP/2 connection, which also carries
 // a watch, just as a compressed response starts. Node.js could be made to send empty frames for
 // that response forever, in which case the test kills this process.
-import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Listener } from '../../apiserver/http/transport/listener.js';
@@ -45,5 +44,5 @@ for (const path of ['/large', '/watch']) {
   const stream = session.request({ ':path': path, 'accept-encoding': 'gzip' });
   stream.on('error', () => undefined);
 }
-await once(session, 'close');
+await new Promise((resolve) => session.on('close', resolve));
 process.stdout.write('ended\n', () => process.exit());
