@@ -1,6 +1,8 @@
 // Serves the etcd gRPC API on a member's client URLs, with an optional HTTP handler on the same
 // ports.
 import type { IncomingMessage, ServerResponse } from 'node:http';
+// Unlike the globals, these are not replaced by a test's fake timers.
+import { clearTimeout, setTimeout } from 'node:timers';
 import { systemClock } from '../../runtime/clock.js';
 import { createUnboundHttpServer } from '../../runtime/net/http1-pipelining.js';
 import type { Listeners } from '../../runtime/net/listen.js';
@@ -138,13 +140,15 @@ export async function startEtcdServer(
     await grpc.close(graceMs);
     // Destroying a socket resets the connection, and the client then loses the final status of its
     // streams. Most clients close first if they get a moment.
-    await new Promise<void>((resolve) => {
-      const cancel = systemClock.after(Math.min(graceMs, lingerMs), resolve);
-      void stopped.then(cancel).then(resolve);
-    });
-    listening.destroy();
+    const timer = setTimeout(
+      () => {
+        listening.destroy();
+      },
+      Math.min(graceMs, lingerMs),
+    );
     http1.close();
     await stopped;
+    clearTimeout(timer);
   };
   return { urls: listening.urls, metrics, handlers, close };
 }
