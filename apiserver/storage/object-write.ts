@@ -1,7 +1,13 @@
 // One create, update or delete of one object, with optimistic concurrency. Each attempt takes the
 // caller's outcome for the current object, adds the preconditions of the resource's hooks, and sends
 // one transaction. If a comparison fails, the write queues on the contended key (key-locks.ts) and
-// tries again.
+// tries again. What it repeats depends on what has changed:
+//
+//   The object itself                    The caller decides again, which includes admission.
+//   A precondition that can be renewed   Only that precondition and the hooks are computed again.
+//   Any other precondition               The caller decides again.
+//
+// Before any of this, each failed precondition can reject the write through its `onFailure`.
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
 import {
   requestIdKey,
@@ -48,6 +54,7 @@ export interface WriteDeps {
   readonly storageVersion: StorageVersion;
   readonly cache: WatchCache;
   readonly caches: Pick<WatchCacheManager, 'reached'>;
+  /** server/storage-backend/create-storage.ts lists the layers behind it. */
   readonly store: KeyValueStore;
   readonly locks: KeyLocks;
   /** Set for the writes of controllers. */
@@ -312,6 +319,7 @@ function objectIn({ responses: [response] }: TxnResult): KeyValue | undefined {
   return response?.type === 'range' ? response.kvs[0] : undefined;
 }
 
+/** Returns true if the caller's mutation stays valid when this precondition fails. */
 const keepsMutation = ({ renew, keepsObject }: WritePrecondition): boolean =>
   renew !== undefined || keepsObject === true;
 
