@@ -23,7 +23,7 @@ export function debugTrace(
     type: 'stream',
     code: 200,
     contentType: 'application/json',
-    start: (output) => {
+    writeBody: (output) => {
       record(output, source, seconds * 1000, limits);
     },
   };

@@ -1,5 +1,10 @@
-// Writes the missing cluster IP and node port allocations of Services directly to the store.
-// The controller in controllers/service-allocations.ts decides when a repair runs.
+// Writes the missing cluster IP and node port allocations of Services directly to the store, and
+// deletes stale node port allocations. The controller in controllers/service-allocations.ts decides
+// when a repair runs.
+//
+// Node ports have two representations: frontdesk stores one key per port, and kube-apiserver stores
+// one bitmap of all ports (see storage/node-port-bitmap.ts). A repair writes and deletes only the
+// keys. It deletes one only if the store has a bitmap, and neither that nor a Service has the port.
 import { encodeUtf8 } from '../../runtime/utf8.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';

@@ -26,6 +26,7 @@ function readChunks({ request, beginClientWait }: RequestContext): Promise<Uint8
     const chunks: Uint8Array[] = [];
     let length = 0;
     let hasEnded = false;
+    // APF calls this callback if it evicts the request to free its seats while the body is pending.
     const endClientWait = beginClientWait?.((createError) => {
       length = Infinity; // Chunks that still arrive are discarded as being over the limit.
       chunks.length = 0;

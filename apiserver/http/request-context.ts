@@ -43,11 +43,11 @@ export type Reply =
       readonly length?: number;
     }
   | {
-      /** An open-ended stream. `start` is called after the headers have been sent. */
+      /** An open-ended stream. `writeBody` is called after the headers have been sent. */
       readonly type: 'stream';
       readonly code: number;
       readonly contentType: string;
-      readonly start: (output: Output) => void;
+      readonly writeBody: (output: Output) => void;
     }
   | {
       /** A backend's response, which is passed on as it arrives. */

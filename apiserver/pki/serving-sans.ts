@@ -24,7 +24,10 @@ export function servingSans(
   ];
 }
 
-/** A host with more addresses than this gets them from its containers. */
+/**
+ * Limits the interface addresses in the certificate. A host that runs containers can have many,
+ * because container networks add virtual interfaces.
+ */
 const maxAddresses = 32;
 
 /**

@@ -22,7 +22,7 @@ const config = {
 
 const type = { code: 200, contentType: 'text/plain' };
 const large: Reply = { type: 'bytes', ...type, body: Buffer.alloc(1_000_000) };
-const watch: Reply = { type: 'stream', ...type, start: () => undefined };
+const watch: Reply = { type: 'stream', ...type, writeBody: () => undefined };
 
 /**
  * Node.js reports the broken connection after this event-loop iteration and before the next, in

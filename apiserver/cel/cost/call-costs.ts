@@ -1,4 +1,6 @@
 // Static cost estimates for function calls, by overload ID. An overload without an entry costs 1.
+// `sizes` and `costs` have one range per argument. `rangeAt(sizes, 0)` is the size of the receiver,
+// or of the first argument if there is no receiver.
 import { listEstimators } from './list-costs.js';
 import {
   rangeAt,
@@ -75,9 +77,14 @@ const authorizationCheckCost = 350_000;
 /** The cost factor for the longest regular expression of a named format. */
 const formatRegexCost = 32;
 
+/** The cost of reading two addresses of 16 bytes, the size of IPv6, rounded up. */
+const containsIpCost = 4;
+/** `containsIpCost`, plus 2 to read one more address and 1 to compare the prefix lengths. */
+const containsCidrCost = 7;
+
 /** A fixed cost plus the cost of parsing the second argument, which is a string. */
 const withParseCost = (cost: number): CallEstimator =>
-  estimator((sizes) => add(exactly(cost), traversalCost(1, 1)(sizes)));
+  estimator((sizes) => add(exactly(cost), traversalCost({ argIndex: 1 })(sizes)));
 const orderingOperators = ['less', 'less_equals', 'greater', 'greater_equals'];
 
 const estimators: ReadonlyMap<string, CallEstimator> = new Map([
@@ -105,7 +112,7 @@ const estimators: ReadonlyMap<string, CallEstimator> = new Map([
     'strings_quote',
     estimator(traversalCost(), ([size = zero]) => ({ min: size.min, max: size.max * 2 })),
   ),
-  ...forOverloads('starts_with_string ends_with_string', estimator(traversalCost(1, 1))),
+  ...forOverloads('starts_with_string ends_with_string', estimator(traversalCost({ argIndex: 1 }))),
   ...forOverloads(
     'in_list',
     estimator((sizes) => rangeAt(sizes, 1)),
@@ -139,11 +146,11 @@ const estimators: ReadonlyMap<string, CallEstimator> = new Map([
   ),
   ...forOverloads(
     'string_replace_string_string string_replace_string_string_int',
-    estimator(traversalCost(2), replacedSize),
+    estimator(traversalCost({ passes: 2 }), replacedSize),
   ),
   ...forOverloads(
     'string_split_string string_split_string_int',
-    estimator(traversalCost(2), upToInputSize),
+    estimator(traversalCost({ passes: 2 }), upToInputSize),
   ),
   ...forOverloads(
     'string_to_ip is_ip string_to_cidr is_cidr string_to_quantity is_quantity_string',
@@ -153,16 +160,16 @@ const estimators: ReadonlyMap<string, CallEstimator> = new Map([
     'string_to_semver string_bool_to_semver is_semver_string is_semver_string_bool',
     estimator(traversalCost()),
   ),
-  ...forOverloads('cidr_contains_ip_ip', fixedCost(4)),
-  ...forOverloads('cidr_contains_ip_string', withParseCost(4)),
-  ...forOverloads('cidr_contains_cidr', fixedCost(7)),
-  ...forOverloads('cidr_contains_cidr_string', withParseCost(7)),
+  ...forOverloads('cidr_contains_ip_ip', fixedCost(containsIpCost)),
+  ...forOverloads('cidr_contains_ip_string', withParseCost(containsIpCost)),
+  ...forOverloads('cidr_contains_cidr', fixedCost(containsCidrCost)),
+  ...forOverloads('cidr_contains_cidr_string', withParseCost(containsCidrCost)),
   ...forOverloads(
     'format-validate',
     estimator((sizes) => scale(scale(rangeAt(sizes, 1), traversalCostFactor), formatRegexCost)),
   ),
   ...forOverloads('string_to_url', estimator(traversalCost(), sameSize)),
-  ...forOverloads('ip_is_canonical', estimator(traversalCost(2))),
+  ...forOverloads('ip_is_canonical', estimator(traversalCost({ passes: 2 }))),
   ...forOverloads(
     'string_index_of_string string_index_of_string_int string_last_index_of_string string_last_index_of_string_int',
     estimator(traversalCost()),

@@ -32,6 +32,7 @@ export type CallEstimator = (call: CallArgs) => CallEstimate;
 export const traversalCostFactor = 0.1;
 export const one = exactly(1);
 export const zero = exactly(0);
+/** Returns the size or cost of the argument at `index`, where a receiver is 0, or zero if absent. */
 export const rangeAt = (ranges: readonly SizeRange[], index: number): SizeRange =>
   ranges[index] ?? zero;
 
@@ -43,11 +44,11 @@ export const estimator =
   ): CallEstimator =>
   ({ costs, sizes }) => ({ cost: add(callCost(sizes), ...costs), size: size?.(sizes) });
 
-/** The cost of reading the argument at `index`, `factor` times. */
+/** The cost of reading the argument at `argIndex`, `passes` times. */
 export const traversalCost =
-  (factor = 1, index = 0) =>
+  ({ passes = 1, argIndex = 0 } = {}) =>
   (sizes: readonly SizeRange[]): SizeRange =>
-    scale(rangeAt(sizes, index), factor * traversalCostFactor);
+    scale(rangeAt(sizes, argIndex), passes * traversalCostFactor);
 export const sameSize = (sizes: readonly SizeRange[]): SizeRange => rangeAt(sizes, 0);
 export const sumOfSizes = (sizes: readonly SizeRange[]): SizeRange =>
   add(rangeAt(sizes, 0), rangeAt(sizes, 1));

@@ -172,7 +172,7 @@ function watchReply(context: RequestContext, deps: InspectDeps, prefix: string):
     type: 'stream',
     code: 200,
     contentType: 'application/json',
-    start: (output) => {
+    writeBody: (output) => {
       const stop = new AbortController();
       output.onClose(() => {
         stop.abort();

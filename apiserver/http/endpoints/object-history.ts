@@ -51,7 +51,7 @@ export async function objectHistoryReply(
     type: 'stream',
     code: 200,
     contentType: 'application/json',
-    start: (output) => {
+    writeBody: (output) => {
       void streamHistory({
         ...historyDeps,
         output,

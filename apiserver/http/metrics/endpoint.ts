@@ -26,7 +26,7 @@ export interface MetricsDeps {
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditDropped: () => number;
   /** Returns the authentication and authorization metrics. */
-  readonly access: () => readonly MetricSource[];
+  readonly authMetrics: () => readonly MetricSource[];
   /** Undefined if the store runs in another process. */
   readonly node: MemberApi | undefined;
   /** Aborts when the cluster shuts down. */
@@ -43,7 +43,7 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
       ...(await storeFamilies(deps.store)),
       ...snapshotFamilies(deps.node),
       await objectsFamily(deps),
-      ...deps.access(),
+      ...deps.authMetrics(),
     ]);
     const chunks = metricsChunks(text, [...deps.requests.series]);
     return { type: 'chunks', code: 200, contentType: metricsContentType, chunks };

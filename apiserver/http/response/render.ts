@@ -90,7 +90,7 @@ export function render(
       proxySubresource(context, reply.target, deps.proxy),
     );
   if (reply.type === 'text')
-    return { type: 'stream', code: 200, contentType: 'text/plain', start: reply.start };
+    return { type: 'stream', code: 200, contentType: 'text/plain', writeBody: reply.start };
   if (target.media.format === 'protobuf' && reply.type !== 'watch')
     return deps.protobuf.render(context, reply, target);
   switch (reply.type) {
@@ -221,7 +221,7 @@ function watchReply(
     code: 200,
     contentType: isProtobuf ? `${protobufMediaType};stream=watch` : 'application/json',
     // `writeReply` calls this after it has sent the headers. Only then does the watch begin.
-    start: (output) => {
+    writeBody: (output) => {
       streamWatch(context, output, {
         watch,
         encoder,

@@ -2,7 +2,7 @@
 // the response, until the watch times out, the server ends it or the client disconnects.
 //
 // The REST layer returns a watch that sends nothing yet, and render.ts wraps it in a 'stream' Reply.
-// write-response.ts sends the headers and calls that Reply's `start`, which calls `streamWatch`.
+// write-response.ts sends the headers and calls that Reply's `writeBody`, which calls `streamWatch`.
 import type { WatchReply } from '../../rest/rest-request.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';

@@ -69,7 +69,7 @@ export async function writeReply(
       writeHead(context, reply.code, { 'Content-Type': reply.contentType });
       response.flushHeaders();
       // The reply now produces its body, such as watch events, and ends the output itself.
-      reply.start(new StreamOutput(context, limits));
+      reply.writeBody(new StreamOutput(context, limits));
   }
 }
 

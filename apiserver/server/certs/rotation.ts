@@ -59,6 +59,7 @@ export class RenewablePki implements Pki {
 export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
   readonly credentials: MutableCredentials;
   readonly pki: RenewablePki;
+  /** `renewed()` makes the listener, the authenticator and subscribers load the new certificates. */
   readonly trust: Pick<CaBundle, 'renewed'>;
 }
 
@@ -92,25 +93,21 @@ export function startCertificateRotation(config: Config, deps: RotationDeps): vo
       parseKeyPair,
       (pair) => (credentials.serving = pair),
     );
-  watchProxyFiles(config, credentials, watch);
-  /**
-   * Repeats the startup check that no CA signs both front proxies and users. The reloaded `cas` are
-   * one of the two sets, and the caller passes the other.
-   */
-  const requireDistinctCas = (
-    cas: readonly string[],
-    proxies = cas,
-    clients = cas,
-  ): readonly string[] => {
+  watchKubeletAndProxyFiles(config, credentials, watch);
+  /** Repeats the startup check that no CA signs both front proxies and users. */
+  const requireDistinctCas = (proxies: readonly string[], clients: readonly string[]): void => {
     if (frontProxy.allowedNames.length === 0)
       assertDistinctProxyCas(proxies, [deps.pki.authority, ...clients]);
-    return cas;
   };
   if (clientCaFile !== undefined)
     watch(
       ['client-ca-file', clientCaFile],
       credentials.clientAuthorities,
-      (contents) => requireDistinctCas(parseCaBundle(contents), credentials.proxyAuthorities),
+      (contents) => {
+        const clients = parseCaBundle(contents);
+        requireDistinctCas(credentials.proxyAuthorities, clients);
+        return clients;
+      },
       (cas) => {
         credentials.clientAuthorities = cas;
       },
@@ -119,15 +116,19 @@ export function startCertificateRotation(config: Config, deps: RotationDeps): vo
     watch(
       ['requestheader-client-ca-file', frontProxy.caFile],
       credentials.proxyAuthorities,
-      (contents) =>
-        requireDistinctCas(parseCaBundle(contents), undefined, credentials.clientAuthorities),
+      (contents) => {
+        const proxies = parseCaBundle(contents);
+        requireDistinctCas(proxies, credentials.clientAuthorities);
+        return proxies;
+      },
       (cas) => {
         credentials.proxyAuthorities = cas;
       },
     );
 }
 
-function watchProxyFiles(
+/** Watches the client certificates for kubelets and aggregated API servers, and the kubelet CA. */
+function watchKubeletAndProxyFiles(
   config: Config,
   credentials: MutableCredentials,
   watch: WatchFlagFiles,

@@ -44,10 +44,16 @@ const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.j
 export interface HandlerDeps {
   readonly config: Config;
   readonly isBackup?: true;
+  /** The API layer's dependencies, such as resources, storage and caches. */
   readonly deps: ApiDeps;
   readonly rest: Rest;
+  /** Identifies the user of a request, from any kind of credential. */
   readonly authenticator: Authenticator;
   readonly authorizer: Authorizer;
+  /**
+   * The JWT and webhook authenticators, which `authenticator` calls. The handler reads only their
+   * metrics and the setting for anonymous requests.
+   */
   readonly authenticators: Authenticators;
   readonly authorizationMetrics: () => readonly MetricSource[];
   readonly timeline: Timeline;
@@ -64,7 +70,7 @@ export interface HandlerDeps {
   readonly testHooks: TestHooks;
   readonly faultInjector?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
-  /** Undefined if the store is an external etcd. */
+  /** This server's member of the embedded store, not a Node. Undefined with an external etcd. */
   readonly node: MemberApi | undefined;
   /** The raw store that /inspect exposes. Values are not decrypted. */
   readonly store: KeyValueStore;
@@ -110,17 +116,17 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 
 /** Creates the routes that run after the filter chain. */
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
-  const { deps, metrics, aggregator } = handlerDeps;
+  const { deps: apiDeps, metrics, aggregator } = handlerDeps;
   const resourceRoutes = new ResourceRoutes(
-    deps.resources,
+    apiDeps.resources,
     handlerDeps.rest,
     {
       metrics,
       protobuf: handlerDeps.protobuf,
       proxy: handlerDeps.proxy,
-      objectClock: deps.simulation?.clock,
+      objectClock: apiDeps.simulation?.clock,
       trace: handlerDeps.trace,
-      hasWatchers: (resource) => deps.caches.for(resource).watcherCount > 0,
+      hasWatchers: (resource) => apiDeps.caches.for(resource).watcherCount > 0,
     },
     handlerDeps.onWarning,
   );
@@ -135,14 +141,14 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
 }
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
-  const { config, deps, metrics, auditLog, health, address, node } = handlerDeps;
+  const { config, deps: apiDeps, authorizer, timeline, health, address } = handlerDeps;
   let discovery: Discovery | undefined;
   const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
-  const openapi = new OpenApiDocuments(deps.resources, deps.types, aggregated);
+  const openapi = new OpenApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
   return new CoreRoutes({
     health,
     discovery: (context) => {
-      discovery ??= new Discovery(deps.resources, address(), aggregated);
+      discovery ??= new Discovery(apiDeps.resources, address(), aggregated);
       const { acceptEncoding, ...request } = documentRequest(context);
       // Pretty-printed responses are not compressed.
       const discoveryRequest = prefersPretty(context) ? request : { ...request, acceptEncoding };
@@ -153,37 +159,38 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       openapiV3: async (context) =>
         openapi.v3(context.info.path, context.query.get('hash'), documentRequest(context)),
       openid: {
-        issuer: () => deps.accountTokens.rules.issuers[0] ?? '',
+        issuer: () => apiDeps.accountTokens.rules.issuers[0] ?? '',
         jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,
-        keys: () => deps.accountTokens.keys.all,
+        keys: () => apiDeps.accountTokens.keys.all,
       },
       metrics: {
-        requests: metrics,
+        requests: handlerDeps.metrics,
         flowControl: handlerDeps.flowControl,
-        store: deps.store,
-        storedObjects: () => countObjects(deps),
-        auditDropped: () => auditLog?.dropped ?? 0,
-        access: () => [
+        store: apiDeps.store,
+        storedObjects: () => countObjects(apiDeps),
+        auditDropped: () => handlerDeps.auditLog?.dropped ?? 0,
+        authMetrics: () => [
           ...handlerDeps.authenticators.metrics(),
           ...handlerDeps.authorizationMetrics(),
         ],
-        node,
+        node: handlerDeps.node,
         lifetime: handlerDeps.lifetime.signal,
       },
       debugTrace: async (context) => {
         const { debugTrace } = await loadDebugTrace();
         return debugTrace(
           context,
-          createRecorderSource(config, { ...handlerDeps, clock: deps.clock }),
+          createRecorderSource(config, { ...handlerDeps, clock: apiDeps.clock }),
         );
       },
       consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
-      changes: handlerDeps,
+      // The /inspect and /debug routes use these to authorize requests and to read history.
+      changes: { deps: apiDeps, authorizer, timeline },
       flowControl: handlerDeps.flowControl,
       store: handlerDeps.store,
-      keyRoot: deps.layout.root,
+      keyRoot: apiDeps.layout.root,
       apiPaths: () =>
-        servedGroups(deps.resources, aggregated()).flatMap(({ name, versions }) =>
+        servedGroups(apiDeps.resources, aggregated()).flatMap(({ name, versions }) =>
           name === ''
             ? versions.map((version) => `/api/${version}`)
             : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],

@@ -1,5 +1,9 @@
 // Schedules around PersistentVolumeClaims. A bound claim restricts the Nodes. For a claim that
 // waits for its first consumer, the scheduler picks a volume or asks the provisioner for one.
+//
+// Each `Filter` runs once per attempt. It returns undefined if it does not apply to the Pod, a
+// message if no Node can fit, or a function that checks one Node. That function returns the reason
+// why the Node does not fit, or undefined if it fits.
 import { compareQuantities } from '../../apimachinery/quantity.js';
 import { matchesNodeSelector } from '../../controllers/framework/reconcile/node-matching.js';
 import {
@@ -131,8 +135,11 @@ export const volumeBinding: Filter = (attempt) => {
 };
 
 /**
- * Returns one item for each unbound claim: the write that gets it a volume on this Node, or
- * undefined if that write was already made. Returns undefined if a claim can have no volume there.
+ * Plans the write that gets each unbound claim a volume on this Node.
+ *
+ * An undefined result means that the Node does not fit, because a claim can have no volume there.
+ * An undefined item means that the claim needs no write: it already has a reserved volume or a
+ * selected Node. The item stays in the list, because the Pod must still wait for that claim.
  */
 export function planClaims(attempt: Attempt, node: Node): (Write | undefined)[] | undefined {
   const { cluster } = attempt;

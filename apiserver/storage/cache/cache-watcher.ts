@@ -55,7 +55,7 @@ export interface CacheWatcherOptions extends WatchFilter {
 }
 
 /** The parts of the watch cache that a watcher uses. */
-export interface WatcherSource {
+export interface CacheWatcherSource {
   readonly clock: Clock;
   readonly trace: Tracer;
   /** Everything up to this revision is in the history, and has been offered to live watchers. */
@@ -76,7 +76,7 @@ const lastBookmarkBeforeMs = 2_000;
 export class CacheWatcher {
   readonly options: CacheWatcherOptions;
   readonly #sink: WatchSink;
-  readonly #cache: WatcherSource;
+  readonly #cache: CacheWatcherSource;
   readonly #isInScope: (path: string) => boolean;
   readonly #aborter = new AbortController();
   #isLive = false;
@@ -87,7 +87,7 @@ export class CacheWatcher {
   #cancelPeriodicBookmark: Stop | undefined;
   #cancelLastBookmark: Stop | undefined;
 
-  constructor(cache: WatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
+  constructor(cache: CacheWatcherSource, options: CacheWatcherOptions, sink: WatchSink) {
     this.#cache = cache;
     this.options = options;
     this.#sink = sink;

@@ -48,8 +48,8 @@ export interface WatchFrameEvent {
  */
 export interface PreparedWatch {
   /**
-   * Starts sending events to the sink. WatcherSet.start implements it. Conversion webhooks and
-   * fault rules wrap it to put a sink of their own in between.
+   * Starts sending events to the sink. WatcherSet.openWatcher implements it. Conversion webhooks
+   * and fault rules wrap it to put a sink of their own in between.
    */
   readonly start: (sink: WatchSink) => Stop;
 }

@@ -163,7 +163,7 @@ export class WatchCache {
    */
   async prepareWatch(from: WatchStart, options: CacheWatcherOptions): Promise<PreparedWatch> {
     await this.ready(from.type === 'state' ? from.version : { type: 'any' });
-    return { start: (sink) => this.#watchers.start(from, options, sink) };
+    return { start: (sink) => this.#watchers.openWatcher(from, options, sink) };
   }
 
   /** Creates an entry for a value that was read from the store. */

@@ -8,7 +8,7 @@ import type { WatchStart } from './read-version.js';
 import type { Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import {
   CacheWatcher,
-  type WatcherSource,
+  type CacheWatcherSource,
   type WatchFilter,
   type CacheWatcherOptions,
 } from './cache-watcher.js';
@@ -32,7 +32,7 @@ export interface WatchedCache {
   inScope(filter: WatchFilter): StoredEntry[];
 }
 
-export class WatcherSet implements WatcherSource {
+export class WatcherSet implements CacheWatcherSource {
   readonly #cache: WatchedCache;
   readonly #reader: EntryReader;
   readonly #limits: CacheLimits;
@@ -73,7 +73,7 @@ export class WatcherSet implements WatcherSource {
   }
 
   /** Takes any initial state and registers the watcher in one step, so that no change is missed. */
-  start(from: WatchStart, options: CacheWatcherOptions, sink: WatchSink): Stop {
+  openWatcher(from: WatchStart, options: CacheWatcherOptions, sink: WatchSink): Stop {
     const watcher = new CacheWatcher(this, options, sink);
     if (!this.#cache.isLoaded) {
       watcher.end(); // The cache was reset in the meantime, so the client must start over.

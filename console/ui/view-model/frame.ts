@@ -1,5 +1,9 @@
 // Computes the view model of one frame as a pure function of the events and the playback time. It
 // describes columns, keys and members, without coordinates or styles.
+//
+// A column is one Raft log entry on the timeline, or one revision where no log is known. Columns
+// scroll left past the `now` line, which marks the playback time. The narrated request is the one
+// that playback follows stage by stage, with a marker and captions.
 import type { Time } from '../../events.js';
 import { rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.js';
 import type { EventStore } from '../state/event-store.js';
@@ -45,6 +49,7 @@ export interface Frame {
   readonly narrated: RequestPosition | undefined;
   /** Aggregate throughput, set when there are too many requests to show individually. */
   readonly throughput: Throughput | undefined;
+  /** Selects the caption to show. It is the last cue that has started. */
   readonly cue: CaptionCue | undefined;
 }
 
@@ -57,6 +62,9 @@ export interface PlaybackData {
 const maxUngroupedDensity = 5;
 const groupSizeFor = (density: number): number =>
   2 ** Math.max(0, Math.ceil(Math.log2(density / maxUngroupedDensity)));
+
+/** Before the first event, playback shows older revisions, which have an order but no timestamps. */
+const isBeforeFirstEvent = (realTime: Time): boolean => realTime === 0;
 
 export function computeFrame(
   { eventStore, schedule }: PlaybackData,
@@ -136,6 +144,7 @@ function columnsAt(
   { first, position, realTime, narratedColumn, groupSize }: ColumnRange,
 ): ColumnView[] {
   const columns: ColumnView[] = [];
+  // Rounds up to include the column that is scrolling in, unless it has moved by less than 0.001.
   const last = Math.floor(position + 0.999);
   const members = [...eventStore.members.values()];
   // A group is represented by its last column. Groups are aligned to multiples of `groupSize`, so that
@@ -149,14 +158,11 @@ function columnsAt(
     if (column === undefined || (column.at > realTime && column.at > 0)) continue;
     const { index } = column;
     const isApplied = isAppliedAt(column, realTime);
+    const isAtOrAfterNow = columnNumber > position - 0.5;
+    const isInThePast = isApplied && columnNumber <= position && !isBeforeFirstEvent(realTime);
     // Hide another request's entry at the `now` line, where it would be mistaken for the narrated
     // request.
-    if (
-      columnNumber > position - 0.5 &&
-      columnNumber !== narratedColumn &&
-      (!isApplied || columnNumber > position || realTime === 0)
-    )
-      continue;
+    if (isAtOrAfterNow && !isInThePast && columnNumber !== narratedColumn) continue;
     const isCommitted = members.some(
       ({ committed }) => index !== undefined && (committed.valueAt(realTime) ?? 0) >= index,
     );
@@ -173,14 +179,17 @@ function columnsAt(
 }
 
 const isAppliedAt = ({ appliedAt = Infinity, columnNumber }: Column, realTime: Time): boolean =>
-  appliedAt <= realTime || (realTime === 0 && columnNumber < 0);
+  appliedAt <= realTime || (isBeforeFirstEvent(realTime) && columnNumber < 0);
 
+/** Returns the last applied revision, searching leftwards from around `from`, the column at `now`. */
 function revisionAt(eventStore: EventStore, from: number, realTime: Time): number {
-  // Columns from before the first event have an order but no timestamps.
-  let columnNumber = realTime === 0 ? from - 1 : from + 1;
+  // Without timestamps, only the columns to the left of `from` count as applied. With timestamps,
+  // the next column may be applied before the timeline has scrolled to it.
+  const isUntimed = isBeforeFirstEvent(realTime);
+  let columnNumber = isUntimed ? from - 1 : from + 1;
   for (; columnNumber >= eventStore.firstColumnNumber; columnNumber--) {
     const column = eventStore.column(columnNumber);
-    if (column?.revision !== undefined && (realTime === 0 || isAppliedAt(column, realTime))) {
+    if (column?.revision !== undefined && (isUntimed || isAppliedAt(column, realTime))) {
       return column.revision;
     }
   }

@@ -14,7 +14,7 @@ export interface WatchState {
   /**
    * The remaining steps of a large response. Nothing else may be sent for this watch before them.
    */
-  rest?: Iterator<Buffer | undefined, undefined> | undefined;
+  remainingSteps?: Iterator<Buffer | undefined, undefined> | undefined;
   /**
    * Set when the store ends the watch. The client is notified after the earlier events are sent.
    */
@@ -49,8 +49,15 @@ export function takePending({ watch, mayFragment }: WatchState): {
 }
 
 /** Reports whether all events up to `revision` have been sent. */
-export function isCaughtUp({ watch, startRevision, rest }: WatchState, revision: number): boolean {
-  return rest === undefined && startRevision <= revision && (watch.takenRevision ?? -1) >= revision;
+export function isCaughtUp(
+  { watch, startRevision, remainingSteps }: WatchState,
+  revision: number,
+): boolean {
+  return (
+    remainingSteps === undefined &&
+    startRevision <= revision &&
+    (watch.takenRevision ?? -1) >= revision
+  );
 }
 
 function bytesOf({ events }: WatchBatch): number {

@@ -2,6 +2,9 @@
 // the client keeps up. A slow client costs one bounded queue per watch, after which the watch falls
 // back to reading history. Progress never overtakes an event, events of a watch are in order, and
 // no event follows its cancellation.
+//
+// A response with more than `eventsPerStep` events is encoded in steps, one per event-loop
+// iteration. A step encodes some of the events, and yields a message if that completes one.
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
@@ -112,6 +115,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
       startRevision: request.start_revision,
       wantsProgress: request.progress_notify,
       mayFragment: request.fragment,
+      // The `created` response counts, so the timer's next tick sends no progress notification.
       hasSent: true,
     });
   }
@@ -167,6 +171,8 @@ export class WatchStream implements StreamListener<WatchRequest> {
     let responses = 0;
     for (const state of this.#ready) {
       while (!this.#isBlocked && !this.#isClosed) {
+        // The size of the response is not known yet, so this checks the event loop's shared budget
+        // with 0 bytes. `#send` charges the bytes, unless the budget is used up by then.
         if (responses++ >= maxResponsesPerIteration || !tryChargeEvent(0)) {
           // Move the watch to the back, so that a long history does not starve the others.
           this.#ready.delete(state);
@@ -176,7 +182,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
         }
         if (this.#sendNext(state)) {
           // One step of a large response uses up the iteration.
-          if (state.rest) responses = maxResponsesPerIteration;
+          if (state.remainingSteps) responses = maxResponsesPerIteration;
           continue;
         }
         this.#ready.delete(state);
@@ -202,8 +208,8 @@ export class WatchStream implements StreamListener<WatchRequest> {
 
   /** Returns false if the watch has no pending events or has ended. */
   #sendNext(state: WatchState): boolean {
-    if (state.rest) {
-      this.#sendRest(state, state.rest);
+    if (state.remainingSteps) {
+      this.#runStep(state, state.remainingSteps);
       return true;
     }
     if (state.end) {
@@ -229,15 +235,20 @@ export class WatchStream implements StreamListener<WatchRequest> {
     state.hasSent = true;
     metrics.eventsSent += events.length;
     if (events.length > eventsPerStep)
-      state.rest = messages.inSteps(header, id, events, mayFragment ? maxRequestBytes : undefined);
+      state.remainingSteps = messages.inSteps(
+        header,
+        id,
+        events,
+        mayFragment ? maxRequestBytes : undefined,
+      );
     else if (mayFragment)
       for (const part of messages.fragments(header, id, events, maxRequestBytes)) this.#send(part);
     else this.#send(messages.response(header, id, events));
   }
 
-  #sendRest(state: WatchState, rest: Iterator<Buffer | undefined, undefined>): void {
-    const { value, done } = rest.next();
-    if (done) state.rest = undefined;
+  #runStep(state: WatchState, steps: Iterator<Buffer | undefined, undefined>): void {
+    const { value, done } = steps.next();
+    if (done) state.remainingSteps = undefined;
     else if (value) this.#send(value);
   }
 
@@ -286,6 +297,7 @@ export class WatchStream implements StreamListener<WatchRequest> {
   }
 
   #send(message: Parameters<ResponseStream<WatchResponse>['send']>[0]): void {
+    // The result is ignored because an encoded message is always sent. Only `#pump` postpones work.
     if (Buffer.isBuffer(message)) tryChargeEvent(message.length);
     if (this.#out.send(message) || this.#isBlocked || this.#isClosed) return;
     this.#isBlocked = true;

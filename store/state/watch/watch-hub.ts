@@ -14,7 +14,7 @@ import { ReplayCache } from './replay-cache.js';
 import { parseRevisionKey, encodeRevisionKey } from '../mvcc/revision.js';
 import { inRange } from '../../backend/sorted-map.js';
 import type { Backend } from '../../backend/backend.js';
-import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
+import { Watcher, type WatcherLimits, type StoreWatcherSource } from './watcher.js';
 import type { Incremental } from '../../../runtime/scheduler/incremental.js';
 
 /** These limits keep one replay step to a few milliseconds. */
@@ -32,7 +32,7 @@ export interface WatchedState {
   readonly compaction: { readonly revision: number };
 }
 
-export class WatchHub implements WatcherSource {
+export class WatchHub implements StoreWatcherSource {
   #state: WatchedState;
   readonly #limits: WatcherLimits & { readonly maxWatchers: number };
   /** Maps each watcher to a function that removes its abort listener. */

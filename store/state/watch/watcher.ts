@@ -21,7 +21,7 @@ export const defaultWatcherLimits: WatcherLimits = {
 };
 
 /** The part of the WatchHub that a watcher uses. */
-export interface WatcherSource {
+export interface StoreWatcherSource {
   /** The current revision. Synced watchers have been offered everything up to it. */
   readonly revision: number;
   /**
@@ -58,7 +58,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   reported: number;
   readonly #query: WatchQuery;
   readonly #limits: WatcherLimits;
-  readonly #source: WatcherSource;
+  readonly #source: StoreWatcherSource;
   #queue: WatchBatch[] = [];
   #queueBytes = 0;
   #events: WatchEvent[] = [];
@@ -67,7 +67,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   #isContinuing = false;
   #end: { readonly error: StoreError | undefined } | undefined;
 
-  constructor(query: WatchQuery, start: number, limits: WatcherLimits, source: WatcherSource) {
+  constructor(query: WatchQuery, start: number, limits: WatcherLimits, source: StoreWatcherSource) {
     this.#query = query;
     this.#limits = limits;
     this.#source = source;

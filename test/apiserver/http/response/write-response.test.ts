@@ -54,7 +54,12 @@ async function streamToClients(version: string, batches: readonly string[][]): P
     await writeReply(
       // Safe because only these fields are used.
       { ...context, clock: new SteppedClock() } as unknown as RequestContext,
-      { type: 'stream', code: 200, contentType: 'text/plain', start: (out) => outputs.push(out) },
+      {
+        type: 'stream',
+        code: 200,
+        contentType: 'text/plain',
+        writeBody: (out) => outputs.push(out),
+      },
       { maxWatchQueueBytes: 1024, maxUnreadMs: 1000 },
     );
   }

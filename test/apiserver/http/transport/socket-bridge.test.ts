@@ -21,10 +21,10 @@ const config = {
 
 it('ends an HTTP/2 watch when a write is the first to meet the reset connection', async () => {
   let output!: Output;
-  const start = (started: Output) => (output = started);
+  const writeBody = (started: Output) => (output = started);
   const listener = await Listener.listen(
     config,
-    () => Promise.resolve({ type: 'stream', code: 200, contentType: 'text/plain', start }),
+    () => Promise.resolve({ type: 'stream', code: 200, contentType: 'text/plain', writeBody }),
     systemClock,
     () => undefined,
   );
