@@ -227,7 +227,8 @@ function Changes({ app, id }: { readonly app: AppState; readonly id: number }) {
               type="button"
               onClick={() => {
                 app.goLive();
-                app.openKey(key);
+                // The request log can be ahead of the events that the timeline has received.
+                app.select({ type: 'key', key, minRevision: revision });
               }}
             >
               Show the key and its history

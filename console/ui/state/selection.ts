@@ -1,7 +1,8 @@
 // The item that the viewer has selected for inspection.
 export type SelectedItem =
   | { readonly type: 'change'; readonly key: string; readonly revision: number }
-  | { readonly type: 'key'; readonly key: string }
+  /** The key at the displayed revision, or at `minRevision` if the timeline has not reached that. */
+  | { readonly type: 'key'; readonly key: string; readonly minRevision?: number }
   | { readonly type: 'help' }
   /** The objects under a key prefix. */
   | { readonly type: 'table'; readonly prefix: string }

@@ -46,7 +46,11 @@ function fetchSelection(
   at: number,
   reveal: boolean,
 ): void {
-  const params = { revision: String(revision), ...(reveal && { reveal: '1' }) };
+  const minRevision = selection.type === 'key' ? (selection.minRevision ?? 0) : 0;
+  const params = {
+    revision: String(Math.max(revision, minRevision)),
+    ...(reveal && { reveal: '1' }),
+  };
   if (selection.type === 'table')
     void fetchDetails(selection.prefix, 'table', {
       ...params,
@@ -84,5 +88,7 @@ export function getTable(prefix: string): TableResponse | undefined {
 /** Fetches a Secret's value, which the server returns only on explicit request. */
 export function reveal(app: AppState, key: string): void {
   const { realTime } = app.frame.peek();
-  fetchSelection({ type: 'key', key }, app.revision.peek(), realTime, true);
+  const selected = app.selection.peek();
+  const selection: SelectedItem = selected?.type === 'key' ? selected : { type: 'key', key };
+  fetchSelection(selection, app.revision.peek(), realTime, true);
 }
