@@ -4,6 +4,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
+import { parseArgs } from 'node:util';
 import { frontdeskEtcd, EtcdProcess, startEtcdCluster } from '../../support/etcd-process.js';
 import { cases, clusterCases, type Case } from './cases.js';
 import { durablePuts, growth } from './embedded.js';
@@ -66,12 +67,14 @@ async function checkPerf(load: string): Promise<void> {
 print(`node ${process.version}, ${os.cpus().length} x ${os.cpus()[0]?.model ?? 'CPU'}\n`);
 row('WHAT', 'FRONTDESK', 'ETCD', 'RATIO');
 // `--xl` runs only `etcdctl check perf --load=xl`, and `--perf` adds the three smaller loads.
-if (process.argv.includes('--xl')) await checkPerf('xl');
+const { values: flags } = parseArgs({
+  options: { xl: { type: 'boolean' }, perf: { type: 'boolean' } },
+});
+if (flags.xl) await checkPerf('xl');
 else {
   await compare(cases, async (program) => [await EtcdProcess.start({ program, isQuick: false })]);
   await compare(clusterCases, (program) => startEtcdCluster(3, { program, isQuick: false }));
-  for (const load of process.argv.includes('--perf') ? ['s', 'm', 'l', 'xl'] : ['xl'])
-    await checkPerf(load);
+  for (const load of flags.perf ? ['s', 'm', 'l', 'xl'] : ['xl']) await checkPerf(load);
   print('');
   for (const line of [...(await durablePuts()), ...(await growth())]) print(line);
 }
