@@ -126,7 +126,7 @@ describe('built-in resources', () => {
     const kind: Kind = {
       shortNames: ['le'],
       columns: [column('Holder', 'Who has it.', 'spec.holderIdentity')],
-      selectableFields: { 'spec.strategy': 'none' },
+      selectableFields: { 'spec.strategy': { whenUnset: 'none' } },
       returnsDeletedObject: true,
       validate: () => [],
     };
