@@ -118,27 +118,27 @@ function variablesOf(
   return { variable, second };
 }
 
-type LoopParts = Pick<Comprehension, 'start' | 'condition' | 'step' | 'result'>;
+type FoldClauses = Pick<Comprehension, 'start' | 'condition' | 'step' | 'result'>;
 
 /** Builds a comprehension's body from the arguments that follow its variables. */
-type BuildLoopParts = (
+type BuildFoldClauses = (
   build: Builder,
   bodyArgs: readonly Expression[],
   names: Variables,
-) => LoopParts;
+) => FoldClauses;
 
 const notIdentifierMessage = 'argument is not an identifier';
 const loopMacro =
   (
     variables: 1 | 2,
-    buildParts: BuildLoopParts,
+    buildClauses: BuildFoldClauses,
     invalidNameMessage = 'argument must be a simple name',
   ): Expand =>
   ({ target, args }, build) => {
     const names = variablesOf(args.slice(0, variables), invalidNameMessage);
     // Safe because comprehension macros always have a target.
     if ('message' in names || target === undefined) return names as MacroIssue;
-    const parts = buildParts(build, args.slice(variables), names);
+    const parts = buildClauses(build, args.slice(variables), names);
     return build.loop({ ...names, range: target, accumulator: accumulatorName, ...parts });
   };
 
@@ -150,7 +150,7 @@ const collectInto = (
   [first, second]: readonly Expression[],
   start: Expression,
   add: (item: Expression) => Expression,
-): LoopParts => {
+): FoldClauses => {
   const item = second ?? first ?? start;
   const step =
     second === undefined || first === undefined
@@ -164,21 +164,21 @@ const appending =
   (item: Expression): Expression =>
     build.call('_+_', build.accumulator, build.list(item));
 
-const all = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
+const all = (build: Builder, [test]: readonly Expression[]): FoldClauses => ({
   start: build.literal(true),
   condition: build.call('@not_strictly_false', build.accumulator),
   step: build.call('_&&_', build.accumulator, test ?? build.accumulator),
   result: build.accumulator,
 });
 
-const exists = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
+const exists = (build: Builder, [test]: readonly Expression[]): FoldClauses => ({
   start: build.literal(false),
   condition: build.call('@not_strictly_false', build.call('!_', build.accumulator)),
   step: build.call('_||_', build.accumulator, test ?? build.accumulator),
   result: build.accumulator,
 });
 
-const existsOne = (build: Builder, [test]: readonly Expression[]): LoopParts => ({
+const existsOne = (build: Builder, [test]: readonly Expression[]): FoldClauses => ({
   start: build.literal(0n),
   condition: trueLiteral(build),
   step: build.conditional(
@@ -189,14 +189,14 @@ const existsOne = (build: Builder, [test]: readonly Expression[]): LoopParts => 
   result: build.call('_==_', build.accumulator, build.literal(1n)),
 });
 
-const map = (build: Builder, bodyArgs: readonly Expression[]): LoopParts =>
+const map = (build: Builder, bodyArgs: readonly Expression[]): FoldClauses =>
   collectInto(build, bodyArgs, build.list(), appending(build));
 
 const filter = (
   build: Builder,
   [test]: readonly Expression[],
   { variable }: Variables,
-): LoopParts =>
+): FoldClauses =>
   collectInto(
     build,
     [test ?? trueLiteral(build), build.name(variable)],
@@ -208,12 +208,12 @@ const transformMap = (
   build: Builder,
   bodyArgs: readonly Expression[],
   { variable }: Variables,
-): LoopParts =>
+): FoldClauses =>
   collectInto(build, bodyArgs, build.map(), (value) =>
     build.call('cel.@mapInsert', build.accumulator, build.name(variable), value),
   );
 
-const transformMapEntry = (build: Builder, bodyArgs: readonly Expression[]): LoopParts =>
+const transformMapEntry = (build: Builder, bodyArgs: readonly Expression[]): FoldClauses =>
   collectInto(build, bodyArgs, build.map(), (entry) =>
     build.call('cel.@mapInsert', build.accumulator, entry),
   );
