@@ -1,7 +1,7 @@
 // The workload of a chaos run: clients that read and write a few keys through any member, and one
 // watcher per member that must see every revision exactly once and in order, across reconnects.
 import { prefixEnd, type KeyValueStore, type RangeResult } from '../../store/index.js';
-import type { Random } from '../simulation/random.js';
+import type { Random } from '../store-simulation/random.js';
 import type { Reply, History, Request } from './history.js';
 
 const encode = (text: string): Uint8Array => Buffer.from(text);

@@ -1,6 +1,9 @@
 // Records client requests and responses, and checks that each key behaves as a linearizable
 // register. Unique values identify every write, and the reported revisions must match the order.
-import { checkLinearizability, type Operation } from '../simulation/checkers/linearizability.js';
+import {
+  checkLinearizability,
+  type Operation,
+} from '../store-simulation/checkers/linearizability.js';
 
 /** An empty string stands for a missing key. */
 export type Request =

@@ -4,7 +4,7 @@
 import { parseArgs } from 'node:util';
 import { connectEtcd } from '../../store/index.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
-import { Random } from '../simulation/random.js';
+import { Random } from '../store-simulation/random.js';
 import { runClient, Watcher, type Progress } from './clients.js';
 import { nextFault } from './faults.js';
 import { History } from './history.js';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestServer } from '../../support/running-server.js';
-import { Random } from '../../simulation/random.js';
+import { Random } from '../../store-simulation/random.js';
 import { randomRequest, type RandomRequest } from './random-requests.js';
 
 const count = Number(process.env['REQUESTS'] ?? 5_000);

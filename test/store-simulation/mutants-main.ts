@@ -1,5 +1,5 @@
 // Runs each mutant until a checker catches it, and exits with 1 if any survives.
-// Usage: node dist/test/simulation/mutants-main.js [--runs=N] [--only=text]
+// Usage: node dist/test/store-simulation/mutants-main.js [--runs=N] [--only=text]
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants.js';
 import type { Mutant } from './mutants/patch.js';
