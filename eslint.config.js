@@ -1,8 +1,9 @@
-// Lint rules and import boundaries. The `mayImport` table defines the layering that
-// docs/architecture.md shows.
+// Lint rules and import boundaries. `sourceDirectories` gives the order of the layers that
+// docs/architecture.md shows, and the `mayImport` table restricts the imports within that order.
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import tseslint from 'typescript-eslint';
+import { sourceDirectories } from './scripts/project.mjs';
 
 const root = dirname(fileURLToPath(import.meta.url));
 
@@ -71,7 +72,7 @@ export const mayImport = {
   'apiserver/schema': apiBase,
   'apiserver/pki': [...apiBase, 'store/index'],
   'apiserver/storage': [...apiBase, 'apiserver/schema', 'store/index'],
-  'apiserver/flags': [...apiBase, 'store/index'],
+  'cluster/flags': [...apiBase, 'store/index'],
   'apiserver/encryption': [...apiBase, 'apiserver/storage', 'apiserver/kinds', 'store/index'],
   'apiserver/kinds': [
     ...apiBase,
@@ -170,7 +171,7 @@ export const mayImport = {
     'store/index',
   ],
   // Controllers and simulated nodes reach the REST layer only through ControllerApi.
-  'apiserver/controllers': [
+  controllers: [
     ...apiBase,
     'apiserver/cel',
     'apiserver/schema',
@@ -183,7 +184,7 @@ export const mayImport = {
     'apiserver/bootstrap',
     'store/index',
   ],
-  'apiserver/aggregator': [
+  'cluster/aggregator': [
     ...apiBase,
     'apiserver/storage',
     'apiserver/kinds',
@@ -191,19 +192,18 @@ export const mayImport = {
     'apiserver/pki',
     'apiserver/webhook-client',
     'apiserver/http',
-    'apiserver/controllers/framework',
+    'controllers/framework',
     'store/index',
   ],
-  'apiserver/simulated-nodes': [
+  simulation: [
     'apiserver/bootstrap',
     ...apiBase,
     'apiserver/kinds',
     'apiserver/rest/rest-request',
     'apiserver/storage/cache/entry',
     'apiserver/admission',
-    'apiserver/controllers',
+    'controllers',
     'apiserver/http/endpoints/version',
-    'apiserver/flags/parser/suggest',
     'store/index',
   ],
   // Browser code may import only the types of its responses, its lessons and shell quoting.
@@ -211,13 +211,12 @@ export const mayImport = {
     'console/events',
     'console/request-table-types',
     'console/lessons',
-    'apiserver/test-controls/types',
+    'apiserver/apimachinery/test-control-types',
     'apiserver/apimachinery/shell-quote',
   ],
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,
-    'apiserver/test-controls/types',
     'apiserver/storage',
     'apiserver/kinds',
     'apiserver/crd',
@@ -225,53 +224,50 @@ export const mayImport = {
     'apiserver/http',
     'store/index',
   ],
-  'apiserver/test-controls': [
+  cluster: [
+    'cluster',
+    'console',
+    'simulation',
+    'controllers',
+    'apiserver',
+    'store/index',
+    'runtime',
+  ],
+  // The test controls are loaded on demand, and know nothing of the server that loads them.
+  'cluster/test-controls': [
     ...apiBase,
+    'cluster/cluster-error',
+    'cluster/keep-process-alive',
+    'simulation',
     'apiserver/storage',
     'apiserver/kinds',
     'apiserver/auth',
     'apiserver/rest',
     'apiserver/api-deps',
     'apiserver/http',
-    'apiserver/controllers/framework/reconcile/objects',
-    'apiserver/simulated-nodes',
     'apiserver/kubeconfig',
-    'apiserver/server/cluster-error',
-    'apiserver/server/initial-objects/reset',
-    'apiserver/server/keep-process-alive',
-    'apiserver/server/settle',
     'store/index',
   ],
-  'apiserver/tracing': [...apiBase, 'apiserver/flags', 'console', 'apiserver/http'],
-  'apiserver/server': ['apiserver', 'console', 'store/index', 'runtime'],
-  'apiserver/index': ['apiserver', 'store/index', 'runtime'],
+  'cluster/tracing': [...apiBase, 'cluster/flags', 'console', 'apiserver/http'],
   // The test helpers reach the cluster only through the public API.
-  'apiserver/testing': ['apiserver/index', 'apiserver/server/keep-on-failure'],
-  // The checks apply the server's own rules to the objects of a run.
-  'cli/try': ['apiserver', 'cli', 'runtime'],
+  'cluster/testing': ['cluster/index', 'cluster/server/keep-on-failure'],
+  checkers: ['cluster', 'simulation', 'controllers', 'apiserver', 'runtime'],
   cli: [
-    'cli/try',
-    'apiserver/server',
-    'apiserver/test-controls',
-    'apiserver/auth/authorization/authorizer',
-    'apiserver/auth/authorization/rbac/policy-rule',
-    'apiserver/pki/self-signed',
+    ...apiBase,
+    'checkers',
+    'cluster',
     'console',
-    'apiserver/flags',
+    'apiserver/pki/self-signed',
     'apiserver/http/endpoints/version',
-    'apiserver/controllers/framework/reconcile/objects',
+    'apiserver/kinds/objects',
     'apiserver/kubeconfig',
     'apiserver/crd/json-path',
-    'apiserver/apimachinery',
     'apiserver/patch',
     'apiserver/storage',
-    'apiserver/paths',
-    'apiserver/tracing',
     'store/index',
-    'runtime',
   ],
   scripts: [],
-  test: ['runtime', 'store', 'apiserver', 'console', 'cli'],
+  test: sourceDirectories,
 };
 
 /** Maps each npm package to the only path prefixes that may import it. */
@@ -283,12 +279,12 @@ const packageImporters = {
     'store/etcd-server/',
     'store/etcd-client/',
     'store/consensus/peers',
-    'apiserver/tracing/exporter',
+    'cluster/tracing/exporter',
   ],
-  '@opentelemetry/api': ['apiserver/tracing/exporter'],
-  '@opentelemetry/exporter-trace-otlp-grpc': ['apiserver/tracing/exporter'],
-  '@opentelemetry/resources': ['apiserver/tracing/exporter'],
-  '@opentelemetry/sdk-trace': ['apiserver/tracing/exporter'],
+  '@opentelemetry/api': ['cluster/tracing/exporter'],
+  '@opentelemetry/exporter-trace-otlp-grpc': ['cluster/tracing/exporter'],
+  '@opentelemetry/resources': ['cluster/tracing/exporter'],
+  '@opentelemetry/sdk-trace': ['cluster/tracing/exporter'],
   'prom-client': [
     'runtime/prometheus',
     'runtime/prom-client-collectors',
@@ -324,6 +320,12 @@ const unitOf = (path) =>
   Object.keys(mayImport)
     .filter((unit) => path === unit || path.startsWith(`${unit}/`))
     .sort((a, b) => b.length - a.length)[0];
+
+/** Whether an import goes from one layer to a higher one. No row of `mayImport` can permit that. */
+function pointsUpward(file, target) {
+  const [from, to] = [file, target].map((path) => sourceDirectories.indexOf(path.split('/')[0]));
+  return to !== -1 && to < from;
+}
 
 const importBoundaries = {
   meta: { type: 'problem', schema: [], messages: { wall: '{{from}} may not import {{to}}' } },
@@ -362,7 +364,7 @@ const importBoundaries = {
       const allowed = mayImport[from].some(
         (unit) => target === unit || target.startsWith(`${unit}/`),
       );
-      if (to !== from && !allowed) report(target);
+      if ((to !== from && !allowed) || pointsUpward(file, target)) report(target);
     };
     return {
       ImportDeclaration: check,
@@ -443,16 +445,17 @@ export default tseslint.config(
   {
     files: [
       'runtime/clock.ts',
-      'apiserver/server/server.ts',
-      'apiserver/server/time-travel/backup-server.ts',
-      'cli/**/*.ts',
+      'cluster/server/server.ts',
+      'cluster/server/time-travel/backup-server.ts',
+      '{cli,checkers}/**/*.ts',
+      'cluster/client/*.ts',
       'scripts/*.mjs',
       'test/{bench,chaos}/**/*.ts',
     ],
     rules: { 'no-restricted-syntax': 'off' },
   },
   {
-    files: ['apiserver/**/*.ts', 'console/**/*.{ts,tsx}', 'store/**/*.ts', 'runtime/**/*.ts'],
+    files: ['{cluster,console,simulation,controllers,apiserver,store,runtime}/**/*.{ts,tsx}'],
     rules: {
       'no-restricted-globals': ['error', ...fakeableGlobals],
       'no-restricted-properties': [

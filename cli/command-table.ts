@@ -1,10 +1,10 @@
 // The table of commands, used for dispatch, help and shell completion. A command's module is
 // imported only when it is needed.
-import type { FlagTable } from '../apiserver/flags/parser/parse.js';
+import type { FlagTable } from '../runtime/flag-parser.js';
 import type { Command } from './command.js';
 
 const serverFlags = async (): Promise<FlagTable> =>
-  (await import('../apiserver/flags/config.js')).flags;
+  (await import('../cluster/flags/config.js')).flags;
 
 const clientFlags =
   (command: ClientCommand): Command['flags'] =>

@@ -1,6 +1,6 @@
 // The description of one CLI command. It is separate from the command table, so that the commands
 // which the table loads can use it without an import cycle.
-import type { FlagTable } from '../apiserver/flags/parser/parse.js';
+import type { FlagTable } from '../runtime/flag-parser.js';
 
 export type RunCommand = (argv: readonly string[]) => Promise<number>;
 

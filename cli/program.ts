@@ -25,7 +25,7 @@ export async function program(argv: readonly string[]): Promise<number> {
     const run = await command.load();
     return await run(args);
   } catch (error) {
-    const { describeFailure } = await import('./output/error-message.js');
+    const { describeFailure } = await import('../cluster/describe-failure.js');
     const { line, code } = describeFailure(error);
     process.stderr.write(`frontdesk: ${line}\n`);
     return code;

@@ -2,7 +2,7 @@
 // control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import type { RequestRecord } from '../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
 import { waitForDrain } from '../apiserver/http/response/util.js';
 import { StoreError } from '../store/index.js';

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
-import type { RequestRecord } from '../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { withPipelining } from '../runtime/net/http1-pipelining.js';
 import type { Clock } from '../runtime/clock.js';
 import type { KeyValueStore } from '../store/index.js';

@@ -1,6 +1,6 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
-import type { RequestRecord } from '../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
 import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../store/index.js';
 import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';

@@ -1,5 +1,5 @@
 // The query and the responses of the request table, shared by the server and the UI.
-import type { RequestRecord } from '../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import type { FieldChange } from './events.js';
 
 /** The values of the status filter, apart from status codes. */

@@ -1,5 +1,5 @@
 // Filters and pages the request log for the request table, and finds the change that a request made.
-import type { RequestRecord } from '../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import type { KeyValueStore, WatchEvent } from '../store/index.js';
 import { prefixEnd } from '../store/index.js';
 import { keyHistory } from './key-history.js';

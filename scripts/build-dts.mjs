@@ -11,9 +11,9 @@ import { entryPoints, fromRoot, readJson } from './project.mjs';
 
 /** @import { SourceFile, TypeChecker } from 'typescript' */
 /** @typedef {typeof import('typescript')} TypeScript */
-/** @typedef {typeof import('../apiserver/flags/library-options.js')} OptionsModule */
+/** @typedef {typeof import('../cluster/flags/library-options.js')} OptionsModule */
 
-const optionsFile = 'apiserver/flags/library-options.ts';
+const optionsFile = 'cluster/flags/library-options.ts';
 const checksumFile = 'dist/library-types.json';
 const moduleTypes = { 'dist/bundle/types': 'module', 'dist/bundle/types-commonjs': 'commonjs' };
 

@@ -6,13 +6,24 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
-export const sourceDirectories = ['apiserver', 'console', 'store', 'runtime', 'cli'];
+/** The layers, from top to bottom. A file may import only its own layer and those below it. */
+export const sourceDirectories = [
+  'cli',
+  'checkers',
+  'cluster',
+  'console',
+  'simulation',
+  'controllers',
+  'apiserver',
+  'store',
+  'runtime',
+];
 
 /** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
 export const entryPoints = {
-  index: 'apiserver/index.ts',
+  index: 'cluster/index.ts',
   store: 'store/start-store.ts',
-  testing: 'apiserver/testing/index.ts',
+  testing: 'cluster/testing/index.ts',
 };
 
 /** @param {string[]} segments */

@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const sourceDirs = ['apiserver', 'cli', 'console', 'runtime', 'store'];
+const { sourceDirectories } = await import(join(root, 'scripts/project.mjs'));
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 
 function readImports(): Imports {
-  const files = sourceDirs.flatMap((dir) =>
+  const files = sourceDirectories.flatMap((dir) =>
     readdirSync(join(root, dir), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
       .map((name) => join(dir, name)),

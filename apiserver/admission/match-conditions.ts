@@ -5,7 +5,7 @@ import { CompileBudget } from '../cel/compile-budget.js';
 import { CelError } from '../cel/interpreter/values.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import { getObjects, getString } from '../kinds/validation/field-accessors.js';
+import { getObjects, getString } from '../apimachinery/field-accessors.js';
 import { evaluate, type CelVariables } from './cel-evaluation.js';
 
 export interface MatchCondition {

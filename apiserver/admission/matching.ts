@@ -4,7 +4,7 @@
 import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.js';
 import { type Json, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
-import { getObjects, getString, getStrings } from '../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../apimachinery/field-accessors.js';
 import type { AdmissionRequest } from './chain.js';
 
 interface MatchRule {

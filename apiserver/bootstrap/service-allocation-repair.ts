@@ -11,7 +11,7 @@ import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { ipAddressKeyPrefix } from '../kinds/core/service/allocation.js';
 import type { Resource } from '../kinds/resource.js';
-import { getObject } from '../kinds/validation/field-accessors.js';
+import { getObject } from '../apimachinery/field-accessors.js';
 import type { ApiDeps } from '../api-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import { listKeySuffixes } from '../storage/allocations.js';

@@ -4,7 +4,7 @@ import { invalid, type FieldError } from '../apimachinery/validation/field-error
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { structuralErrors } from '../schema/structural/structural.js';
 import { validateCaBundle } from '../kinds/validation/certificate-data.js';
-import { getObject, getObjects, getBool, getString } from '../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getBool, getString } from '../apimachinery/field-accessors.js';
 import type { Condition } from './conditions.js';
 import { findCrdCondition, isConditionTrue } from './crd.js';
 

@@ -14,7 +14,7 @@ import {
   getBool,
   getString,
   getStrings,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 import { setCondition } from './conditions.js';
 import {
   validateCrdNames,

@@ -11,7 +11,7 @@ import {
   getOptionalString,
   getString,
   getStrings,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 
 export interface CrdNames {
   readonly plural: string;

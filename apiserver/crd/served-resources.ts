@@ -20,7 +20,7 @@ import type {
   Subresource,
   Verb,
 } from '../kinds/resource.js';
-import { getString } from '../kinds/validation/field-accessors.js';
+import { getString } from '../apimachinery/field-accessors.js';
 import { buildPrinterColumns, selectableFieldGetter } from './printer-columns.js';
 import type { ParsedCrd, CrdVersion } from './crd.js';
 import { customSchemaName, buildCrdVersionSchema } from './schema.js';

@@ -8,7 +8,7 @@ import {
   getOrCreateObject,
   getString,
   getStrings,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 
 /** Maps each shared field of a v1beta1 spec to its name within a version. */
 const sharedFields: Readonly<Record<string, string>> = {

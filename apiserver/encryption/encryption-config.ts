@@ -14,7 +14,7 @@ import {
   getObjects,
   getString,
   getStrings as textsIn,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 import { cipherKinds, type CipherName } from './ciphers.js';
 import { matchesResource, resourceErrors } from './resource-patterns.js';
 import type { EncryptionKeyLookup, EncryptionKey } from './value-transformer.js';

@@ -5,7 +5,13 @@ import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { isOwnedByDeployment } from './apps/legacy-replica-set-quantities.js';
 import type { Strategy } from './resource.js';
-import { getObject, getObjects, isEmpty, isSet, getString } from './validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  isEmpty,
+  isSet,
+  getString,
+} from '../apimachinery/field-accessors.js';
 
 interface GatedField {
   /** Returns the nested objects that can contain the field. */

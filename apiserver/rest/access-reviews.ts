@@ -8,7 +8,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 import {
   invalid,
   invalidObject,

@@ -11,7 +11,7 @@ import {
 } from '../apimachinery/kube-object.js';
 import { isMarkedLarge, markLargeValue } from '../apimachinery/json/large-value-marker.js';
 import { validateAnnotationNames, validateLabels } from '../apimachinery/validation/object-meta.js';
-import { getObject, getObjects, getString } from '../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../apimachinery/field-accessors.js';
 import type { WebhookClient } from './webhook-client.js';
 import {
   resolveWebhookEndpoint,

@@ -2,7 +2,7 @@
 // values to the expected ones, so a denial without a kind is still a denial.
 import { quote } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { getString } from '../kinds/validation/field-accessors.js';
+import { getString } from '../apimachinery/field-accessors.js';
 
 export interface ResponseKind {
   readonly group: string;

@@ -10,7 +10,7 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../kinds/validation/field-accessors.js';
+} from '../apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { WebhookCredentials } from './kubeconfig-endpoint.js';
 import type { WebhookEndpoint } from './webhook-client.js';

@@ -4,8 +4,8 @@ import {
   UsageError,
   type FlagTable,
   type Parsed,
-} from '../../apiserver/flags/parser/parse.js';
-import { boolean, integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+} from '../../runtime/flag-parser.js';
+import { boolean, integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flagNameOf, includesFlag, kubectlFlags } from '../kubectl-names.js';
 import { useKubectlError } from './kubectl-advice.js';
 

@@ -1,8 +1,8 @@
 // The error for a command, flag or format that kubectl has and frontdesk does not.
 import { resolve } from 'node:path';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { UsageError } from '../../apiserver/flags/parser/parse.js';
-import { printable } from '../output/sanitize.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { printable } from '../../runtime/sanitize.js';
 
 /**
  * The message ends with an `export` line, because kubectl would otherwise act on the cluster in

@@ -1,8 +1,13 @@
 // Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
-import { UsageError } from '../../apiserver/flags/config.js';
-import { ApiClient } from './api-client.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import { ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
-import { checkName, RestMapper, splitResourceAndName, type ServedResource } from './rest-mapper.js';
+import {
+  checkName,
+  RestMapper,
+  splitResourceAndName,
+  type ServedResource,
+} from '../../cluster/client/rest-mapper.js';
 
 export interface ResourceArgs {
   readonly client: ApiClient;

@@ -1,7 +1,7 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, ServerError } from '../client/api-client.js';
-import { applyClientSide, applyServerSide } from '../client/apply-object.js';
+import { ApiClient, ServerError } from '../../cluster/client/api-client.js';
+import { applyClientSide, applyServerSide } from '../../cluster/client/apply-object.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { useKubectlError } from '../client/kubectl-advice.js';
 import {
@@ -10,20 +10,20 @@ import {
   nameOf,
   namespaceOf,
   reportError,
-} from '../client/manifests.js';
-import { ObjectEndpoint, type WriteOptions } from '../client/object-endpoint.js';
+} from '../../cluster/client/manifests.js';
+import { ObjectEndpoint, type WriteOptions } from '../../cluster/client/object-endpoint.js';
 import {
   resourcePath,
   RestMapper,
   formatObjectName,
   type ServedResource,
-} from '../client/rest-mapper.js';
+} from '../../cluster/client/rest-mapper.js';
 import {
   isCrd,
   isNamespace,
   namesConflictOf,
-} from '../../apiserver/server/initial-objects/apply-order.js';
-import { UsageError } from '../../apiserver/flags/config.js';
+} from '../../cluster/server/initial-objects/apply-order.js';
+import { UsageError } from '../../cluster/flags/config.js';
 import {
   isJsonObject,
   parseApiVersion,

@@ -1,6 +1,6 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
-import { UsageError } from '../../apiserver/flags/config.js';
-import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
 
 /** The part of a `Command` that completion needs. */
 interface CompletableCommand {

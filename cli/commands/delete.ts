@@ -1,6 +1,6 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, ServerError } from '../client/api-client.js';
+import { ApiClient, ServerError } from '../../cluster/client/api-client.js';
 import {
   parseClientArguments,
   selectorQuery,
@@ -14,16 +14,16 @@ import {
   nameOf,
   namespaceOf,
   reportError,
-} from '../client/manifests.js';
+} from '../../cluster/client/manifests.js';
 import {
   checkName,
   resourcePath,
   RestMapper,
   formatObjectName,
   splitResourceAndName,
-} from '../client/rest-mapper.js';
+} from '../../cluster/client/rest-mapper.js';
 import { flagNameOf } from '../kubectl-names.js';
-import { UsageError } from '../../apiserver/flags/config.js';
+import { UsageError } from '../../cluster/flags/config.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 
 type Flags = ClientArguments['flags'];

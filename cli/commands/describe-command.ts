@@ -1,5 +1,5 @@
 // Formats one command's help, for `frontdesk help` and for the scripts of `envtest-assets`.
-import { describeFlags, describeGroups } from '../../apiserver/flags/parser/help.js';
+import { describeFlags, describeGroups } from '../../cluster/flags/parser/help.js';
 import type { Command } from '../command.js';
 
 /** Longer lines are hard to read. This is also the width used when stdout is not a terminal. */

@@ -1,9 +1,9 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { UsageError } from '../../apiserver/flags/config.js';
-import { ApiClient, ServerError } from '../client/api-client.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import { ApiClient, ServerError } from '../../cluster/client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { reportError } from '../client/manifests.js';
+import { reportError } from '../../cluster/client/manifests.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
@@ -13,7 +13,7 @@ import {
   formatObjectName,
   splitResourceAndName,
   type ServedResource,
-} from '../client/rest-mapper.js';
+} from '../../cluster/client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
 import { parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
 import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';

@@ -1,5 +1,5 @@
 // `frontdesk help` lists common tasks and all commands. `help COMMAND` lists one command's flags.
-import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
+import { didYouMean } from '../../runtime/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
 import { useKubectlError } from '../client/kubectl-advice.js';

@@ -1,6 +1,6 @@
 // `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
 // --watch is in inspect-watch.ts.
-import { ApiClient } from '../client/api-client.js';
+import { ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { watchChanges } from './inspect-watch.js';
 import {
@@ -10,10 +10,10 @@ import {
   filterKeyFields,
   type InspectedKey,
 } from './inspect-format.js';
-import { printable } from '../output/sanitize.js';
+import { printable } from '../../runtime/sanitize.js';
 import { summaryText } from '../output/summary-text.js';
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
-import { UsageError } from '../../apiserver/flags/config.js';
+import { UsageError } from '../../cluster/flags/config.js';
 
 type Flags = ClientArguments['flags'];
 

@@ -2,11 +2,15 @@
 // a token or certificate. The latter never contains the administrator's credentials.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { UsageError } from '../../apiserver/flags/config.js';
-import { parseArguments, type FlagValues } from '../../apiserver/flags/parser/parse.js';
-import { nonEmpty } from '../../apiserver/flags/parser/value-parsers.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import { parseArguments, type FlagValues } from '../../runtime/flag-parser.js';
+import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
-import { readClientConfig, type Cluster, type User } from '../client/kubeconfig-loader.js';
+import {
+  readClientConfig,
+  type Cluster,
+  type User,
+} from '../../cluster/client/kubeconfig-loader.js';
 import { formatKubeconfig } from '../client/kubeconfig-writer.js';
 
 const stringFlag = (value: string, help: string) =>

@@ -1,6 +1,6 @@
 // The flags of `frontdesk open`. They have their own file so that help does not load the server.
-import { boolean, nonEmpty } from '../../apiserver/flags/parser/value-parsers.js';
-import { flags } from '../../apiserver/flags/server-flags.js';
+import { boolean, nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
+import { flags } from '../../cluster/flags/server-flags.js';
 
 export const openFlags = {
   'encryption-provider-config': {

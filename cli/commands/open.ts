@@ -1,10 +1,10 @@
 // `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Log } from '../../apiserver/server/logger.js';
-import { startBackupServer } from '../../apiserver/server/time-travel/backup-server.js';
-import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js';
-import { requireFlag, parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
+import type { Log } from '../../cluster/server/logger.js';
+import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
+import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
+import { requireFlag, parseArguments, UsageError } from '../../runtime/flag-parser.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';

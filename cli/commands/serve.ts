@@ -6,15 +6,15 @@ import {
   UsageError,
   type Config,
   type ProcessConfig,
-} from '../../apiserver/flags/config.js';
-import { ClusterError } from '../../apiserver/server/cluster-error.js';
-import { startServer, type RunningServer } from '../../apiserver/server/server.js';
-import { MemberRemovedError } from '../../apiserver/server/storage-backend/types.js';
-import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
-import type { LogFields, LogMessage } from '../../apiserver/server/logger.js';
+} from '../../cluster/flags/config.js';
+import { ClusterError } from '../../cluster/cluster-error.js';
+import { startServer, type RunningServer } from '../../cluster/server/server.js';
+import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
+import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
+import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import type { SpanExport } from '../../apiserver/tracing/exporter.js';
-import { readTracingConfig, type TracingConfig } from '../../apiserver/tracing/tracing-config.js';
+import type { SpanExport } from '../../cluster/tracing/exporter.js';
+import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
 import { FaultInjector } from '../../store/index.js';
 import { sleep, systemClock } from '../../runtime/clock.js';
 import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
@@ -98,7 +98,7 @@ async function startSpanExport(
   { recorderSource }: RunningServer,
   config: TracingConfig,
 ): Promise<SpanExport> {
-  const { exportSpans } = await import('../../apiserver/tracing/exporter.js');
+  const { exportSpans } = await import('../../cluster/tracing/exporter.js');
   const onFailure = (error: unknown): void => {
     logLine('failed to export trace spans', { endpoint: config.endpoint }, error);
   };

@@ -1,18 +1,14 @@
 // Flags of `frontdesk snapshot`. The names match etcdctl (save) and etcdutl (status, restore), and
 // `save` also reads ETCDCTL_* variables.
-import {
-  parseArguments,
-  type FlagValues,
-  type Parsed,
-} from '../../apiserver/flags/parser/parse.js';
+import { parseArguments, type FlagValues, type Parsed } from '../../runtime/flag-parser.js';
 import {
   boolean,
   integerIn,
   list,
   nonEmpty,
   oneOf,
-} from '../../apiserver/flags/parser/value-parsers.js';
-import { initialCluster, nonEmptyUrls } from '../../apiserver/flags/parser/url-parsers.js';
+} from '../../cluster/flags/parser/value-parsers.js';
+import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-parsers.js';
 
 const saveFlags = {
   endpoints: {

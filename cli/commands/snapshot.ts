@@ -2,9 +2,9 @@
 // of etcdctl and etcdutl.
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { UsageError } from '../../apiserver/flags/config.js';
-import { requireFlag } from '../../apiserver/flags/parser/parse.js';
-import type { NamedPeer } from '../../apiserver/flags/parser/url-parsers.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import { requireFlag } from '../../runtime/flag-parser.js';
+import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
   restoreBackup,

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
+import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';

@@ -2,7 +2,7 @@
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError, envVariableName } from '../../apiserver/flags/parser/parse.js';
+import { UsageError, envVariableName } from '../../runtime/flag-parser.js';
 import {
   isJsonObject,
   type Json,

@@ -1,5 +1,5 @@
 // Maps cluster events to etcd's log lines. Events that etcd does not log use our own message.
-import { formatClusterEvent } from '../../apiserver/server/raft-event-messages.js';
+import { formatClusterEvent } from '../../cluster/server/raft-event-messages.js';
 import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.js';
 import type { LogFields } from './log.js';
 import type { LogLevel } from './settings.js';

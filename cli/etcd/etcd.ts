@@ -1,16 +1,16 @@
 // `frontdesk etcd` runs only the store, with etcd's flags, readiness line and exit codes. A script
 // named `etcd` that runs `frontdesk etcd "$@"` can replace etcd in test harnesses.
 import { join } from 'node:path';
-import { UsageError } from '../../apiserver/flags/parser/parse.js';
-import { memberOptions } from '../../apiserver/flags/member-options.js';
-import { isSecure } from '../../apiserver/flags/parser/url-parsers.js';
-import { tlsMaterial } from '../../apiserver/server/serving/etcd-listener.js';
-import { readListenerTls } from '../../apiserver/server/certs/listener-tls.js';
-import { openTransport } from '../../apiserver/server/storage-backend/peer-transport.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { memberOptions } from '../../cluster/flags/member-options.js';
+import { isSecure } from '../../cluster/flags/parser/url-parsers.js';
+import { tlsMaterial } from '../../cluster/server/serving/etcd-listener.js';
+import { readListenerTls } from '../../cluster/server/certs/listener-tls.js';
+import { openTransport } from '../../cluster/server/storage-backend/peer-transport.js';
 import { openMember, startEtcdApi, type Member } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
-import { describeFailure } from '../output/error-message.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
 import { clusterLogLine } from './cluster-log.js';

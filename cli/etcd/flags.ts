@@ -1,7 +1,7 @@
 // The etcd flags that `frontdesk etcd` implements, with etcd's defaults. The store flags are shared
 // with `serve`. unsupported-flags.ts has the remaining flags of etcd 3.6.
 import { hourMs } from '../../runtime/time-units.js';
-import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
 import {
   boolean,
   durationIn,
@@ -9,9 +9,9 @@ import {
   list,
   nonEmpty,
   oneOf,
-} from '../../apiserver/flags/parser/value-parsers.js';
-import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
-import { bindUrls, nonEmptyBindUrls } from '../../apiserver/flags/parser/url-parsers.js';
+} from '../../cluster/flags/parser/value-parsers.js';
+import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
+import { bindUrls, nonEmptyBindUrls } from '../../cluster/flags/parser/url-parsers.js';
 import { tlsFlags } from './tls-flags.js';
 
 const yearMs = 8760 * hourMs;

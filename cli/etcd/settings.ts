@@ -6,8 +6,8 @@ import {
   UsageError,
   envVariableName,
   type FlagValues,
-} from '../../apiserver/flags/parser/parse.js';
-import { checkTls, memberConfig, type MemberConfig } from '../../apiserver/flags/member-config.js';
+} from '../../runtime/flag-parser.js';
+import { checkTls, memberConfig, type MemberConfig } from '../../cluster/flags/member-config.js';
 import {
   envPrefix,
   normalizeArgs,

@@ -1,15 +1,15 @@
 // The flags of `frontdesk etcd` that restrict TLS beyond chain validation: CRLs, allowed names,
 // cipher suites and protocol versions.
 import type { SecureVersion } from 'node:tls';
-import { cipherSuites } from '../../apiserver/flags/cipher-suites.js';
+import { cipherSuites } from '../../cluster/flags/cipher-suites.js';
 import {
   requireFlag,
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../apiserver/flags/parser/parse.js';
-import { list, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
-import type { MemberConfig, TlsLimits } from '../../apiserver/flags/member-config.js';
+} from '../../runtime/flag-parser.js';
+import { list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import type { MemberConfig, TlsLimits } from '../../cluster/flags/member-config.js';
 
 const fileFlag = (help: string) => ({
   value: 'FILE',

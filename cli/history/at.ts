@@ -4,10 +4,10 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { UsageError } from '../../apiserver/flags/config.js';
+import { UsageError } from '../../cluster/flags/config.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { ApiClient } from '../client/api-client.js';
-import { readClientConfig, type ClientConfig } from '../client/kubeconfig-loader.js';
+import { ApiClient } from '../../cluster/client/api-client.js';
+import { readClientConfig, type ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
 import { parseClientArguments } from '../client/flags.js';
 import { formatKubeconfig } from '../client/kubeconfig-writer.js';
 import { parsePointInTime, type PointInTime } from './parse-time.js';

@@ -4,7 +4,7 @@ import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { fitToLine } from '../commands/inspect-format.js';
 import { colorize } from '../output/colors.js';
-import { formatObjectName } from '../client/rest-mapper.js';
+import { formatObjectName } from '../../cluster/client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges } from './changes.js';
 import { localTime } from './local-time.js';

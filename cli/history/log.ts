@@ -4,8 +4,8 @@ import { changedFields, type ChangedField } from '../../apiserver/apimachinery/j
 import { describeField } from '../output/field-diff.js';
 import { fitToLine } from '../commands/inspect-format.js';
 import { colorize } from '../output/colors.js';
-import { printable } from '../output/sanitize.js';
-import { formatObjectName } from '../client/rest-mapper.js';
+import { printable } from '../../runtime/sanitize.js';
+import { formatObjectName } from '../../cluster/client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges, type HistoryStart, type Change } from './changes.js';
 import { lastWriterOf, type KubernetesObject } from './managers.js';

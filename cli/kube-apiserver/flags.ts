@@ -6,15 +6,10 @@ import {
   UsageError,
   type Config,
   type ProcessConfig,
-} from '../../apiserver/flags/config.js';
-import {
-  parseArguments,
-  valuesOf,
-  type Flag,
-  type FlagTable,
-} from '../../apiserver/flags/parser/parse.js';
-import { processFlags } from '../../apiserver/flags/process-flags.js';
-import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
+} from '../../cluster/flags/config.js';
+import { parseArguments, valuesOf, type Flag, type FlagTable } from '../../runtime/flag-parser.js';
+import { processFlags } from '../../cluster/flags/process-flags.js';
+import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
 import { unsupportedFlags } from './unsupported-flags.js';
 
 /**

@@ -1,8 +1,8 @@
 // `frontdesk kube-apiserver` runs the API server against an external etcd, with kube-apiserver's
 // flags and exit codes and without a data directory. A wrapper script, such as the one that
 // `envtest-assets` writes, can replace kube-apiserver in test harnesses.
-import { UsageError } from '../../apiserver/flags/config.js';
-import { fillCertDir } from '../../apiserver/server/certs/cert-dir.js';
+import { UsageError } from '../../cluster/flags/config.js';
+import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
 import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
 import { readConfig } from './flags.js';
 

@@ -1,7 +1,7 @@
 // The kube-apiserver 1.36 flags that frontdesk does not implement. Harmless ones are ignored, and
 // those that affect security or expected behavior are rejected. An implemented flag of the same
 // name overrides its entry here.
-import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
+import type { Flag, FlagTable } from '../../runtime/flag-parser.js';
 import { restrictedFlag, rejectedFlag, ignoredFlag } from '../ignored-flags.js';
 
 const ignoredSwitches = `

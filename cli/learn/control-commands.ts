@@ -3,9 +3,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError } from '../../apiserver/flags/config.js';
+import { UsageError } from '../../cluster/flags/config.js';
 import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
-import { ApiClient } from '../client/api-client.js';
+import { ApiClient } from '../../cluster/client/api-client.js';
 
 interface ConsoleAddress {
   readonly url: string;

@@ -1,6 +1,6 @@
 // The flags of `frontdesk learn`.
-import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
-import { integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
+import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 
 export const learnFlags = {
   members: {

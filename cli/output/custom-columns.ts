@@ -2,7 +2,7 @@
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { JsonPathError } from '../../apiserver/crd/json-path.js';
 import { parseFieldPath, sortedEntries } from './json-path-template.js';
-import { printable } from './sanitize.js';
+import { printable } from '../../runtime/sanitize.js';
 import type { Table } from './table.js';
 
 export type CustomColumns = (objects: readonly Json[]) => Table;

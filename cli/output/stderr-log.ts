@@ -1,6 +1,6 @@
 // The log of a standalone server, on stderr: JSON lines, and cluster events in plain text.
-import { formatClusterEvent } from '../../apiserver/server/raft-event-messages.js';
-import { createLogger, type Log } from '../../apiserver/server/logger.js';
+import { formatClusterEvent } from '../../cluster/server/raft-event-messages.js';
+import { createLogger, type Log } from '../../cluster/server/logger.js';
 import { systemClock } from '../../runtime/clock.js';
 import type { ClusterEvent } from '../../store/index.js';
 

@@ -1,6 +1,6 @@
 // Formats the summary of a store's keys for `frontdesk inspect` and `frontdesk open`.
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
-import { printable } from './sanitize.js';
+import { printable } from '../../runtime/sanitize.js';
 
 export function summaryText({ revision, prefixes, largest }: KeySummary): string {
   const count = prefixes.reduce((sum, it) => sum + it.count, 0);

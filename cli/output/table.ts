@@ -1,7 +1,7 @@
 // Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
 // of the rows before them.
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { printable } from './sanitize.js';
+import { printable } from '../../runtime/sanitize.js';
 
 export interface Table {
   readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];

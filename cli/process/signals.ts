@@ -1,6 +1,6 @@
 // Shutdown triggers of a server process, and the handling of uncaught errors.
 import { Socket } from 'node:net';
-import { UsageError, type ExitWith } from '../../apiserver/flags/config.js';
+import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
 import { areAllRunning, findAncestorPids } from './parent-pids.js';
 
 /**

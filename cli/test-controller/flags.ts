@@ -7,23 +7,13 @@ import {
   list,
   nonEmpty,
   oneOf,
-} from '../../apiserver/flags/parser/value-parsers.js';
-import { flags } from '../../apiserver/flags/server-flags.js';
-
-export const writeFaultTypes = ['crash', 'lost-response', 'conflict', 'server-error'] as const;
-export const stepFaultTypes = [
-  'watch-lag',
-  'watch-close',
-  'watch-expiry',
-  'downtime',
-  'restart',
-  'stale-list',
-  'watch-stall',
-] as const;
-const faultTypes = [...writeFaultTypes, ...stepFaultTypes];
-export type FaultType = (typeof faultTypes)[number];
-
-export const defaultFaultTypes = faultTypes.filter((type) => type !== 'watch-stall');
+} from '../../cluster/flags/parser/value-parsers.js';
+import { flags } from '../../cluster/flags/server-flags.js';
+import {
+  defaultFaultTypes,
+  faultTypes,
+  type FaultType,
+} from '../../checkers/test-controller/fault-types.js';
 
 function parseFaultTypes(text: string): readonly FaultType[] {
   const names = list(text).map(oneOf(...faultTypes, 'default'));

@@ -9,19 +9,27 @@ import {
   requireFlag,
   UsageError,
   type FlagValues,
-} from '../../apiserver/flags/parser/parse.js';
-import { keepOnFailure, readKeepOnFailureMs } from '../../apiserver/server/keep-on-failure.js';
-import { describeFailure } from '../output/error-message.js';
-import { printable } from '../output/sanitize.js';
-import { exitCodeFor } from '../try/run-command.js';
+} from '../../runtime/flag-parser.js';
+import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
+import { printable } from '../../runtime/sanitize.js';
+import { exitCodeFor } from '../../checkers/try/run-command.js';
 import { testControllerFlags } from './flags.js';
-import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
-import { killAllProcessGroups } from './process-group.js';
-import { formatters } from './report.js';
-import { seconds } from './run.js';
-import { loadScenario, loadSetup, scenarioFromSamples, type Scenario } from './scenario.js';
-import { InconclusiveError, type Settings } from './settings.js';
-import { Sweep, type SweepOptions } from './sweep.js';
+import {
+  hasPortPlaceholder,
+  webhookPortPlaceholder,
+} from '../../checkers/test-controller/placeholders.js';
+import { killAllProcessGroups } from '../../checkers/test-controller/process-group.js';
+import { formatters } from '../../checkers/test-controller/report.js';
+import { seconds } from '../../checkers/test-controller/run.js';
+import {
+  loadScenario,
+  loadSetup,
+  scenarioFromSamples,
+  type Scenario,
+} from '../../checkers/test-controller/scenario.js';
+import { InconclusiveError, type Settings } from '../../checkers/test-controller/settings.js';
+import { Sweep, type SweepOptions } from '../../checkers/test-controller/sweep.js';
 
 type Flags = FlagValues<typeof testControllerFlags>;
 

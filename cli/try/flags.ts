@@ -1,13 +1,8 @@
 // The flags of `frontdesk try`. They have their own file so that help does not load the server.
-import {
-  boolean,
-  durationIn,
-  integerIn,
-  oneOf,
-} from '../../apiserver/flags/parser/value-parsers.js';
-import { flags } from '../../apiserver/flags/server-flags.js';
+import { boolean, durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { flags } from '../../cluster/flags/server-flags.js';
 import { clientFlags } from '../client/flags.js';
-import { parseIgnorePatterns } from './rules.js';
+import { parseIgnorePatterns } from '../../checkers/try/rules.js';
 
 export const tryFlags = {
   filename: clientFlags.filename,

@@ -2,12 +2,12 @@
 // JUnit forms.
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { colorize } from '../output/colors.js';
-import { formatJUnit, type JUnitCase } from '../output/junit.js';
-import { printable } from '../output/sanitize.js';
-import { append } from './append.js';
-import type { Readiness } from './readiness.js';
-import type { ObjectName, Problem } from './rules.js';
-import type { AwaitedObject } from './waiting-for.js';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
+import { printable } from '../../runtime/sanitize.js';
+import { append } from '../../checkers/try/append.js';
+import type { Readiness } from '../../checkers/try/readiness.js';
+import type { ObjectName, Problem } from '../../checkers/try/rules.js';
+import type { AwaitedObject } from '../../checkers/try/waiting-for.js';
 
 export interface Finding extends Problem {
   readonly severity: 'warning' | 'error';

@@ -4,39 +4,39 @@ import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.js';
-import { configFromOptions } from '../../apiserver/flags/library-options.js';
+import { configFromOptions } from '../../cluster/flags/library-options.js';
 import {
   parseArguments,
   requireFlag,
   UsageError,
   type FlagValues,
-} from '../../apiserver/flags/parser/parse.js';
-import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js';
-import { ClusterError } from '../../apiserver/server/cluster-error.js';
-import { keepOnFailure, readKeepOnFailureMs } from '../../apiserver/server/keep-on-failure.js';
-import { debuggingConsole } from '../../apiserver/server/serving/console.js';
-import { keepProcessAlive } from '../../apiserver/server/keep-process-alive.js';
-import { startServer, type RunningServer } from '../../apiserver/server/server.js';
-import type { WaitOptions } from '../../apiserver/server/settle.js';
-import { ApiClient } from '../client/api-client.js';
+} from '../../runtime/flag-parser.js';
+import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
+import { ClusterError } from '../../cluster/cluster-error.js';
+import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
+import { debuggingConsole } from '../../cluster/server/serving/console.js';
+import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
+import { startServer, type RunningServer } from '../../cluster/server/server.js';
+import type { WaitOptions } from '../../cluster/test-controls/settle.js';
+import { ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, splitShorthands } from '../client/flags.js';
-import { loadManifests, type ManifestSet } from '../client/manifests.js';
+import { loadManifests, type ManifestSet } from '../../cluster/client/manifests.js';
 import { Applier } from '../commands/apply.js';
-import { describeFailure } from '../output/error-message.js';
-import { printable } from '../output/sanitize.js';
-import { checkObjects } from './checks/check-objects.js';
-import { checkExits } from './checks/exits.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
+import { printable } from '../../runtime/sanitize.js';
+import { checkObjects } from '../../checkers/try/checks/check-objects.js';
+import { checkExits } from '../../checkers/try/checks/exits.js';
 import {
   checkBehaviorRules,
   checkManifests,
   checkSubdirectories,
   nothingCreatedProblem,
-} from './checks/inputs.js';
-import { checkWorkloads } from './checks/statuses.js';
+} from '../../checkers/try/checks/inputs.js';
+import { checkWorkloads } from '../../checkers/try/checks/statuses.js';
 import { tryFlags } from './flags.js';
-import { History, nameOf, type Entry } from './history.js';
-import { providePlaceholders } from './placeholders.js';
-import { Workloads, readinessTypes, type Readiness } from './readiness.js';
+import { History, nameOf, type Entry } from '../../checkers/try/history.js';
+import { providePlaceholders } from '../../checkers/try/placeholders.js';
+import { Workloads, readinessTypes, type Readiness } from '../../checkers/try/readiness.js';
 import {
   causesFailure,
   formatters,
@@ -46,9 +46,9 @@ import {
   type Finding,
   type Report,
 } from './report.js';
-import type { IgnorePattern, Problem } from './rules.js';
-import { exitCodeFor, runCommand } from './run-command.js';
-import { findAwaitedObjects } from './waiting-for.js';
+import type { IgnorePattern, Problem } from '../../checkers/try/rules.js';
+import { exitCodeFor, runCommand } from '../../checkers/try/run-command.js';
+import { findAwaitedObjects } from '../../checkers/try/waiting-for.js';
 
 interface TryContext {
   readonly flags: FlagValues<typeof tryFlags>;

@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getObject } from '../../apiserver/kinds/validation/field-accessors.js';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster, writeSnapshot } from '../support/etcd-snapshot.js';

@@ -1,7 +1,7 @@
 // Tests the console of a test cluster and of a backup in a real browser.
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { fileURLToPath } from 'node:url';
-import { startCluster, type Cluster } from '../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../cluster/index.js';
 import { ApiClient } from '../support/api-client.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { openBackupProcess } from '../support/opened-backup.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, jest } from '@jest/globals';
-import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../cluster/index.js';
 import { program } from '../../cli/program.js';
 
 /** Returns the path of a file in test/cli/inputs. */

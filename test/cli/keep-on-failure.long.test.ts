@@ -8,7 +8,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { Viewer } from '../console/viewer.js';
 import { onTestFinished } from '../support/cleanup.js';
 import { program } from '../support/program.js';
-import { inputs, root } from './test-controller/sweep.js';
+import { inputs, root } from '../checkers/test-controller/sweep.js';
 
 const timeoutMs = 200_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-keep-'));

@@ -2,7 +2,7 @@
 import type { ClientRequest } from 'node:http';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { OpenedConsole } from '../../apiserver/server/serving/console.js';
+import type { OpenedConsole } from '../../cluster/server/serving/console.js';
 import type { Breakpoint } from '../../console/events.js';
 import { FaultInjector } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';

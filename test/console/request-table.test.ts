@@ -1,8 +1,8 @@
 // Tests the console's request table and its links, on a running cluster.
 import { describe, expect, it } from '@jest/globals';
-import { startCluster } from '../../apiserver/index.js';
-import { configFromOptions } from '../../apiserver/flags/library-options.js';
-import { startServer } from '../../apiserver/server/server.js';
+import { startCluster } from '../../cluster/index.js';
+import { configFromOptions } from '../../cluster/flags/library-options.js';
+import { startServer } from '../../cluster/server/server.js';
 import { ApiClient } from '../support/api-client.js';
 import { configMaps, controlledCluster } from '../support/controlled-cluster.js';
 import { requestConsole, Viewer } from './viewer.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tmpdir } from 'node:os';
-import type { OpenedConsole } from '../../apiserver/server/serving/console.js';
+import type { OpenedConsole } from '../../cluster/server/serving/console.js';
 import { SessionAuth } from '../../console/session-auth.js';
 import { configmap, configmaps, TestServer } from '../support/running-server.js';
 import { requestConsole, Viewer } from './viewer.js';

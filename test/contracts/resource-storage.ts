@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import { createStorage } from '../../apiserver/server/storage-backend/create-storage.js';
+import { createStorage } from '../../cluster/server/storage-backend/create-storage.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
 import { requireUnchanged } from '../../apiserver/storage/preconditions.js';
 import { systemClock } from '../../runtime/clock.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { parseAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
 import { compileAuthenticationConfiguration } from '../../apiserver/auth/authentication/oidc/config-validation.js';
-import { parseAuthorizationConfiguration } from '../../apiserver/server/auth/authorization-configuration.js';
+import { parseAuthorizationConfiguration } from '../../cluster/server/auth/authorization-configuration.js';
 import { startAccessWebhook } from '../support/access-webhook.js';
 import { readPage } from './pages.js';
 

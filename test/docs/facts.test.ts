@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { optionalControllers } from '../../apiserver/controllers/registry.js';
+import { optionalControllers } from '../../controllers/registry.js';
 import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
 import { kinds } from '../support/kinds.js';
@@ -51,14 +51,24 @@ it('each metric that a page mentions exists', () => {
 
 it('each source path that a page mentions exists', () => {
   const paths = mentions(
-    /`((?:apiserver|console|store|cli|scripts|schemas|test|docs)\/[\w./-]*)`/g,
+    /`((?:apiserver|console|store|cli|checkers|cluster|controllers|simulation|runtime|scripts|schemas|test|docs)\/[\w./-]*)`/g,
   );
   expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 
 it('each error and log message that the manual quotes is in the source', () => {
   const kubectlErrors = /^(?:x509|net\/http):/;
-  const source = ['apiserver', 'runtime', 'store', 'cli']
+  const source = [
+    'cli',
+    'checkers',
+    'cluster',
+    'console',
+    'simulation',
+    'controllers',
+    'apiserver',
+    'store',
+    'runtime',
+  ]
     .flatMap((directory) =>
       readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
         .filter((path) => path.endsWith('.ts'))

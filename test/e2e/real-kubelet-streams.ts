@@ -5,7 +5,7 @@ import { execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { startCluster } from '../../apiserver/index.js';
+import { startCluster } from '../../cluster/index.js';
 import {
   busyboxImage,
   realNode,

@@ -9,11 +9,12 @@ import { onTestFinished } from '../support/cleanup.js';
 import { until } from '../support/until.js';
 
 const repository = new URL('../../../', import.meta.url);
+const { sourceDirectories } = await import(new URL('scripts/project.mjs', repository).href);
 
 it('--watch runs again each time an editor saves a file by replacing it', async () => {
   const root = await mkdtemp(join(tmpdir(), 'frontdesk-'));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
-  for (const directory of ['apiserver', 'console', 'store', 'runtime', 'cli', 'scripts', 'test/a'])
+  for (const directory of [...sourceDirectories, 'scripts', 'test/a'])
     await mkdir(join(root, directory), { recursive: true });
   for (const file of ['scripts/test.mjs', 'scripts/project.mjs'])
     await copyFile(new URL(file, repository), join(root, file));

@@ -1,5 +1,5 @@
 // Starts in-process clusters that stop after each test, and provides sample objects for them.
-import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../cluster/index.js';
 import { onTestFinished } from './cleanup.js';
 import { crd } from './objects.js';
 

@@ -1,4 +1,4 @@
-import { defaultCompactionIntervalMs } from '../../apiserver/controllers/compactor.js';
+import { defaultCompactionIntervalMs } from '../../controllers/compactor.js';
 import type { ApiClient } from './api-client.js';
 import type { DeferredTimerClock } from './deferred-timer-clock.js';
 

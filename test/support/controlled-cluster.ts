@@ -1,7 +1,7 @@
 // One cluster for a test file of the test controls, with an HTTPS client. It is reset before each
 // test.
 import { afterAll, beforeAll, beforeEach } from '@jest/globals';
-import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../cluster/index.js';
 import { ApiClient } from './api-client.js';
 import { until } from './until.js';
 

@@ -1,5 +1,5 @@
 // A script for `runIsolated`. It runs one Pod on a real kubelet and prints its final status.
-import { startCluster } from '../../apiserver/index.js';
+import { startCluster } from '../../cluster/index.js';
 import { busyboxImage, realPodFields, startRealKubelet } from './real-kubelet.js';
 import { until } from './until.js';
 

@@ -2,9 +2,9 @@
 // runs all of them in a cluster that the tests of a file share.
 import { afterEach, expect } from '@jest/globals';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
-import { ObjectCache } from '../../apiserver/controllers/framework/reconcile/object-cache.js';
-import { keyOf } from '../../apiserver/controllers/framework/reconcile/objects.js';
-import { testCluster } from '../../apiserver/testing/index.js';
+import { ObjectCache } from '../../controllers/framework/reconcile/object-cache.js';
+import { keyOf } from '../../apiserver/kinds/objects.js';
+import { testCluster } from '../../cluster/testing/index.js';
 
 export const startMs = Date.parse('2026-01-01T00:00:00Z');
 

@@ -21,7 +21,7 @@ import { RestHandler } from '../../apiserver/rest/rest-handler.js';
 import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
 import { Validator } from '../../apiserver/schema/validator.js';
 import { KeyLayout } from '../../apiserver/storage/keys.js';
-import { createStorage } from '../../apiserver/server/storage-backend/create-storage.js';
+import { createStorage } from '../../cluster/server/storage-backend/create-storage.js';
 import type { WatchFrameEvent } from '../../apiserver/storage/cache/watch-cache-types.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from './in-memory-store.js';

@@ -4,9 +4,9 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseFlags } from '../../apiserver/flags/config.js';
+import { parseFlags } from '../../cluster/flags/config.js';
 import { logLine } from '../../cli/output/stderr-log.js';
-import { startServer, type RunningServer } from '../../apiserver/server/server.js';
+import { startServer, type RunningServer } from '../../cluster/server/server.js';
 import { ApiClient } from './api-client.js';
 
 export interface HttpResponse {

@@ -1,5 +1,5 @@
 // The waits of `frontdesk/testing`, for tests that have only a client.
-import * as waits from '../../apiserver/testing/wait-for.js';
+import * as waits from '../../cluster/testing/wait-for.js';
 
 const clusterOf = (client) => ({ client: () => client, diagnose: () => Promise.resolve([]) });
 

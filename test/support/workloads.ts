@@ -1,5 +1,5 @@
 // Builds workloads whose Pods have the label `app: <name>`.
-import { controllerReference } from '../../apiserver/controllers/framework/reconcile/objects.js';
+import { controllerReference } from '../../apiserver/kinds/objects.js';
 import { observed, pod, timeAt } from './reconcile.js';
 
 /** `behavior` goes into the template, so changing it starts a rollout. */

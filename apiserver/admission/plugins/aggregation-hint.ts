@@ -1,6 +1,6 @@
 // Warns when an APIService names a Service but the server runs without --enable-aggregation, so
 // that the Service would get no requests.
-import { isSet } from '../../kinds/validation/field-accessors.js';
+import { isSet } from '../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 
 export const aggregationHint: AdmissionPlugin = {

@@ -1,7 +1,7 @@
 // The CertificateApproval and CertificateSigning plugins. Approving or signing a CSR requires the
 // `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { semanticDeepEqual, getString } from '../../kinds/validation/field-accessors.js';
+import { semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 

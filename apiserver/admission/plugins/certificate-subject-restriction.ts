@@ -1,6 +1,6 @@
 // The CertificateSubjectRestriction plugin. Rejects CSRs for the kube-apiserver-client signer that
 // request the system:masters group.
-import { getString } from '../../kinds/validation/field-accessors.js';
+import { getString } from '../../apimachinery/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
 import { csrOrganizations } from '../../pki/csr.js';

@@ -3,7 +3,7 @@
 // user's permissions. The impersonating user must therefore be authorized to obtain the certificate
 // too. This check is part of the API and cannot be disabled.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { getString } from '../../kinds/validation/field-accessors.js';
+import { getString } from '../../apimachinery/field-accessors.js';
 import { csrApprovalSubresources } from '../../kinds/validation/kubelet-certificate.js';
 import { kubeletClientSigner } from '../../kinds/validation/signer-name.js';
 import { parseCsr } from '../../pki/csr.js';

@@ -1,7 +1,7 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
 import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
-import { getOrCreateObject, isSet, getStringMap } from '../../kinds/validation/field-accessors.js';
+import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 import {
   memoizeByEntry,

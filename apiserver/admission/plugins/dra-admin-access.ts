@@ -2,7 +2,7 @@
 // or be allocated admin access only in a namespace with the admin-access label, because users who
 // can write claims usually cannot label namespaces. This check is part of the API and cannot be
 // disabled.
-import { getObject, getObjects, getBool } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getBool } from '../../apimachinery/field-accessors.js';
 import { forbiddenField, invalidObject } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';

@@ -12,7 +12,7 @@ import {
   getObjects,
   getOrCreateObject,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../kinds/validation/quantities.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';

@@ -1,7 +1,7 @@
 // Checks which Secrets a Pod references. A ServiceAccount with the annotation
 // kubernetes.io/enforce-mountable-secrets limits its Pods to the Secrets that it lists. Mirror Pods
 // may reference none.
-import { getObjects, isSet, getString } from '../../kinds/validation/field-accessors.js';
+import { getObjects, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 
 const enforceAnnotation = 'kubernetes.io/enforce-mountable-secrets';

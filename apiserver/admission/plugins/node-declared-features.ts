@@ -6,7 +6,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { quote } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';

@@ -1,7 +1,7 @@
 // The PersistentVolumeClaimResize plugin. A PVC may grow only if its StorageClass sets
 // allowVolumeExpansion.
 import { asQuantity } from '../../kinds/validation/quantities.js';
-import { getBool, getString, valueAt } from '../../kinds/validation/field-accessors.js';
+import { getBool, getString, valueAt } from '../../apimachinery/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';

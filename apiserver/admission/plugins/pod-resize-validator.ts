@@ -1,7 +1,7 @@
 // The PodResizeValidator plugin. Rejects a resize beyond the node's allocatable resources
 // (KEP-1287).
 import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
-import { getObject, getString } from '../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../kinds/validation/quantities.js';
 import { forbidden, quote, type ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

@@ -1,6 +1,6 @@
 // The PodTopologyLabels plugin. Copies the zone and region labels of a Node to the Pods bound to
 // it, so that containers can read them through the downward API (KEP-4742).
-import { getObject, getString } from '../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';

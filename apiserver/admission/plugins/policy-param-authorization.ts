@@ -4,7 +4,7 @@
 // cannot be disabled.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import { getObject, semanticDeepEqual, getString } from '../../kinds/validation/field-accessors.js';
+import { getObject, semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
 import {
   forbiddenField,
   invalidObject,

@@ -11,7 +11,7 @@ import {
   getOptionalInt,
   getOptionalString,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';

@@ -11,7 +11,7 @@ import {
   type RbacAuthorizer,
 } from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { getRoleRef } from '../../auth/authorization/rbac/rbac-index.js';
-import { getObjects } from '../../kinds/validation/field-accessors.js';
+import { getObjects } from '../../apimachinery/field-accessors.js';
 import { notFound } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

@@ -10,7 +10,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import {
   forbiddenField,
   invalidObject,

@@ -1,6 +1,6 @@
 // The RuntimeClass plugin. Requires a Pod's RuntimeClass to exist, and applies its overhead, node
 // selector and tolerations to the Pod (KEP-585, KEP-688).
-import { getObject, getObjects } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';

@@ -8,7 +8,7 @@ import {
   isSet,
   getOptionalBool,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { quote, type ApiError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';

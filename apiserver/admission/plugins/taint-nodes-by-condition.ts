@@ -1,10 +1,6 @@
 // The TaintNodesByCondition plugin. Taints new Nodes as not-ready, so that nothing is scheduled on
 // them until a controller has observed that they are ready.
-import {
-  getObjects,
-  getOrCreateObject,
-  getString,
-} from '../../kinds/validation/field-accessors.js';
+import { getObjects, getOrCreateObject, getString } from '../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 import { matchObject } from '../plugin-helpers.js';
 

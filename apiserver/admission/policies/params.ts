@@ -6,7 +6,7 @@ import {
 } from '../../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import { getString } from '../../kinds/validation/field-accessors.js';
+import { getString } from '../../apimachinery/field-accessors.js';
 import type { WatchCacheManager } from '../../storage/cache/watch-cache-manager.js';
 import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';

@@ -13,7 +13,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { checkReviewSchema } from './admission-review-schema.js';
 
 const reviewKind = 'AdmissionReview';

@@ -7,7 +7,7 @@ import {
   getInt,
   getString,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { compileMatchConditions, type MatchCondition } from '../match-conditions.js';
 import { parseMatchCriteria, type MatchCriteria } from '../matching.js';
 

@@ -1,12 +1,7 @@
 // Webhook token authentication. Tokens that no other authenticator accepts are sent to a webhook in
 // a TokenReview. Positive and negative responses are cached, but failed calls are not.
 import { errorMessage } from '../../../runtime/error-message.js';
-import {
-  getObject,
-  getBool,
-  getString,
-  getStrings,
-} from '../../kinds/validation/field-accessors.js';
+import { getObject, getBool, getString, getStrings } from '../../apimachinery/field-accessors.js';
 import { checkTypes, struct, stringFields, type Shape } from '../../apimachinery/config-file.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';

@@ -1,7 +1,7 @@
 // The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
 import { errorMessage } from '../../../runtime/error-message.js';
-import { getObject, getBool, getString } from '../../kinds/validation/field-accessors.js';
+import { getObject, getBool, getString } from '../../apimachinery/field-accessors.js';
 import { checkTypes, type Shape } from '../../apimachinery/config-file.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';

@@ -17,7 +17,7 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 
 const strategies = ['None', 'Webhook'];
 const reviewVersions = ['v1', 'v1beta1'];

@@ -8,7 +8,7 @@ import {
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
-import { getObject, getObjects } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
 import { defaultErrors } from '../../schema/structural/structural-defaults.js';
 import {
   hasUnsupportedKeywords,

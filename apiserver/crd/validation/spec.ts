@@ -31,7 +31,7 @@ import {
   getBool,
   getOptionalString,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { validateCrdConversion } from './conversion.js';
 import { validateCrdSchema } from './schema.js';
 import {

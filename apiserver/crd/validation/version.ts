@@ -9,7 +9,7 @@ import {
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
-import { getObject, getObjects, getString } from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
 
 export function validateCrdSubresources(
   subresources: JsonObject,

@@ -1,6 +1,6 @@
 // Validates an audit policy with kube-apiserver's error messages. Without validation, a rule that
 // matches nothing or too much would go unnoticed.
-import { getObjects, getString, getStrings } from '../../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../apimachinery/field-accessors.js';
 import {
   invalid,
   required,

@@ -1,11 +1,6 @@
 // Parses and evaluates an audit policy (audit.k8s.io/v1). The first matching rule sets a request's
 // audit level.
-import {
-  getObjects,
-  getBool,
-  getString,
-  getStrings,
-} from '../../kinds/validation/field-accessors.js';
+import { getObjects, getBool, getString, getStrings } from '../../apimachinery/field-accessors.js';
 import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.js';
 import { formatFieldErrors } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';

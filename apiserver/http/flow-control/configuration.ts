@@ -6,7 +6,7 @@ import {
   getInt,
   getOptionalInt,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { mandatoryNames } from '../../kinds/flowcontrol/bootstrap-config.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';

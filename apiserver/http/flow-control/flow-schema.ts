@@ -6,7 +6,7 @@ import {
   getInt,
   getString,
   getStrings,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { PathInfo, RequestInfo, ResourceInfo } from '../filters/request-info.js';

@@ -30,7 +30,13 @@ import {
   evenIfUnset,
   unique,
 } from '../validation/validators.js';
-import { getObject, getObjects, isEmpty, isSet, getString } from '../validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  isEmpty,
+  isSet,
+  getString,
+} from '../../apimachinery/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
 import {

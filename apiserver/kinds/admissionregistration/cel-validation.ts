@@ -19,7 +19,7 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
-import { getObject, getObjects, getString } from '../validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
 
 interface ExpressionField {
   readonly path: string;

@@ -8,7 +8,7 @@ import {
   eachItem,
   mustBeNonEmpty,
 } from '../validation/validators.js';
-import { isSet, getString } from '../validation/field-accessors.js';
+import { isSet, getString } from '../../apimachinery/field-accessors.js';
 import {
   dns1035Label,
   stringFormat,

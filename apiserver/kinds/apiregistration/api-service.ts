@@ -12,7 +12,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getObject, getBool, isSet, getString } from '../validation/field-accessors.js';
+import { getObject, getBool, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, oneOf } from '../validation/value-validators.js';
 

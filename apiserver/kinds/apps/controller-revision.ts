@@ -3,7 +3,7 @@ import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js
 import { column, numberCell, scalarAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { createValidator, immutable, mustBeSet } from '../validation/validators.js';
-import { getObjects } from '../validation/field-accessors.js';
+import { getObjects } from '../../apimachinery/field-accessors.js';
 import { notNegative } from '../validation/value-validators.js';
 
 function formatController(revision: JsonObject): string {

@@ -26,7 +26,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getObject } from '../validation/field-accessors.js';
+import { getObject } from '../../apimachinery/field-accessors.js';
 import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { selectsTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';

@@ -24,7 +24,7 @@ import {
   immutable,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getInt, getOptionalInt } from '../validation/field-accessors.js';
+import { getInt, getOptionalInt } from '../../apimachinery/field-accessors.js';
 import {
   availableBoundedByReady,
   statusCountersValidator,

@@ -2,7 +2,7 @@
 // its ReplicaSet by comparing Pod templates, and creates new ones endlessly if they differ. So a
 // value that an earlier frontdesk version stored in a Deployment must survive in its ReplicaSets.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
-import { getObject, getObjects } from '../validation/field-accessors.js';
+import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
 
 export const isOwnedByDeployment = ({
   kind,

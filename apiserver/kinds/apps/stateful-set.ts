@@ -37,7 +37,7 @@ import {
   semanticDeepEqual,
   getString,
   withFieldsFrom,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { fractionalPvcWarnings } from '../validation/deprecation-warnings.js';
 import {
   availableBoundedByReady,

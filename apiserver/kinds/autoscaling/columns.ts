@@ -11,7 +11,7 @@ import {
   withNameAndAge,
 } from '../columns/cells.js';
 import type { Column } from '../resource.js';
-import { getObject, getObjects, getInt, isSet } from '../validation/field-accessors.js';
+import { getObject, getObjects, getInt, isSet } from '../../apimachinery/field-accessors.js';
 import { hpaFromV1, metricSourceField } from './v1-conversion.js';
 
 /**

@@ -1,7 +1,7 @@
 // Defaults for an autoscaling/v2 HPA. Without metrics, it targets 80% CPU utilization.
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { defaultObject, defaults, itemDefaults } from '../validation/defaults.js';
-import { isEmpty } from '../validation/field-accessors.js';
+import { isEmpty } from '../../apimachinery/field-accessors.js';
 import { canonicalQuantity } from '../validation/quantities.js';
 
 const averageUtilization = 80;

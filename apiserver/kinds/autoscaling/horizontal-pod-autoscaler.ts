@@ -20,7 +20,7 @@ import {
   isSet,
   getOptionalInt,
   getString,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import type { Kind } from '../kind.js';
 import { mutateAsV2, validateAsV2 } from './validate-as-v2.js';
 import { hpaColumns, hpaV1Columns } from './columns.js';

@@ -7,7 +7,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { getObject, getOrCreateObject, getString } from '../validation/field-accessors.js';
+import { getObject, getOrCreateObject, getString } from '../../apimachinery/field-accessors.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { findDecodeError } from '../../schema/decode-error.js';
 import { kubernetesTypes } from '../../schema/type-registry.js';

@@ -2,7 +2,7 @@
 // fields in annotations, which would otherwise go unchecked.
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { copyField } from '../validation/field-accessors.js';
+import { copyField } from '../../apimachinery/field-accessors.js';
 import { hpaToStored, hpaToV1 } from './v1-conversion.js';
 
 const isV1 = (hpa: KubeObject): boolean => hpa.apiVersion === 'autoscaling/v1';

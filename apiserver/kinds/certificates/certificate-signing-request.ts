@@ -36,7 +36,7 @@ import {
   getInt,
   isSet,
   getString,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { signerName } from '../validation/signer-name.js';
 import { clearStatus, keepStatus } from '../validation/status.js';
 import { atLeast, oneOf, stringWhere } from '../validation/value-validators.js';

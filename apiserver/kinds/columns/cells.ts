@@ -3,7 +3,7 @@
 import { compareAscending } from '../../../runtime/compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Column } from '../resource.js';
-import { getObjects, getInt, getStrings, valueAt } from '../validation/field-accessors.js';
+import { getObjects, getInt, getStrings, valueAt } from '../../apimachinery/field-accessors.js';
 import { formatAge } from './duration.js';
 
 /** Formats the string, number or boolean at the path. Returns '' for anything else. */

@@ -2,7 +2,7 @@
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { createValidator, objectValidator, ifSet, ifNonEmpty } from '../validation/validators.js';
-import { getString } from '../validation/field-accessors.js';
+import { getString } from '../../apimachinery/field-accessors.js';
 import { atLeast, notNegative, oneOf, qualifiedName } from '../validation/value-validators.js';
 
 const spec = objectValidator(

@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, nameColumn, scalarAt } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { getObjects } from '../validation/field-accessors.js';
+import { getObjects } from '../../apimachinery/field-accessors.js';
 
 const healthyCondition = (component: JsonObject): JsonObject | undefined =>
   getObjects(component, 'conditions').find((item) => scalarAt(item, 'type') === 'Healthy');

@@ -7,7 +7,7 @@ import {
   createUpdateValidator,
   type ObjectValidator,
 } from '../validation/validators.js';
-import { getBool, semanticDeepEqual, getStringMap } from '../validation/field-accessors.js';
+import { getBool, semanticDeepEqual, getStringMap } from '../../apimachinery/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
 
 export const maxDataBytes = 1024 * 1024;

@@ -12,7 +12,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../validation/validators.js';
-import { getObjects, isEmpty } from '../validation/field-accessors.js';
+import { getObjects, isEmpty } from '../../apimachinery/field-accessors.js';
 import {
   dnsLabel,
   ip,

@@ -12,7 +12,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObject, getString } from '../validation/field-accessors.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../validation/validation-context.js';
 import {
   addMissingResources,

@@ -18,7 +18,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { keepStatus } from '../validation/status.js';
 import { qualifiedName, stringWhere } from '../validation/value-validators.js';
 

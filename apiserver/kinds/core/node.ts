@@ -34,7 +34,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { keepStatus } from '../validation/status.js';

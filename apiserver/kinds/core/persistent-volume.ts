@@ -43,7 +43,7 @@ import {
   getString,
   getStrings,
   withFieldsFrom,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList } from '../validation/quantities.js';
 import { persistentVolumeWarnings } from '../validation/deprecation-warnings.js';
 import { keepStatus } from '../validation/status.js';

@@ -13,7 +13,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
 } from '../validation/validators.js';
-import { isEmpty, isSet, getStringMap } from '../validation/field-accessors.js';
+import { isEmpty, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { checkSelectorMatchesTemplate } from '../validation/template-selector.js';
 import { notNegative } from '../validation/value-validators.js';

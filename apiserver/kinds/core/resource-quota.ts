@@ -14,7 +14,12 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../validation/validators.js';
-import { getObject, getObjects, getString, getStrings } from '../validation/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';

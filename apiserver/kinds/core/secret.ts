@@ -15,7 +15,7 @@ import {
   type ObjectValidator,
   immutableFields,
 } from '../validation/validators.js';
-import { getObject, getString, getStringMap } from '../validation/field-accessors.js';
+import { getObject, getString, getStringMap } from '../../apimachinery/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
 
 /** `stringData` is write-only and is never stored. */

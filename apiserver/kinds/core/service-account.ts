@@ -2,7 +2,7 @@
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getObjects } from '../validation/field-accessors.js';
+import { getObjects } from '../../apimachinery/field-accessors.js';
 import {
   deprecatedServiceAccountAnnotations,
   annotationWarnings,

@@ -25,7 +25,7 @@ import {
   getString,
   asStringMap,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import {
   canonicalIp,
   dnsLabel,

@@ -1,7 +1,7 @@
 // Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
 // field.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { asStringMap, getObjects } from '../validation/field-accessors.js';
+import { asStringMap, getObjects } from '../../apimachinery/field-accessors.js';
 
 /** Moves the zone out of each endpoint's `topology`, in place. */
 export function endpointSliceFromV1beta1(slice: KubeObject): KubeObject {

@@ -11,7 +11,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { isEmpty, getStrings } from '../validation/field-accessors.js';
+import { isEmpty, getStrings } from '../../apimachinery/field-accessors.js';
 import {
   maxBytes,
   csiDriverName,

@@ -29,7 +29,7 @@ import {
   isSet,
   semanticDeepEqual,
   getString,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import {
   maxBytes,

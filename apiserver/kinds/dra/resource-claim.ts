@@ -26,7 +26,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObjects, getInt, isSet, getString } from '../validation/field-accessors.js';
+import { getObjects, getInt, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { isExtendedResource } from '../validation/resource-names.js';
 import {

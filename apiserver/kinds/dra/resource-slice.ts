@@ -20,7 +20,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObject, getObjects, getBool, isSet } from '../validation/field-accessors.js';
+import { getObject, getObjects, getBool, isSet } from '../../apimachinery/field-accessors.js';
 import {
   atLeast,
   maxBytes,

@@ -19,7 +19,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObject, getBool, isEmpty, isSet } from '../validation/field-accessors.js';
+import { getObject, getBool, isEmpty, isSet } from '../../apimachinery/field-accessors.js';
 import { asQuantity } from '../validation/quantities.js';
 import { dnsLabel, maxItems } from '../validation/value-validators.js';
 

@@ -4,7 +4,7 @@
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import type { ObjectValidator } from '../validation/validators.js';
-import { getObject, getString } from '../validation/field-accessors.js';
+import { getObject, getString } from '../../apimachinery/field-accessors.js';
 
 type Level = readonly [shares: number, lendablePercent: number, queues: number, handSize: number];
 

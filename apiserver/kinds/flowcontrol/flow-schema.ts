@@ -31,7 +31,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { checkMandatorySpec } from './bootstrap-config.js';
 import {

@@ -14,7 +14,7 @@ import {
   evenIfUnset,
   unique,
 } from '../validation/validators.js';
-import { getInt, isSet, getString } from '../validation/field-accessors.js';
+import { getInt, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { checkMandatorySpec } from './bootstrap-config.js';
 import { atLeast, atMost, between, oneOf } from '../validation/value-validators.js';

@@ -13,7 +13,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { isSet, getString } from '../validation/field-accessors.js';
+import { isSet, getString } from '../../apimachinery/field-accessors.js';
 import { maxBytes, dnsLabel, domainPath, oneOf } from '../validation/value-validators.js';
 
 const parameters = objectValidator(

@@ -29,7 +29,7 @@ import {
   getOptionalString,
   getString,
   getStringMap,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import {
   dnsLabel,

@@ -11,7 +11,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { isSet } from '../validation/field-accessors.js';
+import { isSet } from '../../apimachinery/field-accessors.js';
 import {
   canonicalIp,
   dnsLabel,

@@ -16,7 +16,7 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import {
   labelSelector,
   listWhere,

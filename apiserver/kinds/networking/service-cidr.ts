@@ -11,7 +11,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getStrings } from '../validation/field-accessors.js';
+import { getStrings } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { canonicalCidr, cidr, maxItems, listWhere } from '../validation/value-validators.js';
 

@@ -14,7 +14,7 @@ import {
   isRepeated,
   eachItem,
 } from '../validation/validators.js';
-import { getStringMap } from '../validation/field-accessors.js';
+import { getStringMap } from '../../apimachinery/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
 import { canonicalResourceList } from '../validation/quantities.js';
 import { dnsLabel, labels } from '../validation/value-validators.js';

@@ -3,7 +3,7 @@ import { atMost100Percent, intOrPercent } from '../validation/int-or-percent.js'
 import { column, integerColumn, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { createValidator, objectValidator } from '../validation/validators.js';
-import { isSet } from '../validation/field-accessors.js';
+import { isSet } from '../../apimachinery/field-accessors.js';
 import { validateStatusConditions } from '../validation/meta-conditions.js';
 import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { labelSelector } from '../validation/value-validators.js';

@@ -2,7 +2,7 @@
 // selects no Pods in v1beta1, and all Pods in v1. kube-apiserver expresses the meaning of the other
 // version with a label that no Pod has.
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { asStringMap, getObjects } from '../validation/field-accessors.js';
+import { asStringMap, getObjects } from '../../apimachinery/field-accessors.js';
 
 const key = 'pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match';
 

@@ -21,7 +21,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getObject, getObjects, semanticDeepEqual } from '../validation/field-accessors.js';
+import { getObject, getObjects, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
 import { oneOf, pathSegment, subdomain } from '../validation/value-validators.js';
 
 const group = 'rbac.authorization.k8s.io';

@@ -7,7 +7,7 @@ import {
   eachItem,
   mustBeNonEmpty,
 } from '../validation/validators.js';
-import { isEmpty, getStrings } from '../validation/field-accessors.js';
+import { isEmpty, getStrings } from '../../apimachinery/field-accessors.js';
 import { labelSelector } from '../validation/value-validators.js';
 
 const policyRule = (isNamespaced: boolean): FieldValidator =>

@@ -10,7 +10,7 @@ import {
   immutableFields,
   type ObjectValidator,
 } from '../validation/validators.js';
-import { getBool, getInt, getString } from '../validation/field-accessors.js';
+import { getBool, getInt, getString } from '../../apimachinery/field-accessors.js';
 import { oneOf } from '../validation/value-validators.js';
 
 const maxUserPriority = 1_000_000_000;

@@ -21,7 +21,7 @@ import {
   isSet,
   semanticDeepEqual,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { atLeast, atMost, csiDriverName, oneOf } from '../validation/value-validators.js';
 
 const driver = objectValidator(

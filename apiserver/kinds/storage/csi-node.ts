@@ -18,7 +18,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import {
   csiDriverName,
   notNegative,

@@ -24,7 +24,7 @@ import {
   semanticDeepEqual,
   getString,
   asStringMap,
-} from '../validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
 import { stringFormat, qualifiedName } from '../validation/value-validators.js';
 

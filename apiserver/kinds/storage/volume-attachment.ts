@@ -13,7 +13,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getBool, isSet } from '../validation/field-accessors.js';
+import { getBool, isSet } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
 

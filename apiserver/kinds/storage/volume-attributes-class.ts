@@ -6,7 +6,7 @@ import {
   createUpdateValidator,
   objectValidator,
 } from '../validation/validators.js';
-import { isEmpty } from '../validation/field-accessors.js';
+import { isEmpty } from '../../apimachinery/field-accessors.js';
 import { csiDriverName } from '../validation/value-validators.js';
 import { classNameColumn, storageParameters, updatesForbidden } from './storage-class.js';
 

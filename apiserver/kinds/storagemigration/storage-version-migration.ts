@@ -13,7 +13,7 @@ import {
   evenIfUnset,
   immutableFields,
 } from '../validation/validators.js';
-import { getObject, getObjects, getString } from '../validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { withStatus } from '../validation/status.js';
 import { dns1035Label, subdomain } from '../validation/value-validators.js';

@@ -18,7 +18,7 @@ import assert from 'node:assert/strict';
 import { entityTooLarge } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { isZero } from './field-accessors.js';
+import { isZero } from '../../apimachinery/field-accessors.js';
 
 /**
  * Returns the defaulted value of a field, or undefined to delete the field. May mutate objects and

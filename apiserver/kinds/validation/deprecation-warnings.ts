@@ -2,7 +2,7 @@
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isIntegerQuantity } from '../../apimachinery/quantity.js';
-import { getObject, getObjects, isSet, getString } from './field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { asQuantity } from './quantities.js';
 
 const deprecatedNodeLabels: Readonly<Record<string, string>> = {

@@ -2,7 +2,7 @@
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { isJsonObject } from '../../apimachinery/kube-object.js';
-import { comparatorForField, semanticDeepEqual } from './field-accessors.js';
+import { comparatorForField, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
 
 /**
  * Describes differences to ignore, as a predicate on both values or as a tree of field names. For a

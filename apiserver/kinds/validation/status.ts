@@ -3,7 +3,12 @@
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Strategy } from '../resource.js';
 import { createUpdateValidator, objectValidator } from './validators.js';
-import { getObject, copyField, getInt, getOptionalInt } from './field-accessors.js';
+import {
+  getObject,
+  copyField,
+  getInt,
+  getOptionalInt,
+} from '../../apimachinery/field-accessors.js';
 import { notNegative } from './value-validators.js';
 
 /** `zeroCounters` holds the counters that are serialized even when they are 0. */

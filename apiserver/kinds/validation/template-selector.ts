@@ -1,7 +1,7 @@
 // Validates that a workload's selector is not empty and matches the labels of its Pod template.
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
 import type { ObjectValidator } from './validators.js';
-import { getObject, isEmpty, getStringMap } from './field-accessors.js';
+import { getObject, isEmpty, getStringMap } from '../../apimachinery/field-accessors.js';
 import { labelSelector } from './value-validators.js';
 
 /** `kind` is spelled as in kube-apiserver's error message, such as `daemonset`. */

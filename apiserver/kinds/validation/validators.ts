@@ -26,7 +26,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { isZero, semanticDeepEqual, valueAt } from './field-accessors.js';
+import { isZero, semanticDeepEqual, valueAt } from '../../apimachinery/field-accessors.js';
 import { ValidationContext } from './validation-context.js';
 
 /** Validates one value and reports errors to `ctx`, which points at that value. */

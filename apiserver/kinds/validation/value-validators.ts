@@ -13,7 +13,7 @@ import * as names from '../../apimachinery/validation/names.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
 import { allOf, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
-import { asStringMap } from './field-accessors.js';
+import { asStringMap } from '../../apimachinery/field-accessors.js';
 import { isNegative, asQuantity } from './quantities.js';
 
 /** Builds a string validator from a function that returns error messages. */

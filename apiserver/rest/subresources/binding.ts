@@ -22,7 +22,7 @@ import {
   getOrCreateObject,
   getOptionalString,
   getString,
-} from '../../kinds/validation/field-accessors.js';
+} from '../../apimachinery/field-accessors.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';

@@ -11,7 +11,7 @@ import {
   type ApiError,
 } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getObjects, getString } from '../../kinds/validation/field-accessors.js';
+import { getObjects, getString } from '../../apimachinery/field-accessors.js';
 import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';

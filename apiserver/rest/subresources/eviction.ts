@@ -7,12 +7,7 @@ import {
   labelSelectorFrom,
   type LabelSelector,
 } from '../../apimachinery/selectors/label-selector.js';
-import {
-  getObject,
-  getObjects,
-  getInt,
-  getString,
-} from '../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getInt, getString } from '../../apimachinery/field-accessors.js';
 import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
 import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';

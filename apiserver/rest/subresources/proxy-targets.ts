@@ -5,7 +5,7 @@ import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
 import { badRequest, internalError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
-import { getInt, getObjects, getString } from '../../kinds/validation/field-accessors.js';
+import { getInt, getObjects, getString } from '../../apimachinery/field-accessors.js';
 import { readyEndpoints } from '../../webhook-client/service-resolver.js';
 import { readBoolean } from '../query-options.js';
 import type { ProxyDeps, RestDeps } from '../rest-deps.js';

@@ -1,6 +1,6 @@
 // Resolves the objects that a token is bound to. The token is valid only while they exist.
 import type { BoundObjectRef } from '../../auth/authentication/service-account/claims.js';
-import { getOptionalString, getString } from '../../kinds/validation/field-accessors.js';
+import { getOptionalString, getString } from '../../apimachinery/field-accessors.js';
 import { badRequest, conflict, notFound } from '../../apimachinery/api-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import {

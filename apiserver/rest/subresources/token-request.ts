@@ -2,7 +2,7 @@
 // The response echoes the request with the token, and nothing is stored.
 import { encodeUtf8 } from '../../../runtime/utf8.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { getObject, getInt, getStrings } from '../../kinds/validation/field-accessors.js';
+import { getObject, getInt, getStrings } from '../../apimachinery/field-accessors.js';
 import { conflict, notFound } from '../../apimachinery/api-error.js';
 import {
   invalid,

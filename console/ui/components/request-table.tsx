@@ -1,6 +1,6 @@
 // The request table: the request log with its filters, and the change that a selected request made.
 import { signal } from '@preact/signals';
-import type { RequestRecord } from '../../../apiserver/test-controls/types.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { statusFilters, type RequestChange, type RequestPage } from '../../request-table-types.js';
 import { shortUserName } from '../captions/client-kinds.js';
 import { added, dim, errorLine, type PanelLine } from '../captions/detail-panel.js';

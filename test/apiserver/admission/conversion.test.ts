@@ -1,7 +1,7 @@
 // Tests policies and webhooks that match a different version of a custom resource than the request
 // uses (`matchPolicy: Equivalent`).
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { host, hostCrd, startConverter } from '../../support/converted-hosts.js';
 import type { Review, WebhookServer } from '../../support/webhook-server.js';
 

@@ -1,7 +1,7 @@
 // Tests a namespace with more ResourceQuotas than one transaction can update.
 import { afterAll, beforeAll, beforeEach, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../apiserver/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

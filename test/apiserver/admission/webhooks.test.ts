@@ -1,7 +1,7 @@
 // Tests admission webhooks end to end, with a real webhook server and a cluster.
 import { Socket } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { configMap } from '../../support/objects.js';
 import { itSlow } from '../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';

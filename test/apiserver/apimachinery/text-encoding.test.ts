@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseTokenFile } from '../../../apiserver/auth/authentication/bearer-token.js';
-import { readPluginConfigurations } from '../../../apiserver/server/admission/config-file.js';
-import { readFiles } from '../../../apiserver/server/file-watcher.js';
-import { readFlagFile } from '../../../apiserver/server/flag-files.js';
-import { readTracingConfig } from '../../../apiserver/tracing/tracing-config.js';
+import { readPluginConfigurations } from '../../../cluster/server/admission/config-file.js';
+import { readFiles } from '../../../cluster/server/file-watcher.js';
+import { readFlagFile } from '../../../cluster/server/flag-files.js';
+import { readTracingConfig } from '../../../cluster/tracing/tracing-config.js';
 import { decodeBody } from '../../../apiserver/schema/decode.js';
 
 const tempDir = mkdtempSync(join(tmpdir(), 'frontdesk-'));

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogLine } from '../../../apiserver/index.js';
+import type { LogLine } from '../../../cluster/index.js';
 import { start } from '../../support/cluster-in-process.js';
 import { DeferredTimerClock } from '../../support/deferred-timer-clock.js';
 import { ApiClient } from '../../support/api-client.js';

@@ -6,7 +6,7 @@ import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { validateSchemaRules } from '../../../apiserver/crd/cel-validation/validate-crd-rules.js';
 import { validateCelRules } from '../../../apiserver/crd/cel-validation/validate-object.js';
-import { startCluster } from '../../../apiserver/index.js';
+import { startCluster } from '../../../cluster/index.js';
 
 interface Rule {
   readonly rule: string;

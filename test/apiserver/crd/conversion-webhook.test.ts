@@ -5,7 +5,7 @@ import {
   type Cluster,
   type KubeObject,
   type WatchEvent,
-} from '../../../apiserver/index.js';
+} from '../../../cluster/index.js';
 import { converted, host, hostCrd, startConverter } from '../../support/converted-hosts.js';
 import { itSlow } from '../../support/slow.js';
 import type { WebhookServer } from '../../support/webhook-server.js';

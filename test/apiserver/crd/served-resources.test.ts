@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { TestRequest } from '../../support/rest-fixture.js';
-import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../controllers/crd-fixture.js';
+import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

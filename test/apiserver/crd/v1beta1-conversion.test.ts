@@ -1,7 +1,7 @@
 // Tests CRDs that an older server stored and that would now fail validation.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { conditionOf, CrdFixture, crd, isTrue } from '../controllers/crd-fixture.js';
+import { conditionOf, CrdFixture, crd, isTrue } from '../../controllers/crd-fixture.js';
 
 let fixture: CrdFixture;
 beforeEach(async () => {

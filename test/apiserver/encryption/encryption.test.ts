@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startServer } from '../../../apiserver/server/server.js';
+import { startServer } from '../../../cluster/server/server.js';
 import { EncryptingStore, readEncryptionConfig } from '../../../apiserver/encryption/index.js';
-import { parseFlags } from '../../../apiserver/flags/config.js';
+import { parseFlags } from '../../../cluster/flags/config.js';
 import { txnOf } from '../../contracts/operations.js';
 import { runEtcd } from '../../store/etcd-server/running-etcd.js';
 import { onTestFinished } from '../../support/cleanup.js';

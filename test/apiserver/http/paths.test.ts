@@ -1,6 +1,6 @@
 // Tests non-resource endpoints and unknown paths.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { crd } from '../controllers/crd-fixture.js';
+import { crd } from '../../controllers/crd-fixture.js';
 import { configMap } from '../../support/objects.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
 

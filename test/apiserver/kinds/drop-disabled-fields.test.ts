@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
-import { testCluster } from '../../../apiserver/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.js';
 import { kinds } from '../../support/kinds.js';
 import { contextOf, objectOf } from './support.js';
 

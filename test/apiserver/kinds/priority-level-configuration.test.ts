@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster } from '../../../apiserver/index.js';
+import { startCluster } from '../../../cluster/index.js';
 
 let cluster;
 beforeAll(async () => {

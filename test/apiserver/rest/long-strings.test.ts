@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { compile } from '../../../apiserver/cel/environment.js';
 import { GoPattern, MatchBudget } from '../../../apiserver/schema/regex/re2.js';
-import { testCluster } from '../../../apiserver/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,7 +1,7 @@
 // Tests writes that would leave an object impossible to update or decode, or would drop data that
 // other components depend on.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../apiserver/testing/index.js';
+import { testCluster } from '../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,6 +1,6 @@
 // The expected results are those of kube-apiserver 1.34.3.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../../cluster/index.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
 import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { fillZeros } from '../../../apiserver/schema/zero-values.js';

@@ -1,12 +1,12 @@
 // Checks that informers keep working across store outages.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
-import { startControllers } from '../../../apiserver/controllers/registry.js';
+import { startControllers } from '../../../controllers/registry.js';
 import { startInformer } from '../../../apiserver/storage/informer.js';
 import type { Op } from '../../../store/index.js';
 import { StoreOutage } from '../../support/interrupted-store.js';
-import { CrdFixture, crd, crdResource } from '../controllers/crd-fixture.js';
-import { createControllerApi } from '../../../apiserver/server/create-controller-api.js';
+import { CrdFixture, crd, crdResource } from '../../controllers/crd-fixture.js';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
 
 let fixture: CrdFixture;
 let interruption: StoreOutage;

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exampleOperatorArguments } from '../../cli/test-controller/example-operator.js';
-import { root, sweepReport } from '../../cli/test-controller/sweep.js';
-import { loadSetup, scenarioFromSamples } from '../../../cli/test-controller/scenario.js';
-import { Run } from '../../../cli/test-controller/run.js';
+import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
+import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
+import { loadSetup, scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
+import { Run } from '../../../checkers/test-controller/run.js';
 import { median, type Case } from '../case.js';
 
 /** Times what a run does besides waiting for the controller: set-up, steps, snapshots and shutdown. */

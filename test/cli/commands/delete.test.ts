@@ -1,5 +1,5 @@
 import { expect, it, jest } from '@jest/globals';
-import { ApiClient } from '../../../cli/client/api-client.js';
+import { ApiClient } from '../../../cluster/client/api-client.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';

@@ -1,6 +1,6 @@
 // Tests how `serve` and `etcd` log the same cluster event.
 import { describe, expect, it } from '@jest/globals';
-import { formatClusterEvent } from '../../../apiserver/server/raft-event-messages.js';
+import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
 import { clusterLogLine } from '../../../cli/etcd/cluster-log.js';
 import type { ClusterEvent, MemberInfo } from '../../../store/index.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '../../../apiserver/flags/config.js';
+import { UsageError } from '../../../cluster/flags/config.js';
 import { parsePointInTime } from '../../../cli/history/parse-time.js';
 
 const now = new Date(2026, 0, 2, 12, 30, 0);

@@ -1,7 +1,7 @@
 // Reads the objects and Events of a namespace, without what differs between two correct runs:
 // UIDs, recent times, addresses, hashes, generated names and the choice of Node.
 
-import { sortKeys } from '../../../apiserver/controllers/workloads/pods.js';
+import { sortKeys } from '../../../controllers/workloads/pods.js';
 import { systemClock } from '../../../runtime/clock.js';
 
 export const apiVersions = {

@@ -3,7 +3,7 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { startCluster } from '../../../apiserver/index.js';
+import { startCluster } from '../../../cluster/index.js';
 import { frozenClock } from '../../support/frozen-clock.js';
 import { realNode } from '../../support/real-kubelet.js';
 import { observe } from './observe.js';

@@ -4,7 +4,7 @@
 //   KUBE_BIN_DIR=/path/to/bin node dist/test/differential/kubelet/record.js [NAME...]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../../../apiserver/index.js';
+import { startCluster } from '../../../cluster/index.js';
 import { runIsolated, startRealKubelet } from '../../support/real-kubelet.js';
 import { observe } from './observe.js';
 import { fixtures, scenarios } from './scenarios.js';

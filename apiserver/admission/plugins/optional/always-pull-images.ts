@@ -1,6 +1,6 @@
 // The AlwaysPullImages plugin. Forces the pull policy to Always, so that a Pod cannot use an image
 // that is cached on the node without credentials to pull it.
-import { getObject, getObjects, getString } from '../../../kinds/validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
 import { quote } from '../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';

@@ -1,6 +1,6 @@
 // The DenyServiceExternalIPs plugin. Rejects new externalIPs, with which a user who can write
 // Services could intercept traffic (CVE-2020-8554). Existing addresses may stay.
-import { getStrings } from '../../../kinds/validation/field-accessors.js';
+import { getStrings } from '../../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../../chain.js';
 import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 

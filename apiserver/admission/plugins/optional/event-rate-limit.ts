@@ -1,6 +1,6 @@
 // The EventRateLimit plugin. Limits the rate of Event writes per server, namespace, user, or source
 // and object. Excess requests get 429, and the event recorder drops or delays them.
-import { getObjects, getInt, getString } from '../../../kinds/validation/field-accessors.js';
+import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.js';
 import { ApiError } from '../../../apimachinery/api-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Clock } from '../../../../runtime/clock.js';

@@ -5,7 +5,7 @@ import {
   getObjects,
   getOrCreateObject,
   getString,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { isExtendedResource } from '../../../kinds/validation/resource-names.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../../chain.js';

@@ -8,7 +8,7 @@ import {
   getInt,
   getString,
   getStringMap,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../../apimachinery/user-info.js';

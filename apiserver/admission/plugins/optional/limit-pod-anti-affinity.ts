@@ -1,6 +1,6 @@
 // The LimitPodHardAntiAffinityTopology plugin. Required Pod anti-affinity may use only the hostname
 // topology key, so that a Pod cannot exclude others from a whole zone.
-import { getObjects, getString } from '../../../kinds/validation/field-accessors.js';
+import { getObjects, getString } from '../../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../../chain.js';
 import { matchObject, admissionForbidden } from '../../plugin-helpers.js';
 

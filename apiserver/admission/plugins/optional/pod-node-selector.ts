@@ -4,7 +4,7 @@ import {
   getObject,
   getOrCreateObject,
   getStringMap,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { notFound, quote } from '../../../apimachinery/api-error.js';
 import { ownValue, setKey } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';

@@ -1,6 +1,6 @@
 // The PodTolerationRestriction plugin. Adds default tolerations to Pods and checks them against an
 // allowlist. Both come from the namespace's annotations, or else from the plugin configuration.
-import { getObjects, getOrCreateObject, isSet } from '../../../kinds/validation/field-accessors.js';
+import { getObjects, getOrCreateObject, isSet } from '../../../apimachinery/field-accessors.js';
 import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
 import { notFound } from '../../../apimachinery/api-error.js';
 import { parseJson } from '../../../apimachinery/json/json.js';

@@ -1,6 +1,6 @@
 // Decides whether one toleration is a superset of another, that is, tolerates every taint that the
 // other does.
-import { getInt, isSet, getString } from '../../../kinds/validation/field-accessors.js';
+import { getInt, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
 /**

@@ -9,7 +9,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {

@@ -1,10 +1,6 @@
 // The PodSecurity plugin. Rejects Pods that violate the enforce level of their namespace, and
 // applies the warn and audit levels to Pods and to workload resources.
-import {
-  getObject,
-  semanticDeepEqual,
-  valueAt,
-} from '../../../kinds/validation/field-accessors.js';
+import { getObject, semanticDeepEqual, valueAt } from '../../../apimachinery/field-accessors.js';
 import { forbidden } from '../../../apimachinery/api-error.js';
 import { invalidObject } from '../../../apimachinery/validation/field-error.js';
 import {

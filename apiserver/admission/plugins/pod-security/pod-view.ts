@@ -6,7 +6,7 @@ import {
   getOptionalBool,
   getString,
   getStringMap,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
 export interface PodView {

@@ -9,7 +9,7 @@ import {
   getOptionalInt,
   getString,
   getStrings,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { checkProcMount } from './baseline.js';
 import {

@@ -1,6 +1,6 @@
 // Parses the cluster-wide PodSecurityConfiguration: default standards for unlabeled namespaces, and
 // exemptions.
-import { getObject, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
+import { getObject, getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
 import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { AdmissionRequest } from '../../chain.js';

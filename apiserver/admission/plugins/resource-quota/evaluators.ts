@@ -15,7 +15,7 @@ import {
   getInt,
   getOptionalBool,
   getString,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { asQuantity } from '../../../kinds/validation/quantities.js';
 import type { AdmissionRequest } from '../../chain.js';
 import {

@@ -4,7 +4,7 @@ import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
 import { qualifiedName } from '../../../apimachinery/api-error.js';
 import { checkFields, struct, stringFields } from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { getObjects, getString, getStrings } from '../../../kinds/validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import type { Resource } from '../../../kinds/resource.js';
 import type { QuotaEvaluator } from './evaluators.js';
 import type { ObjectUsage, Quota } from './quota.js';

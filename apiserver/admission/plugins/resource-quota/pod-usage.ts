@@ -9,7 +9,7 @@ import {
   getObjects,
   getOptionalInt,
   getString,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { isHugePages, isNativeResource } from '../../../kinds/validation/resource-names.js';
 import type { AdmissionRequest } from '../../chain.js';
 

@@ -1,7 +1,7 @@
 // A parsed ResourceQuota with its hard limits, usage and scopes.
 import { equalJson } from '../../../apimachinery/json/json.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { getObject } from '../../../kinds/validation/field-accessors.js';
+import { getObject } from '../../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../../kinds/validation/quantities.js';
 import type { Quantity } from '../../../apimachinery/quantity.js';
 import { memoizeByEntry } from '../../listers.js';

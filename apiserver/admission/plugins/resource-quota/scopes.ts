@@ -9,7 +9,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { isTerminating } from './pod-usage.js';
 
 /** One of a quota's `scopes`, or a requirement of its scopeSelector. */

@@ -4,7 +4,7 @@
 import { formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { Resource } from '../../../kinds/resource.js';
-import { getOrCreateObject } from '../../../kinds/validation/field-accessors.js';
+import { getOrCreateObject } from '../../../apimachinery/field-accessors.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
 import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
 import type { Codec } from '../../../storage/codec.js';

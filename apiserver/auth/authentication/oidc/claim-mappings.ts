@@ -7,7 +7,7 @@ import {
   getObjects,
   getOptionalString,
   getString,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   invalid,
   required,

@@ -5,7 +5,7 @@ import {
   getObjects,
   getBool,
   getString,
-} from '../../../kinds/validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   forbiddenField,
   invalid,

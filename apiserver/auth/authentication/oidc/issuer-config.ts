@@ -1,6 +1,6 @@
 // Parses and validates the `issuer` of a JWT authenticator: its URLs, CA bundle and audiences.
 import { X509Certificate } from 'node:crypto';
-import { getString, getStrings } from '../../../kinds/validation/field-accessors.js';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import {
   invalid,
   required,

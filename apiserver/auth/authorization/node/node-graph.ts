@@ -7,7 +7,7 @@
 // An update costs time proportional to the object's references. A query reads a few maps.
 import { mirrorAnnotation } from '../../../kinds/core/pod/annotations.js';
 import { visitPodReferences } from '../../../kinds/core/pod/references.js';
-import { getObject, getString } from '../../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { RefCountedEdges } from './ref-counted-edges.js';
 import { secretsOfVolume } from './volume-secrets.js';

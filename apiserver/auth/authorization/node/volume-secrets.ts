@@ -1,6 +1,6 @@
 // Lists the Secrets that a kubelet needs to mount a PersistentVolume. Secrets that only controllers
 // need are excluded.
-import { getObject, getString } from '../../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 
 /** Secret references, as `spec.<source>.<reference>`. */

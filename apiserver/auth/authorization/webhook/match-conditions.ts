@@ -5,7 +5,7 @@ import { compileAs } from '../../../cel/admission-variables.js';
 import { types } from '../../../cel/checker/types.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
 import { schemaToCelType } from '../../../cel/schema/schema-type.js';
-import { getObject } from '../../../kinds/validation/field-accessors.js';
+import { getObject } from '../../../apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';

@@ -2,7 +2,7 @@
 // request, denies it or has no opinion.
 import { errorMessage } from '../../../../runtime/error-message.js';
 import type { Clock } from '../../../../runtime/clock.js';
-import { getBool, getString } from '../../../kinds/validation/field-accessors.js';
+import { getBool, getString } from '../../../apimachinery/field-accessors.js';
 import { checkTypes, type Shape } from '../../../apimachinery/config-file.js';
 import { stringifyJson } from '../../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';

@@ -7,7 +7,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getStrings } from '../../validation/field-accessors.js';
+import { getStrings } from '../../../apimachinery/field-accessors.js';
 import { oneOf, wildcardAlone } from '../../validation/value-validators.js';
 
 const checkResources: ObjectValidator = (rule, ctx) => {

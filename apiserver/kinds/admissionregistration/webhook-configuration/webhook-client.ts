@@ -9,7 +9,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
-import { isSet } from '../../validation/field-accessors.js';
+import { isSet } from '../../../apimachinery/field-accessors.js';
 import { between, stringWhere } from '../../validation/value-validators.js';
 
 const url: FieldValidator = (value, ctx) => {

@@ -24,7 +24,7 @@ import {
   ifNonEmpty,
   evenIfUnset,
 } from '../../validation/validators.js';
-import { getObject, getBool, getOptionalBool } from '../../validation/field-accessors.js';
+import { getObject, getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
 import { withStatus } from '../../validation/status.js';
 import {
   stringFormat,

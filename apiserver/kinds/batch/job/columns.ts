@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { findCondition, scalarAt } from '../../columns/cells.js';
 import { humanDuration } from '../../columns/duration.js';
-import { isSet, getInt } from '../../validation/field-accessors.js';
+import { isSet, getInt } from '../../../apimachinery/field-accessors.js';
 
 export function formatJobStatus(job: JsonObject): string {
   const hasCondition = (type: string): boolean =>

@@ -17,7 +17,7 @@ import {
   getOptionalInt,
   getOptionalString,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { maxItems, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.js';
 import { countIndexes, parseIndexIntervals } from './indexes.js';
 

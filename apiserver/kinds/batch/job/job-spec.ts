@@ -2,7 +2,7 @@
 import { podTemplateSpec } from '../../core/pod/template.js';
 import { dependingOn } from '../../validation/union-validators.js';
 import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
-import { getInt, isSet, getOptionalInt, getString } from '../../validation/field-accessors.js';
+import { getInt, isSet, getOptionalInt, getString } from '../../../apimachinery/field-accessors.js';
 import {
   maxBytes,
   domainPath,

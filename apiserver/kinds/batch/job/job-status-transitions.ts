@@ -11,7 +11,7 @@ import {
   getOptionalInt,
   semanticDeepEqual,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 
 export const getJobStatus = (job: JsonObject): JsonObject => getObject(job, 'status') ?? {};
 

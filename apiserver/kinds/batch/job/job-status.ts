@@ -14,7 +14,7 @@ import {
   getOptionalInt,
   semanticDeepEqual,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { statusCountersValidator } from '../../validation/status.js';
 import { firstCommonIndex, parseIndexIntervals } from './indexes.js';

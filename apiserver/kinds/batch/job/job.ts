@@ -35,7 +35,7 @@ import {
   getString,
   getStringMap,
   withFieldsFrom,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import { checkSelectorMatchesTemplate } from '../../validation/template-selector.js';
 import { labelSelector } from '../../validation/value-validators.js';

@@ -5,7 +5,7 @@ import { column, objectAt, scalarAt, wideColumn } from '../../columns/cells.js';
 import { formatAge } from '../../columns/duration.js';
 import type { Kind } from '../../kind.js';
 import type { Column } from '../../resource.js';
-import { isSet, getInt } from '../../validation/field-accessors.js';
+import { isSet, getInt } from '../../../apimachinery/field-accessors.js';
 
 function firstSeen(event: JsonObject, nowMs: number): string {
   const first = scalarAt(event, 'firstTimestamp') || scalarAt(event, 'deprecatedFirstTimestamp');

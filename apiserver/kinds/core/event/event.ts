@@ -16,7 +16,7 @@ import {
   skipsAbsent,
   immutableFields,
 } from '../../validation/validators.js';
-import { isSet, getString } from '../../validation/field-accessors.js';
+import { isSet, getString } from '../../../apimachinery/field-accessors.js';
 import { qualifiedName } from '../../validation/value-validators.js';
 import { eventColumns, eventComponent, eventSelectableFields } from './columns.js';
 import { eventFromStored, eventToStored } from './conversion.js';

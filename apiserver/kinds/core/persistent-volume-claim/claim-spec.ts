@@ -9,7 +9,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
 } from '../../validation/validators.js';
-import { getObject, getString } from '../../validation/field-accessors.js';
+import { getObject, getString } from '../../../apimachinery/field-accessors.js';
 import {
   annotations,
   dnsLabel,

@@ -40,7 +40,7 @@ import {
   getString,
   getStrings,
   withFieldsFrom,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   annotationWarnings,
   deprecatedPvcAnnotations,

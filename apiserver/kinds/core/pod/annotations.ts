@@ -11,7 +11,7 @@ import {
   objectValidator,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getObject, getString, getStringMap } from '../../validation/field-accessors.js';
+import { getObject, getString, getStringMap } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { stringFormat, stringWhere } from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';

@@ -8,7 +8,7 @@ import {
   withNameAndAge,
 } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
-import { getObjects, getString } from '../../validation/field-accessors.js';
+import { getObjects, getString } from '../../../apimachinery/field-accessors.js';
 import {
   isPodTerminal,
   formatPodReady,

@@ -23,7 +23,7 @@ import {
   getInt,
   isEmpty,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import {
   dnsLabel,

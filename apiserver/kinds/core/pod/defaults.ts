@@ -23,7 +23,7 @@ import {
   isEmpty,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { addMissingResources, canonicalResourceList } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';

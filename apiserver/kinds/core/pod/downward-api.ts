@@ -6,7 +6,7 @@ import {
   objectValidator,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getString } from '../../validation/field-accessors.js';
+import { getString } from '../../../apimachinery/field-accessors.js';
 import { canonicalQuantity } from '../../validation/quantities.js';
 import { qualifiedName } from '../../validation/value-validators.js';
 

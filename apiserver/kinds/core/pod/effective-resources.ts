@@ -2,7 +2,7 @@
 // resources override it (KEP-2837).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Quantity } from '../../../apimachinery/quantity.js';
-import { getObject, getObjects, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../validation/quantities.js';
 import {
   addToTotals,

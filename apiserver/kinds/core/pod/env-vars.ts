@@ -8,7 +8,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
-import { getObject, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import { configMapKey, envVarName, subdomain } from '../../validation/value-validators.js';
 import { envVarDownwardRefs } from './downward-api.js';
 import { localPath } from './paths.js';

@@ -16,7 +16,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   maxBytes,
   dnsLabel,

@@ -6,7 +6,7 @@ import {
   getObjects,
   getStringMap,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 
 const affinityLists = [
   'requiredDuringSchedulingIgnoredDuringExecution',

@@ -10,7 +10,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getObjects, getBool, getString } from '../../validation/field-accessors.js';
+import { getObjects, getBool, getString } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';
 import type { PodScope } from './validation-context.js';

@@ -7,7 +7,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getString, getStrings } from '../../validation/field-accessors.js';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import {
   forbidden,
   labelValue,

@@ -21,7 +21,7 @@ import {
   isEmpty,
   isSet,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { resourceName } from '../../validation/resource-list.js';
 import { isHugePages } from '../../validation/resource-names.js';

@@ -8,7 +8,7 @@ import {
   getOptionalInt,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { keepStatus } from '../../validation/status.js';
 import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
 import { podColumns, podRowConditions } from './columns.js';

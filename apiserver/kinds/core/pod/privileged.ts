@@ -8,7 +8,7 @@ import {
   getObjects,
   getBool,
   getOptionalBool,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 
 type Path = readonly [string, ...string[]];
 

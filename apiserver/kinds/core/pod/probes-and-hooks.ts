@@ -9,7 +9,7 @@ import {
   eachItem,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
-import { getInt, getOptionalInt } from '../../validation/field-accessors.js';
+import { getInt, getOptionalInt } from '../../../apimachinery/field-accessors.js';
 import {
   atLeast,
   between,

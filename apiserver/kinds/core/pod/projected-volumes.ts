@@ -12,7 +12,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { signerName } from '../../validation/signer-name.js';
 import {

@@ -1,6 +1,6 @@
 // Enumerates the objects that a Pod references in its namespace. A kubelet needs exactly these to
 // run the Pod.
-import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type JsonObject,

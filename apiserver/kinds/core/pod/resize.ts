@@ -15,7 +15,7 @@ import {
   isSet,
   semanticDeepEqual,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { mirrorAnnotation } from './annotations.js';
 import { computeQosClass } from './pod-resources.js';

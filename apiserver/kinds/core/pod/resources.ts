@@ -9,7 +9,7 @@ import {
   objectValidator,
   type ObjectValidator,
 } from '../../validation/validators.js';
-import { getObject, getObjects, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, getString } from '../../../apimachinery/field-accessors.js';
 import { quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { containerResourceName, resourceList } from '../../validation/resource-list.js';
 import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';

@@ -8,7 +8,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   nodeSelectorTermWarnings,
   nodeLabelDeprecation,

@@ -21,7 +21,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   atLeast,
   between,

@@ -8,7 +8,7 @@ import {
   isSet,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   appArmorPrefix,
   hasProfileAnnotation,

@@ -21,7 +21,7 @@ import {
   getOptionalBool,
   getString,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   between,
   maxBytes,

@@ -11,7 +11,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
-import { getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import { getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import { between, dnsLabel, labels, subdomain } from '../../validation/value-validators.js';
 import { containers } from './containers.js';
 import { checkDns, hostnameFields } from './hostname-dns.js';

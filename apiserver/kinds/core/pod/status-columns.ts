@@ -10,7 +10,7 @@ import {
   getInt,
   isSet,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { isSidecar } from './validation-context.js';
 
 interface InitProgress {

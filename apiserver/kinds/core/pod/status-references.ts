@@ -17,7 +17,7 @@ import {
   unique,
 } from '../../validation/validators.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
-import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import {
   between,
   maxBytes,

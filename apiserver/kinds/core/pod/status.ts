@@ -15,7 +15,7 @@ import {
   getOrCreateObject,
   getInt,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { checkStatusReferences } from './status-references.js';
 import { isSidecar } from './validation-context.js';
 import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-validators.js';

@@ -26,7 +26,7 @@ import {
   semanticDeepEqual,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
 import { noSurroundingWhitespace } from './containers.js';

@@ -1,6 +1,6 @@
 // Validates the items of Secret, ConfigMap and downward API volumes.
 import { objectValidator, ifSet, mustBeNonEmpty } from '../../validation/validators.js';
-import { isSet } from '../../validation/field-accessors.js';
+import { isSet } from '../../../apimachinery/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
 import { volumeDownwardRefs } from './downward-api.js';
 import { localPath } from './paths.js';

@@ -7,7 +7,7 @@ import {
   isEmpty,
   isSet,
   getString,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { maxWarnings } from './port-warnings.js';
 
 interface VolumeFile {

@@ -17,7 +17,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { between, dnsLabel, stringFormat, stringWhere } from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 

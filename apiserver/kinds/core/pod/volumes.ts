@@ -12,7 +12,7 @@ import {
   mustBeSet,
   mustBeNonEmpty,
 } from '../../validation/validators.js';
-import { getObject, getObjects, isSet, getString } from '../../validation/field-accessors.js';
+import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { isNegative, asQuantity } from '../../validation/quantities.js';
 import { csiDriverName, dnsLabel, subdomain } from '../../validation/value-validators.js';

@@ -9,7 +9,7 @@ import {
   isSet,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   annotationWarnings,
   fractionalByteWarnings,

@@ -2,7 +2,7 @@
 // HostProcess containers.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
-import { getBool, getOptionalBool } from '../../validation/field-accessors.js';
+import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
 import { stringFormat, subdomain } from '../../validation/value-validators.js';
 import { allContainers } from './validation-context.js';
 

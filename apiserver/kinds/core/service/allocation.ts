@@ -9,7 +9,12 @@ import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.j
 import type { Allocation } from '../../../storage/storage-types.js';
 import { nodePortKeyPrefix } from '../../../storage/node-port-bitmap.js';
 import type { AllocationContext } from '../../resource.js';
-import { getObjects, getInt, getString, getStrings } from '../../validation/field-accessors.js';
+import {
+  getObjects,
+  getInt,
+  getString,
+  getStrings,
+} from '../../../apimachinery/field-accessors.js';
 import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from './cidrs.js';
 import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';

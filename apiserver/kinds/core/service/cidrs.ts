@@ -3,7 +3,7 @@
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AllocationContext } from '../../resource.js';
-import { getObjects, getString, getStrings } from '../../validation/field-accessors.js';
+import { getObjects, getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { AddressRange } from './allocator-ranges.js';
 
 export const ipAllocatorName = 'ipallocator.k8s.io';

@@ -3,7 +3,7 @@
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { eachItem, type ObjectValidator, unique } from '../../validation/validators.js';
-import { getString, getStrings } from '../../validation/field-accessors.js';
+import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { ValidationContext } from '../../validation/validation-context.js';
 import { ip } from '../../validation/value-validators.js';
 import { checkIpFamilyPolicy } from './ip-families.js';

@@ -9,7 +9,7 @@ import {
   withNameAndAge,
 } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
-import { getObjects, getStrings, getInt } from '../../validation/field-accessors.js';
+import { getObjects, getStrings, getInt } from '../../../apimachinery/field-accessors.js';
 
 /** Returns the unique load balancer addresses, sorted. */
 export function loadBalancerAddresses(object: JsonObject): string[] {

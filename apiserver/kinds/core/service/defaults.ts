@@ -7,7 +7,7 @@ import {
   defaultIf,
   whenEmpty,
 } from '../../validation/defaults.js';
-import { getString } from '../../validation/field-accessors.js';
+import { getString } from '../../../apimachinery/field-accessors.js';
 import * as svc from './type-predicates.js';
 
 const affinitySeconds = 10_800;

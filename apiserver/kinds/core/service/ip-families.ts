@@ -3,7 +3,7 @@
 // needs no range and its endpoints are managed externally.
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { isEmpty, getString, getStrings } from '../../validation/field-accessors.js';
+import { isEmpty, getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { ValidationContext } from '../../validation/validation-context.js';
 import * as svc from './type-predicates.js';
 import type { IpFamily } from './type-predicates.js';

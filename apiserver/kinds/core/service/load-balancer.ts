@@ -18,7 +18,7 @@ import {
   getString,
   getStringMap,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   ip,
   oneOf,

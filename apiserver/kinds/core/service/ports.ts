@@ -7,7 +7,7 @@ import {
   type ObjectValidator,
   unique,
 } from '../../validation/validators.js';
-import { getObjects, getInt, getString } from '../../validation/field-accessors.js';
+import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.js';
 import {
   dnsLabel,
   portNumber,

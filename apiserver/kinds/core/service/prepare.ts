@@ -11,7 +11,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import * as svc from './type-predicates.js';
 

@@ -8,7 +8,7 @@ import {
   getOptionalBool,
   getString,
   getStrings,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 
 export const getServiceSpec = (service: JsonObject): JsonObject => getObject(service, 'spec') ?? {};
 

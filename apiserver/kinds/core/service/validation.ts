@@ -17,7 +17,7 @@ import {
   getOptionalString,
   getString,
   getStringMap,
-} from '../../validation/field-accessors.js';
+} from '../../../apimachinery/field-accessors.js';
 import {
   between,
   ip,

@@ -1,7 +1,7 @@
 // Warns about deprecated Service fields, and about fields that are ignored for the Service's type
 // or because it is headless.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { isSet, getString, getStrings } from '../../validation/field-accessors.js';
+import { isSet, getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { isExternalName, isHeadless, getServiceSpec } from './type-predicates.js';
 
 const legacyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';

@@ -1,7 +1,7 @@
 // Tests the admission plugins that kube-apiserver enables by default.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,6 +1,6 @@
 // Tests DRA admin access and the status validation of ResourceClaims.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

@@ -1,6 +1,6 @@
 // Tests LimitRanger defaulting and validation. The expected messages come from kube-apiserver.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

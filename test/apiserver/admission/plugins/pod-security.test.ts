@@ -10,7 +10,7 @@ import {
 } from '../../../../apiserver/admission/plugins/pod-security/levels.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { runToCompletion } from '../../../../apiserver/apimachinery/incremental.js';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const file = new URL('../../../../../test/apiserver/admission/pod-security.json', import.meta.url);
 const { specs, answers } = JSON.parse(readFileSync(file, 'utf8')) as {

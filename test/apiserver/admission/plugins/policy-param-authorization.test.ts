@@ -1,6 +1,6 @@
 // A policy can reveal the contents of its params, so its author must be authorized to read them.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

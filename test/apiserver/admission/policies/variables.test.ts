@@ -1,7 +1,7 @@
 // Tests the compilation and type checking of admission policy variables and expressions.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../../apiserver/index.js';
-import { getInt } from '../../../../apiserver/kinds/validation/field-accessors.js';
+import { startCluster, type Cluster } from '../../../../cluster/index.js';
+import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { until } from '../../../support/until-object.js';
 

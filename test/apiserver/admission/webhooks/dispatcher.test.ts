@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import { ApiClient } from '../../../support/api-client.js';
 import { itSlow } from '../../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../../support/webhook-server.js';

@@ -5,7 +5,7 @@ import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startCluster, type Cluster } from '../../../../apiserver/index.js';
+import { startCluster, type Cluster } from '../../../../cluster/index.js';
 import {
   createCa,
   createClientCertificate,

@@ -6,7 +6,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import type { Cluster, KubeObject } from '../../../../apiserver/index.js';
+import type { Cluster, KubeObject } from '../../../../cluster/index.js';
 import { systemClock } from '../../../../runtime/clock.js';
 import { start } from '../../../support/cluster-in-process.js';
 import { configMap, pod as podManifest } from '../../../support/objects.js';

@@ -9,7 +9,7 @@ import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { keywordErrors } from '../../../../apiserver/schema/structural/structural-keywords.js';
 import { structuralErrors } from '../../../../apiserver/schema/structural/structural.js';
-import { crd, specOf } from '../../controllers/crd-fixture.js';
+import { crd, specOf } from '../../../controllers/crd-fixture.js';
 
 const recorded = new URL('../../../../../test/apiserver/crd/schema-answers.txt', import.meta.url);
 const root = 'spec.validation.openAPIV3Schema';

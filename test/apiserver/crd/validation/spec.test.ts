@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { validateCrdSpec, schemaWarnings } from '../../../../apiserver/crd/validation/spec.js';
 import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.js';
-import { crd, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
+import { crd, specOf, type CrdVersionOptions } from '../../../controllers/crd-fixture.js';
 
 /** Applies the defaults, as the server does before validation. */
 function defaulted(body: JsonObject): KubeObject {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { startCluster } from '../../../../apiserver/index.js';
+import { startCluster } from '../../../../cluster/index.js';
 import { configmaps, TestServer } from '../../../support/running-server.js';
 
 // Tests requestObject in audit events for different encodings and with omitManagedFields.

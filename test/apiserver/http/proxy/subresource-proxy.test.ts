@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { openSpdy } from '../../../../apiserver/http/exec/spdy.js';
 import { openWebSocket } from '../../../../apiserver/http/exec/websocket.js';
-import { startCluster, type ClusterOptions } from '../../../../apiserver/index.js';
+import { startCluster, type ClusterOptions } from '../../../../cluster/index.js';
 import { isGlobalUnicast } from '../../../../apiserver/rest/subresources/proxy-targets.js';
 import { ApiClient } from '../../../support/api-client.js';
 import {

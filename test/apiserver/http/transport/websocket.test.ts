@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import type { Cluster } from '../../../../apiserver/index.js';
+import type { Cluster } from '../../../../cluster/index.js';
 import { credentialsOf, start } from '../../../support/cluster-in-process.js';
 import { configMap } from '../../../support/objects.js';
 import { itSlow } from '../../../support/slow.js';

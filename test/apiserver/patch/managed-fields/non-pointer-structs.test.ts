@@ -1,7 +1,7 @@
 // Tests that non-pointer Go structs have no owner. The expected results are those of a real
 // kube-apiserver.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../cluster/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 

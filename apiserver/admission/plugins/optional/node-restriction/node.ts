@@ -1,6 +1,6 @@
 // NodeRestriction rules for Nodes. A kubelet may create and update its own Node, except for the
 // fields that steer which Pods are scheduled there.
-import { isSet, semanticDeepEqual, valueAt } from '../../../../kinds/validation/field-accessors.js';
+import { isSet, semanticDeepEqual, valueAt } from '../../../../apimachinery/field-accessors.js';
 import { quote } from '../../../../apimachinery/api-error.js';
 import type { NodeRuleContext } from './types.js';
 

@@ -1,6 +1,6 @@
 // NodeRestriction rules for Leases, CSINodes, ResourceSlices, CSRs and PVC status.
 import { formatDiff } from '../../../../kinds/validation/diff.js';
-import { getObject, getString } from '../../../../kinds/validation/field-accessors.js';
+import { getObject, getString } from '../../../../apimachinery/field-accessors.js';
 import { kubeletClientSigner } from '../../../../kinds/validation/signer-name.js';
 import { quote } from '../../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';

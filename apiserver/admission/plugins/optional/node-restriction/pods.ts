@@ -8,7 +8,7 @@ import {
   semanticDeepEqual,
   getString,
   valueAt,
-} from '../../../../kinds/validation/field-accessors.js';
+} from '../../../../apimachinery/field-accessors.js';
 import { quote } from '../../../../apimachinery/api-error.js';
 import { ownValue } from '../../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';

@@ -7,7 +7,7 @@ import {
   isSet,
   getString,
   getStrings,
-} from '../../../../kinds/validation/field-accessors.js';
+} from '../../../../apimachinery/field-accessors.js';
 import { ApiError, quote } from '../../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
 import { getEntryOrThrow, type NodeRuleContext, type NodeRule } from './types.js';

@@ -1,7 +1,7 @@
 // Tests the NodeRestriction admission plugin, which limits what a kubelet may write.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../../cluster/testing/index.js';
 import { start } from '../../../../support/cluster-in-process.js';
 
 type FullObject = KubeObject & JsonObject;

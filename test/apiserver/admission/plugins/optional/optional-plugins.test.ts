@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../../cluster/testing/index.js';
 import { start } from '../../../../support/cluster-in-process.js';
 
 type FullObject = KubeObject & JsonObject;

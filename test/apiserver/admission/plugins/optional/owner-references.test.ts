@@ -1,6 +1,6 @@
 // Tests the OwnerReferencesPermissionEnforcement admission plugin.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { testCluster } from '../../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../../cluster/testing/index.js';
 
 const cluster = testCluster(
   {

@@ -2,7 +2,7 @@
 // Pods exist.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { testCluster } from '../../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../../cluster/testing/index.js';
 
 type FullObject = KubeObject & JsonObject;
 

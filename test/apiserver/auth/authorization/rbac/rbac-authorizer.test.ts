@@ -3,9 +3,9 @@ import {
   RbacAuthorizer,
   type AuthorizerInformerDeps,
 } from '../../../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import type { KubeObject } from '../../../../../apiserver/index.js';
+import type { KubeObject } from '../../../../../cluster/index.js';
 import type { InformerEvent } from '../../../../../apiserver/storage/informer.js';
-import { testCluster } from '../../../../../apiserver/testing/index.js';
+import { testCluster } from '../../../../../cluster/testing/index.js';
 import { SteppedClock } from '../../../../support/stepped-clock.js';
 
 // Tests RBAC authorization in a cluster with the default roles.

@@ -1,13 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import {
-  coreControllers,
-  startControllers,
-} from '../../../../../apiserver/controllers/registry.js';
+import { coreControllers, startControllers } from '../../../../../controllers/registry.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { itSlow } from '../../../../support/slow.js';
 import { withStoreLatency } from '../../../../support/store-latency.js';
 import { RestFixture } from '../../../../support/rest-fixture.js';
-import { createControllerApi } from '../../../../../apiserver/server/create-controller-api.js';
+import { createControllerApi } from '../../../../../cluster/server/create-controller-api.js';
 
 const services = { resource: 'services' };
 

@@ -1,0 +1,79 @@
+// Formats results as JUnit XML, which CI systems display as test reports.
+import { printable } from '../runtime/sanitize.js';
+
+export interface JUnitCase {
+  readonly name: string;
+  /** A case without an outcome has passed. An `error` is a case that could not be decided. */
+  readonly outcome?:
+    | {
+        readonly type: 'failure' | 'error' | 'skipped';
+        readonly message: string;
+        readonly details?: string | undefined;
+      }
+    | undefined;
+  /** Text that does not affect the outcome, such as warnings or a log. */
+  readonly output?: string | undefined;
+  readonly durationMs?: number | undefined;
+}
+
+export interface JUnitSuite {
+  /** This is also the `classname` of each case, by which most CI systems group them. */
+  readonly name: string;
+  readonly cases: readonly JUnitCase[];
+}
+
+/** XML 1.0 cannot represent most control characters, lone surrogates, U+FFFE or U+FFFF. */
+const escapeText = (text: string): string =>
+  text
+    .replace(/[^\t\n]+/g, printable)
+    .replace(/[\p{Cs}\uFFFE\uFFFF]/gu, '\uFFFD')
+    .replace(/[&<>"]/g, characterReference);
+
+const characterReference = (character: string): string => `&#${character.charCodeAt(0)};`;
+
+/** A parser would read a literal tab or line break in an attribute as a space. */
+const attributes = (values: Record<string, string | number>): string =>
+  Object.entries(values)
+    .map(([name, value]) => ` ${name}="${escapeText(String(value))}"`)
+    .join('')
+    .replace(/[\t\n]/g, characterReference);
+
+const seconds = (ms = 0): string => (ms / 1000).toFixed(3);
+
+function totals(name: string, cases: readonly JUnitCase[]): string {
+  const count = (type: string): number =>
+    cases.filter((testCase) => testCase.outcome?.type === type).length;
+  return attributes({
+    name,
+    tests: cases.length,
+    failures: count('failure'),
+    errors: count('error'),
+    skipped: count('skipped'),
+    time: seconds(cases.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0)),
+  });
+}
+
+function formatCase(classname: string, { name, outcome, output, durationMs }: JUnitCase): string[] {
+  const lines = [`    <testcase${attributes({ classname, name, time: seconds(durationMs) })}>`];
+  if (outcome !== undefined) {
+    const { type, message, details = message } = outcome;
+    lines.push(`      <${type}${attributes({ message })}>${escapeText(details)}</${type}>`);
+  }
+  if (output) lines.push(`      <system-out>${escapeText(output)}</system-out>`);
+  return [...lines, '    </testcase>'];
+}
+
+/** Returns a complete XML document. Any text is safe to pass. */
+export function formatJUnit(name: string, suites: readonly JUnitSuite[]): string {
+  const allCases = suites.flatMap(({ cases }) => cases);
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites${totals(name, allCases)}>`,
+    ...suites.flatMap((suite) => [
+      `  <testsuite${totals(suite.name, suite.cases)}>`,
+      ...suite.cases.flatMap((each) => formatCase(suite.name, each)),
+      '  </testsuite>',
+    ]),
+    '</testsuites>\n',
+  ].join('\n');
+}

@@ -1,0 +1,49 @@
+// The placeholders in the controller's command, which give each run its own ports and files.
+import { freePorts } from '../../runtime/net/free-ports.js';
+
+const portPattern = /(?<!\$)\{port(?::[\w-]+)?\}/g;
+export const webhookPortPlaceholder = '{port:webhook}';
+
+export const hasPortPlaceholder = (command: readonly string[]): boolean =>
+  command.join(' ').search(portPattern) >= 0;
+
+/** The ports of concurrent runs. The system would offer them again while a controller is down. */
+const reserved = new Set<number>();
+
+export interface Ports {
+  /** The command with each `{port}` replaced by a new port, and each `{port:NAME}` by one port. */
+  readonly command: readonly string[];
+  readonly webhook: number | undefined;
+  release(): void;
+}
+
+export async function reservePorts(command: readonly string[]): Promise<Ports> {
+  const count = command.join(' ').match(portPattern)?.length ?? 0;
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const [port = 0] = await freePorts(1);
+    if (!reserved.has(port)) ports.push(port);
+    reserved.add(port);
+  }
+  const unused = [...ports];
+  const named = new Map<string, number | undefined>();
+  const replace = (placeholder: string): string => {
+    if (placeholder === '{port}' || !named.has(placeholder)) named.set(placeholder, unused.pop());
+    return String(named.get(placeholder));
+  };
+  return {
+    command: command.map((word) => word.replace(portPattern, replace)),
+    webhook: named.get(webhookPortPlaceholder),
+    release: () => {
+      for (const port of ports) reserved.delete(port);
+    },
+  };
+}
+
+/** Replaces each `{NAME}` that has a value. A shell's `${NAME}` stays. */
+export const fillPaths = (command: readonly string[], paths: Record<string, string>): string[] =>
+  command.map((word) =>
+    word.replace(/(?<!\$)\{([\w-]+)\}/g, (text, name: string) =>
+      Object.hasOwn(paths, name) ? (paths[name] ?? text) : text,
+    ),
+  );

@@ -1,0 +1,228 @@
+// Reads the set-up manifests, and the steps to run from a scenario file or from samples.
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { dirname, relative, resolve } from 'node:path';
+import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
+import { toJson } from '../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type Json,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import {
+  readDocuments,
+  toManifests,
+  type SourceManifest,
+} from '../../apiserver/apimachinery/manifest-reader.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { inApplyOrder, isCrd } from '../../cluster/server/initial-objects/apply-order.js';
+import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
+import { parseExecRule } from '../../cluster/test-controls/exec-scripts.js';
+import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
+import {
+  eachItem,
+  fieldsOf,
+  InputError,
+  integer,
+  isRecord,
+  isString,
+  required,
+  show,
+  string,
+  type Field,
+} from '../../runtime/fields.js';
+import { matchesPattern } from '../../runtime/wildcard.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
+
+export type Action =
+  | { readonly type: 'start' }
+  | { readonly type: 'apply' | 'patch' | 'delete'; readonly manifests: readonly SourceManifest[] }
+  | { readonly type: 'run'; readonly command: readonly string[]; readonly directory: string }
+  | { readonly type: 'advanceTime'; readonly ms: number };
+
+/** The object must have the manifest's fields or, with `isDeleted`, must not exist. */
+export interface WaitCondition {
+  readonly object: KubeObject;
+  readonly isDeleted: boolean;
+}
+
+export interface Step {
+  /** The position in the scenario, from 1. Step 0 starts the controller. */
+  readonly number: number;
+  readonly title: string;
+  readonly action: Action;
+  /** These come from the `wait` entries that follow the action. */
+  readonly conditions: WaitCondition[];
+}
+
+/** Each member is a pattern with `*`. An undefined one matches everything. */
+export interface IgnoreRule {
+  readonly kind: string | undefined;
+  readonly name: string | undefined;
+  readonly field: string | undefined;
+}
+
+export interface Scenario {
+  readonly steps: readonly Step[];
+  readonly ignore: readonly IgnoreRule[];
+  readonly disableControllers: readonly string[];
+  /** Requests that the controller may be denied, such as `list namespaces`. */
+  readonly optionalPermissions: readonly string[];
+  readonly webhooks: { readonly port: number | undefined } | undefined;
+  readonly exec: readonly ExecRule[];
+}
+
+export const describeStep = ({ number, title }: Step): string => `step ${number} (${title})`;
+
+const startStep = (): Step => ({
+  number: 0,
+  title: 'start the controller',
+  action: { type: 'start' },
+  conditions: [],
+});
+
+/** Splits the value of a repeated flag. The name of an existing file may contain a comma. */
+const splitPaths = (value: string): string[] => (existsSync(value) ? [value] : value.split(','));
+
+export async function loadSetup(filename: string | undefined): Promise<SourceManifest[]> {
+  const manifests = filename === undefined ? [] : await loadSources(splitPaths(filename));
+  // kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones.
+  return manifests.filter(
+    ({ object }) => !isCrd(object) || (isJsonObject(object['spec']) && 'group' in object['spec']),
+  );
+}
+
+export async function scenarioFromSamples(samples: string): Promise<Scenario> {
+  const steps = [startStep()];
+  const all: SourceManifest[] = [];
+  const add = (title: string, action: Action): void => {
+    steps.push({ number: steps.length, title, action, conditions: [] });
+  };
+  for (const path of splitPaths(samples)) {
+    const manifests = checkManifests(await loadSources([path]), path);
+    all.push(...manifests);
+    add(`apply ${path}`, { type: 'apply', manifests });
+  }
+  add('delete the samples', { type: 'delete', manifests: all });
+  const defaults = { ignore: [], disableControllers: [], optionalPermissions: [], exec: [] };
+  return { ...defaults, steps, webhooks: undefined };
+}
+
+function checkManifests(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
+  if (manifests.length === 0) throw new UsageError(`no objects in ${path}`);
+  for (const { object, source } of manifests)
+    if (typeof object.metadata.name !== 'string' || object.metadata.name === '')
+      throw new UsageError(`${source}: metadata.name must be set`);
+  return inApplyOrder(manifests);
+}
+
+/** @throws UsageError that names the file and the invalid field. */
+export async function loadScenario(path: string): Promise<Scenario> {
+  const warn = (warning: string) => process.stderr.write(`Warning: ${warning}\n`);
+  const documents = readDocuments(await readFile(path), path, warn);
+  try {
+    if (documents.length !== 1) throw new Error(`expected one document, not ${documents.length}`);
+    return await parseScenario(documents[0]?.value, dirname(path));
+  } catch (error) {
+    throw new UsageError(`${path}: ${describeFailure(error).line}`);
+  }
+}
+
+const strings = (key: string): Field<string[]> =>
+  eachItem(key, (item) => {
+    if (isString(item)) return item;
+    throw new InputError(`expected a string, not ${show(item)}`);
+  });
+
+const duration: Field<number> = [
+  'a duration such as 10m, of at most ten years',
+  (value) => {
+    const ms = (isString(value) ? parseGoDuration(value) : undefined) ?? 0;
+    return ms > 0 && ms <= 3660 * 24 * 3600_000 ? ms : undefined;
+  },
+];
+
+const pathOrManifest: Field<Json> = [
+  'a path or a manifest',
+  (value) => ((isString(value) && value !== '') || isRecord(value) ? toJson(value) : undefined),
+];
+
+async function parseScenario(document: Json | undefined, directory: string): Promise<Scenario> {
+  const keys = ['steps', 'ignore', 'disableControllers', 'optionalPermissions', 'webhooks', 'exec'];
+  const field = fieldsOf(document, 'scenario', keys);
+  const steps = [startStep()];
+  for (const [index, entry] of required(
+    field,
+    'steps',
+    eachItem('steps', (item) => toJson(item)),
+  ).entries())
+    await addStep(steps, entry, index + 1, directory).catch((error: unknown) => {
+      throw new InputError(`steps[${index}]: ${describeFailure(error).line}`);
+    });
+  if (steps.length === 1) throw new InputError('steps: expected a step other than a wait');
+  return {
+    steps,
+    ignore: field('ignore', eachItem('ignore', readIgnoreRule)) ?? [],
+    disableControllers: field('disableControllers', strings('disableControllers')) ?? [],
+    optionalPermissions: field('optionalPermissions', strings('optionalPermissions')) ?? [],
+    webhooks: field('webhooks', ['an object', readWebhooks]),
+    exec: field('exec', eachItem('exec', parseExecRule)) ?? [],
+  };
+}
+
+const stepTypes = ['apply', 'patch', 'delete', 'run', 'advanceTime', 'wait', 'waitForDeletion'];
+
+async function addStep(steps: Step[], entry: Json, number: number, directory: string) {
+  const field = fieldsOf(entry, 'step', stepTypes);
+  const [first, second] = isJsonObject(entry) ? Object.entries(entry) : [];
+  if (first === undefined || second !== undefined)
+    throw new InputError(`expected exactly one of ${stepTypes.join(', ')}`);
+  const [type, value] = first;
+  const add = (subject: string, action: Action): void => {
+    const title = `${type} ${isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject}`;
+    steps.push({ number, title, action, conditions: [] });
+  };
+  if (type === 'run') {
+    const command = isString(value) ? ['sh', '-c', value] : required(field, type, strings(type));
+    if (!command.some(Boolean) || value === '') throw new InputError('run: expected a command');
+    add(command.join(' '), { type, command, directory });
+  } else if (type === 'advanceTime') add('', { type, ms: required(field, type, duration) });
+  else {
+    const source = required(field, type, pathOrManifest);
+    const path = isString(source) ? relative('.', resolve(directory, source)) || '.' : type;
+    const loaded = isString(source) ? await loadSources([path]) : toManifests(source, type);
+    const manifests = checkManifests(loaded, path);
+    const names = manifests.map(({ object }) => `${object.kind} ${object.metadata.name ?? ''}`);
+    const isDeleted = type === 'waitForDeletion';
+    if (type === 'apply' || type === 'patch' || type === 'delete')
+      add(names.join(', '), { type, manifests });
+    else steps.at(-1)?.conditions.push(...manifests.map(({ object }) => ({ object, isDeleted })));
+  }
+}
+
+function readIgnoreRule(value: unknown): IgnoreRule {
+  const read = fieldsOf(value, 'rule', ['kind', 'name', 'field']);
+  const [kind, name, field] = ['kind', 'name', 'field'].map((key) => read(key, string));
+  if ((kind ?? name ?? field) === undefined) throw new InputError('expected kind, name or field');
+  return { kind, name, field };
+}
+
+const readWebhooks = (value: unknown): Scenario['webhooks'] =>
+  isRecord(value)
+    ? { port: fieldsOf(value, 'webhook server', ['port'], 'webhooks.')('port', integer(1, 65535)) }
+    : undefined;
+
+/** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */
+export const isIgnored = (
+  rules: readonly IgnoreRule[],
+  object: { readonly kind: string; readonly name: string },
+  path?: string,
+): boolean =>
+  rules.some(
+    ({ kind, name, field }) =>
+      matchesPattern(kind, object.kind) &&
+      matchesPattern(name, object.name) &&
+      (field === undefined ||
+        (path !== undefined &&
+          [field, `${field}.*`, `${field}[*`].some((pattern) => matchesPattern(pattern, path)))),
+  );

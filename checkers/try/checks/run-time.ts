@@ -1,0 +1,194 @@
+// Predicts what running containers and operators would add to a real cluster. No container runs
+// here, so without these rules their results would be reported as missing.
+import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { Container } from '../../../simulation/behaviors/container-plan.js';
+import { containersOf } from '../../../simulation/behaviors/plan.js';
+import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import type { AnyObject } from '../history.js';
+import type { Problem } from '../rules.js';
+import { podOf, type Subject } from './subject.js';
+
+type Target = NonNullable<Problem['target']>;
+
+/** Whether a role that the user has bound allows the Pod's ServiceAccount a verb on core objects. */
+export function isPodAuthorized(
+  { history }: Subject,
+  { metadata, spec }: Pod,
+  request: { readonly verb: string; readonly resource: string; readonly namespace: string },
+): boolean {
+  const { verb, resource, namespace } = request;
+  const target = {
+    group: '',
+    version: 'v1',
+    plural: resource,
+    subresource: '',
+    namespace,
+    name: '',
+  };
+  const bindings = [
+    ...history.list('RoleBinding', namespace),
+    ...history.list('ClusterRoleBinding'),
+  ];
+  return bindings
+    .map(({ object }) => object)
+    .filter((binding) =>
+      getObjects(binding, 'subjects').some(
+        (subject) =>
+          subject['kind'] === 'ServiceAccount' &&
+          subject['name'] === (spec.serviceAccountName ?? 'default') &&
+          (subject['namespace'] ?? binding.metadata.namespace) === metadata.namespace,
+      ),
+    )
+    .flatMap((binding) => {
+      const kind = getString(binding, 'roleRef', 'kind');
+      const scope = kind === 'Role' ? namespace : undefined;
+      return history.named(kind, scope, getString(binding, 'roleRef', 'name'));
+    })
+    .flatMap(({ object }) => readRules(object))
+    .some((rule) => ruleAllows(rule, { verb, resource: target, path: '' }));
+}
+
+interface Creator {
+  readonly label: string;
+  /** The words in the commands, arguments and literal variables of its containers. */
+  readonly words: readonly string[];
+}
+
+/** Returns the user's workloads that may create a Secret or ConfigMap in the subject's namespace. */
+export function findCreators(subject: Subject, target: Target): Creator[] {
+  const { history, namespace = '' } = subject;
+  const request = { verb: 'create', resource: `${target.kind.toLowerCase()}s`, namespace };
+  return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet']
+    .flatMap((type) => history.list(type, namespace))
+    .flatMap((entry) => {
+      const pod = podOf(entry);
+      // A post-install hook can create what the release's workloads wait for, but not the reverse.
+      const isEligible =
+        entry.isUserCreated &&
+        (!subject.entry.isHook || entry.createdAtMs <= subject.entry.createdAtMs);
+      if (pod === undefined || !isEligible || !isPodAuthorized(subject, pod, request)) return [];
+      const containers = containersStartingWithout(pod, target);
+      const words = containers
+        .flatMap(({ command = [], args = [], env = [] }) => [
+          ...command,
+          ...args,
+          ...env.map(({ value = '' }) => value),
+        ])
+        .flatMap((text) => text.split(/[^\w.-]+/));
+      return containers.length > 0 ? { label: `${entry.type} ${pod.metadata.name}`, words } : [];
+    });
+}
+
+/** A container that waits for an object cannot create it. A missing volume blocks the whole Pod. */
+function containersStartingWithout(pod: Pod, target: Target): Container[] {
+  const uses = requiredReferences(pod).filter(
+    ({ kind, name }) => kind === target.kind && name === target.name,
+  );
+  return containersOf(pod)
+    .map(([container]) => container)
+    .filter(({ name }) => uses.every((use) => use.volume === undefined && use.container !== name));
+}
+
+const annotationsOf = (object: AnyObject) => getStringMap(object, 'metadata', 'annotations');
+
+const vaultDestination = (object: AnyObject) => [getString(object, 'spec', 'destination', 'name')];
+
+/** For each kind of object, the names of the objects that a well-known controller makes from it. */
+const producers: Readonly<Record<string, Record<string, (object: AnyObject) => string[]>>> = {
+  Secret: {
+    'Certificate.cert-manager.io': (object) => [getString(object, 'spec', 'secretName')],
+    'ExternalSecret.external-secrets.io': (object) => [
+      getString(object, 'spec', 'target', 'name') || object.metadata.name,
+    ],
+    'SealedSecret.bitnami.com': ({ metadata }) => [metadata.name],
+    'SecretProviderClass.secrets-store.csi.x-k8s.io': (object) =>
+      getObjects(object, 'spec', 'secretObjects').map((each) => getString(each, 'secretName')),
+    'VaultDynamicSecret.secrets.hashicorp.com': vaultDestination,
+    'VaultPKISecret.secrets.hashicorp.com': vaultDestination,
+    'VaultStaticSecret.secrets.hashicorp.com': vaultDestination,
+    Ingress: (object) => {
+      const annotations = annotationsOf(object);
+      const isManaged =
+        annotations['kubernetes.io/tls-acme'] === 'true' ||
+        Object.keys(annotations).some((key) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key));
+      const entries = isManaged ? getObjects(object, 'spec', 'tls') : [];
+      return entries.map((each) => getString(each, 'secretName'));
+    },
+    Service: (object) => [
+      annotationsOf(object)['service.beta.openshift.io/serving-cert-secret-name'] ?? '',
+    ],
+  },
+  ConfigMap: { 'Bundle.trust.cert-manager.io': ({ metadata }) => [metadata.name] },
+};
+
+/** Returns the names of the objects of a kind that well-known controllers would create. */
+export const namesCreatedByControllers = (
+  subject: Subject,
+  kind: string,
+  namespace?: string,
+): string[] =>
+  Object.entries(producers[kind] ?? {}).flatMap(([type, namesOf]) =>
+    subject
+      .list(type)
+      .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
+      .flatMap(namesOf),
+  );
+
+/** Returns the keys that cert-manager may write to a Secret, or none if it does not manage it. */
+export function certificateKeys(
+  subject: Subject,
+  namespace: string | undefined,
+  name: string,
+): string[] {
+  return ['Certificate.cert-manager.io', 'Ingress'].flatMap((type) =>
+    subject
+      .list(type, namespace)
+      .filter((owner) => producers['Secret']?.[type]?.(owner).includes(name))
+      .flatMap((owner) => [
+        'tls.crt',
+        'tls.key',
+        'ca.crt',
+        ...(getObject(owner, 'spec', 'keystores', 'jks') ? ['keystore.jks', 'truststore.jks'] : []),
+        ...(getObject(owner, 'spec', 'keystores', 'pkcs12')
+          ? ['keystore.p12', 'truststore.p12']
+          : []),
+        ...getObjects(owner, 'spec', 'additionalOutputFormats').map(({ type: format }) =>
+          format === 'DER' ? 'key.der' : 'tls-combined.pem',
+        ),
+      ]),
+  );
+}
+
+/** Custom resources whose kind has such a suffix get no objects, or only those of `producers`. */
+const configurationKinds = new RegExp(
+  `(${[
+    '(Alertmanager|Backend|Frontend|Scrape)Config|(External|Push|Sealed|Vault\\w+)Secret',
+    'Authentication|Autoscaler|Certificate|Class|Dashboard|EnvoyFilter|HTTPProxy|Issuer|KafkaTopic',
+    'Mapping|Middleware|Monitor|Policy|Probe|ReferenceGrant|Rollout|Route|Rules?|ScaledObject',
+    'ServiceEntry|Store|TargetGroupBinding|VirtualService',
+  ].join('|')})$`,
+);
+
+/** Operators name what they create after their custom resource, as in `db-app` for `db`. */
+export function isNamedAfterCustomResource(
+  subject: Subject,
+  { kind, namespace, name }: Target,
+): boolean {
+  const delimit = (text: string): string => `-${text.replaceAll('.', '-')}-`;
+  return (
+    subject
+      .customResources(namespace)
+      .map(({ object }) => object)
+      .filter((owner) => !configurationKinds.test(owner.kind))
+      // A Gateway can get a proxy, but nothing that the user's Pods would read.
+      .filter((owner) => owner.kind !== 'Gateway' || kind === 'Pod' || kind === 'Service')
+      .some(({ metadata }) => delimit(name).includes(delimit(metadata.name)))
+  );
+}

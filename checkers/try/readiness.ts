@@ -1,0 +1,155 @@
+// Decides whether a workload is ready, and explains from its Pods and Events why it is not.
+import type { Event as ApiEvent, ContainerStatus } from 'kubernetes-types/core/v1.js';
+import {
+  controllerOf,
+  isPodReady,
+  type Api,
+  type Objects,
+  type Observed,
+  type Pod,
+} from '../../apiserver/kinds/objects.js';
+import { getBool } from '../../apiserver/apimachinery/field-accessors.js';
+import { append } from './append.js';
+import type { Entry, History } from './history.js';
+
+export interface Readiness {
+  readonly ready: boolean;
+  /** A short summary, such as `2/3 ready`. */
+  readonly status: string;
+  /** Why the workload is not ready. */
+  readonly reasons: readonly string[];
+}
+
+type Progress = Pick<Readiness, 'ready' | 'status'>;
+type Event = Observed<ApiEvent>;
+
+function replicaProgress(desired = 0, available = 0, outdated = 0): Progress {
+  const status = `${available}/${desired} ready${outdated > 0 ? `, ${outdated} outdated` : ''}`;
+  return { ready: available >= desired && outdated <= 0, status };
+}
+
+const progressByKind = {
+  Deployment: ({ spec, status }: Objects['Deployment']) =>
+    replicaProgress(
+      spec.replicas,
+      status.availableReplicas,
+      (status.replicas ?? 0) - (status.updatedReplicas ?? 0),
+    ),
+  StatefulSet: ({ spec: { updateStrategy, ...spec }, status }: Objects['StatefulSet']) => {
+    const notUpdatable =
+      updateStrategy?.type === 'OnDelete' ? Infinity : updateStrategy?.rollingUpdate?.partition;
+    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (notUpdatable ?? 0);
+    return replicaProgress(spec.replicas, status.availableReplicas, outdated);
+  },
+  DaemonSet: ({ spec, status }: Objects['DaemonSet']) =>
+    replicaProgress(
+      status.desiredNumberScheduled,
+      status.numberAvailable,
+      spec.updateStrategy?.type === 'OnDelete'
+        ? 0
+        : status.currentNumberScheduled - (status.updatedNumberScheduled ?? 0),
+    ),
+  ReplicaSet: ({ spec, status }: Objects['ReplicaSet']) =>
+    replicaProgress(spec.replicas, status.availableReplicas),
+  ReplicationController: ({ spec, status }: Objects['ReplicationController']) =>
+    replicaProgress(spec.replicas, status.availableReplicas),
+  Job: ({ status: { conditions = [] } }: Objects['Job']) => {
+    const state = ['Complete', 'Failed', 'Suspended'].find((name) =>
+      conditions.some(({ type, status }) => type === name && status === 'True'),
+    );
+    const ready = state === 'Complete' || state === 'Suspended';
+    return { ready, status: state?.toLowerCase() ?? 'not complete' };
+  },
+  Pod: (pod: Pod) => {
+    if (pod.status.phase === 'Succeeded') return { ready: true, status: 'complete' };
+    if (isPodReady(pod)) return { ready: true, status: 'ready' };
+    return { ready: false, status: pod.status.phase === 'Failed' ? 'failed' : 'not ready' };
+  },
+};
+
+/** The types that `Workloads` reads. */
+export const readinessTypes = [...Object.keys(progressByKind), 'Event'];
+
+function progressOf({ type, object }: Entry): Progress | undefined {
+  const table: Partial<Record<string, (object: never) => Progress>> = progressByKind;
+  // Safe because each function gets only objects of its kind.
+  return table[type]?.(object as never);
+}
+
+/** The workloads, Pods and Warning Events of a cluster, as of the history's last refresh. */
+export class Workloads {
+  readonly #history: History;
+  readonly #dependents = new Map<string, Entry[]>();
+  readonly #events = new Map<string, Event[]>();
+
+  constructor(history: History) {
+    this.#history = history;
+    for (const entry of Object.keys(progressByKind).flatMap((kind) => history.list(kind)))
+      append(this.#dependents, controllerOf(entry.object)?.uid, entry);
+    for (const { object } of history.list('Event')) {
+      // Safe because the list holds Events.
+      const event = object as Event;
+      if (event.type === 'Warning') append(this.#events, event.involvedObject.uid, event);
+    }
+  }
+
+  /** Returns undefined if the object is not a workload. For one that is gone, it is the last state. */
+  readinessOf(uid: string): Readiness | undefined {
+    const entry = this.#history.get(uid);
+    const progress = entry && progressOf(entry);
+    if (entry === undefined || progress === undefined) return undefined;
+    const related = progress.ready ? [] : this.#withDependents(entry);
+    return { ...progress, reasons: [...new Set(related.flatMap((each) => this.#explain(each)))] };
+  }
+
+  #withDependents(entry: Entry): Entry[] {
+    const dependents = (this.#dependents.get(entry.object.metadata.uid) ?? []).filter(
+      ({ isGone }) => entry.isGone || !isGone,
+    );
+    return [entry, ...dependents.flatMap((each) => this.#withDependents(each))];
+  }
+
+  #explain(entry: Entry): string[] {
+    if (progressOf(entry)?.ready === true) return [];
+    const { object } = entry;
+    if (entry.type === 'Deployment' && getBool(object, 'spec', 'paused'))
+      return ['the rollout is paused (spec.paused)'];
+    const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
+      .filter(({ reason }) => reason !== 'MissingReference')
+      .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
+      .slice(-1)
+      .map(({ reason = '', message = '' }) => `${reason}: ${message}`);
+    // Safe because the kind was checked.
+    return object.kind === 'Pod' ? explainPod(object as Pod, latestEvent) : latestEvent;
+  }
+}
+
+function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
+  const falseCondition = (name: string): string[] =>
+    (status.conditions ?? [])
+      .filter((condition) => condition.type === name && condition.status === 'False')
+      .map(({ reason = '', message = '' }) => `${reason}: ${message}`);
+  if (spec.nodeName === undefined) {
+    const reasons = falseCondition('PodScheduled');
+    return reasons.length > 0 ? reasons : [`not scheduled by ${spec.schedulerName ?? ''}`];
+  }
+  const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  if (containers.length === 0) return [`no kubelet has started the Pod on ${spec.nodeName}`];
+  const reasons = containers.flatMap(explainContainer);
+  if (reasons.length > 0) return reasons;
+  return latestEvent.length > 0 ? latestEvent : falseCondition('Ready');
+}
+
+/** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */
+function explainContainer({ name, ready, state, lastState }: Api<ContainerStatus>): string[] {
+  const { waiting, terminated } = state ?? {};
+  const exit = terminated ?? lastState?.terminated;
+  const detail = exit?.message === undefined ? '' : `: ${exit.message}`;
+  const exitText =
+    exit && `exit code ${exit.exitCode} (${exit.reason ?? 'unknown reason'})${detail}`;
+  const isStarting = ['PodInitializing', 'ContainerCreating'].includes(waiting?.reason ?? '');
+  if (ready || isStarting || terminated?.exitCode === 0) return [];
+  if (terminated !== undefined) return [`container ${name}: ${exitText ?? ''}`];
+  if (waiting === undefined) return [`container ${name}: running, but not ready`];
+  return [`container ${name}: ${waiting.reason ?? ''}: ${exitText ?? waiting.message ?? ''}`];
+}

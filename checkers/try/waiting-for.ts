@@ -1,0 +1,70 @@
+// Explains what a failed command, such as `helm install --wait`, may have been waiting for.
+import { isTerminating } from '../../apiserver/kinds/objects.js';
+import {
+  getObject,
+  getObjects,
+  getOptionalInt,
+  getString,
+} from '../../apiserver/apimachinery/field-accessors.js';
+import { conditionsOf } from './checks/statuses.js';
+import { nameOf, type Entry, type History } from './history.js';
+import { Workloads } from './readiness.js';
+import type { ObjectName } from './rules.js';
+
+export interface AwaitedObject extends ObjectName {
+  readonly reason: string;
+}
+
+const noOperatorSuffix = 'and no operator runs here to write it';
+
+/** Follows kstatus, by which Helm 4 and Flux decide whether a custom resource is ready. */
+function explainCustomResource({ object }: Entry): string | undefined {
+  const { generation } = object.metadata;
+  const observed = getOptionalInt(object, 'status', 'observedGeneration') ?? generation;
+  if (observed !== generation)
+    return `status.observedGeneration is ${observed ?? 0} instead of ${generation ?? 0}, ${noOperatorSuffix}`;
+  const condition = conditionsOf(object).find(({ type, status }) =>
+    type === 'Ready'
+      ? status !== 'True'
+      : (type === 'Reconciling' || type === 'Stalled') && status === 'True',
+  );
+  return (
+    condition &&
+    `its status has ${getString(condition, 'type')}=${getString(condition, 'status')}, ${noOperatorSuffix}`
+  );
+}
+
+function explain(entry: Entry, workloads: Workloads): string | undefined {
+  const { type, object, isGone, resource } = entry;
+  const { uid, finalizers = [] } = object.metadata;
+  if (!isGone && isTerminating(object) && finalizers.length > 0)
+    return `its deletion waits for a controller to remove the finalizer ${finalizers.join(', ')}`;
+  // A workload that is gone counts, because Helm removes a failed hook or release before it exits.
+  const readiness = workloads.readinessOf(uid);
+  if (readiness?.ready === false) return [readiness.status, ...readiness.reasons].join('; ');
+  if (resource?.isCustom === true) return explainCustomResource(entry);
+  if (type === 'PersistentVolumeClaim' && getString(object, 'status', 'phase') === 'Pending')
+    return 'the claim is not bound';
+  const needsAddress = type === 'Service' && getString(object, 'spec', 'type') === 'LoadBalancer';
+  if (needsAddress && getObjects(object, 'status', 'loadBalancer', 'ingress').length === 0)
+    return 'no load balancer has given it an address';
+  return undefined;
+}
+
+export function findAwaitedObjects(history: History): AwaitedObject[] {
+  const workloads = new Workloads(history);
+  const userEntries = history.entries.filter(({ isUserCreated }) => isUserCreated);
+  const awaited = userEntries.flatMap((entry) => {
+    const reason = explain(entry, workloads);
+    return reason === undefined ? [] : [{ ...nameOf(entry), reason }];
+  });
+  if (awaited.length > 0) return awaited;
+  // `kubectl wait` can wait for any field, so an absent status is the remaining candidate.
+  return userEntries
+    .filter(
+      ({ resource, isGone }) =>
+        resource?.isCustom === true && !isGone && 'status' in resource.subresources,
+    )
+    .filter(({ object }) => getObject(object, 'status') === undefined)
+    .map((entry) => ({ ...nameOf(entry), reason: `it has no status, ${noOperatorSuffix}` }));
+}

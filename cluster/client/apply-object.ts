@@ -1,0 +1,255 @@
+// Applies one object, client-side or server-side. An object can move between the two modes, and
+// between kubectl and frontdesk, and still lose the fields that are removed from its manifest.
+import { ServerError } from './api-client.js';
+import type { ObjectEndpoint } from './object-endpoint.js';
+import { createApplyPatch, withoutRepeatedItems } from '../server/initial-objects/apply-patch.js';
+import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  type KubeObject,
+  type ManagedFieldsEntry,
+} from '../../apiserver/apimachinery/kube-object.js';
+import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
+import { goJson } from '../../apiserver/patch/managed-fields/go-format.js';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
+import { parseFieldsV1, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.js';
+
+export type ApplyResult = 'created' | 'configured' | 'unchanged';
+
+/** The API's limit on the total size of an object's annotations. */
+const maxAnnotationBytes = 256 * 1024;
+
+const maxPatchAttempts = 5;
+
+const kubectlManager = 'kubectl-client-side-apply';
+
+/** Returns the configuration to record, and the annotations that include it. */
+function recordConfiguration(manifest: KubeObject) {
+  const annotations = annotationsOf(manifest);
+  const configuration = { ...manifest, metadata: { ...manifest.metadata, annotations } };
+  const recorded = { ...annotations, [lastAppliedAnnotation]: `${goJson(configuration)}\n` };
+  const isTooLarge =
+    Buffer.byteLength(Object.entries(recorded).flat().join('')) > maxAnnotationBytes;
+  return { configuration, recorded, isTooLarge };
+}
+
+export const isTooLargeForClientSideApply = (manifest: KubeObject): boolean =>
+  recordConfiguration(manifest).isTooLarge;
+
+/** Does what `kubectl apply` does, with the same last-applied-configuration annotation. */
+export async function applyClientSide(
+  endpoint: ObjectEndpoint,
+  manifest: KubeObject,
+): Promise<ApplyResult> {
+  const { configuration, recorded, isTooLarge } = recordConfiguration(manifest);
+  if (isTooLarge) {
+    // kubectl fails here, typically on a large CRD. Server-side apply needs no annotation.
+    return applyServerSide(endpoint, forServerSide(configuration), {
+      force: true,
+      adoptsFromKubectl: true,
+    });
+  }
+  const desired = { ...manifest, metadata: { ...manifest.metadata, annotations: recorded } };
+  let live = await endpoint.get();
+  if (live === undefined) {
+    try {
+      const metadata = { ...desired.metadata, resourceVersion: null };
+      await endpoint.create(withoutNulls({ ...desired, metadata }));
+      return 'created';
+    } catch (error) {
+      // A controller can create the object first, as with a new namespace's default ServiceAccount.
+      if (error instanceof ServerError && error.code === 409) live = await endpoint.get();
+      if (live === undefined) throw error;
+    }
+  }
+  const before = live;
+  if (wasAppliedServerSide(live, endpoint.options.fieldManager)) {
+    // Only managedFields record what that apply set, so the server removes the dropped fields.
+    live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
+  }
+  const isPatched = await patchLive(endpoint, rebasePrecondition(desired, before, live), live);
+  return isPatched || contentOf(live) !== contentOf(before) ? 'configured' : 'unchanged';
+}
+
+/** Sends the three-way patch. Resolves to false if there is nothing to change. */
+async function patchLive(
+  endpoint: ObjectEndpoint,
+  desired: KubeObject,
+  live: KubeObject,
+  attempt = 1,
+): Promise<boolean> {
+  const change = createApplyPatch(lastAppliedOf(live), desired, live);
+  if (change === undefined) return false;
+  const { type, patch } = change;
+  // A list that is replaced whole contains copies of other clients' items. The precondition keeps
+  // the patch from undoing a change to them that was made after the read.
+  const replacesList = stringifyJson(patch).includes('{"$patch":"replace"}');
+  if (replacesList) {
+    const metadata = isJsonObject(patch['metadata']) ? patch['metadata'] : {};
+    patch['metadata'] = { resourceVersion: live.metadata.resourceVersion, ...metadata };
+  }
+  try {
+    await endpoint.patch(type, patch);
+    return true;
+  } catch (error) {
+    const isConflict = error instanceof ServerError && error.code === 409;
+    const shouldRetry = replacesList && isConflict && attempt < maxPatchAttempts;
+    const current = shouldRetry ? await endpoint.get() : undefined;
+    if (current === undefined) throw error;
+    return patchLive(endpoint, desired, current, attempt + 1);
+  }
+}
+
+export interface ServerSideOptions {
+  readonly force: boolean;
+  /** Also takes over the fields of a client-side `kubectl apply`. */
+  readonly adoptsFromKubectl: boolean;
+}
+
+export async function applyServerSide(
+  endpoint: ObjectEndpoint,
+  manifest: KubeObject,
+  { force, adoptsFromKubectl }: ServerSideOptions,
+): Promise<ApplyResult> {
+  const { fieldManager, dryRun } = endpoint.options;
+  let live: KubeObject | undefined;
+  try {
+    live = await endpoint.get();
+  } catch (error) {
+    // Server-side apply does not require permission to read the object.
+    if (!(error instanceof ServerError) || error.code !== 403) throw error;
+    await endpoint.patch('apply', manifest, { force });
+    return 'configured';
+  }
+  const managers = adoptsFromKubectl ? [fieldManager, kubectlManager] : [fieldManager];
+  if (live === undefined) {
+    await endpoint.patch('apply', manifest, { force });
+    return 'created';
+  }
+  const adopted = await adoptClientSideFields(endpoint, live, managers);
+  const applied = await endpoint.patch(
+    'apply',
+    rebasePrecondition(manifest, live, adopted ?? live),
+    {
+      // A dry run does not store the adoption, so the adopted fields would still conflict.
+      force: force || (adopted !== undefined && dryRun !== 'none'),
+    },
+  );
+  return applied !== undefined && contentOf(applied) === contentOf(live)
+    ? 'unchanged'
+    : 'configured';
+}
+
+/**
+ * Moves the fields that `managers` set by client-side apply to this manager's Apply entry. Resolves
+ * to undefined if no request was sent.
+ */
+async function adoptClientSideFields(
+  endpoint: ObjectEndpoint,
+  live: KubeObject,
+  managers: readonly string[],
+): Promise<KubeObject | undefined> {
+  const { fieldManager } = endpoint.options;
+  const { managedFields = [], resourceVersion } = live.metadata;
+  const updates = managers.flatMap((name) => entriesOf(live, name, 'Update'));
+  if (!updates.some(ownsLastApplied)) return undefined;
+  const adopted = [...entriesOf(live, fieldManager, 'Apply'), ...updates];
+  const entry = {
+    ...adopted[0],
+    manager: fieldManager,
+    operation: 'Apply',
+    fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => parseFieldsV1(fieldsV1)))),
+  };
+  const others = managedFields.filter((other) => !adopted.includes(other));
+  return endpoint.patch('merge', {
+    metadata: { resourceVersion, managedFields: [entry, ...others] },
+  });
+}
+
+/** Moves a manifest's resourceVersion precondition past a write that this command has made. */
+function rebasePrecondition(
+  manifest: KubeObject,
+  before: KubeObject,
+  after: KubeObject,
+): KubeObject {
+  const { resourceVersion } = after.metadata;
+  if (resourceVersion === undefined) return manifest;
+  if (manifest.metadata.resourceVersion !== before.metadata.resourceVersion) return manifest;
+  return { ...manifest, metadata: { ...manifest.metadata, resourceVersion } };
+}
+
+const entriesOf = (
+  { metadata }: KubeObject,
+  manager: string,
+  operation: 'Apply' | 'Update',
+): ManagedFieldsEntry[] =>
+  (metadata.managedFields ?? []).filter(
+    (entry) =>
+      entry.manager === manager && entry.operation === operation && entry.subresource === undefined,
+  );
+
+const ownsLastApplied = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>
+  hasPath(parseFieldsV1(fieldsV1), ['f:metadata', 'f:annotations', `f:${lastAppliedAnnotation}`]);
+
+/** Whether the manager's most recent apply was server-side. */
+function wasAppliedServerSide(live: KubeObject, manager: string): boolean {
+  const [serverSide] = entriesOf(live, manager, 'Apply');
+  const clientSide = entriesOf(live, manager, 'Update').find(ownsLastApplied);
+  if (serverSide === undefined) return false;
+  return clientSide === undefined || (serverSide.time ?? '') > (clientSide.time ?? '');
+}
+
+/** Serializes an object without the metadata that a write changes on its own. */
+const contentOf = (object: KubeObject): string =>
+  goJson({
+    ...object,
+    metadata: { ...object.metadata, resourceVersion: null, managedFields: null },
+  });
+
+/** Removes what client-side apply tolerates in a manifest and server-side apply does not. */
+function forServerSide(configuration: KubeObject): KubeObject {
+  const copy = withoutRepeatedItems(configuration);
+  delete copy.metadata.managedFields;
+  if (Object.keys(copy.metadata.annotations ?? {}).length === 0) delete copy.metadata.annotations;
+  return copy;
+}
+
+/** Returns the manifest's own annotations. As in kubectl, a null value is an empty string. */
+function annotationsOf({ metadata }: JsonObject): Record<string, string> {
+  const annotations = (isJsonObject(metadata) ? metadata['annotations'] : undefined) ?? {};
+  if (!isJsonObject(annotations)) throw new Error('metadata.annotations must be a map');
+  const entries = Object.entries(annotations).map(([key, value]): [string, string] => {
+    const text = value ?? '';
+    if (typeof text === 'string') return [key, text];
+    throw new Error(`the value of annotation "${key}" must be a string; put it in quotes`);
+  });
+  return Object.fromEntries(entries.filter(([key]) => key !== lastAppliedAnnotation));
+}
+
+function lastAppliedOf({ metadata }: KubeObject): JsonObject {
+  const text = metadata.annotations?.[lastAppliedAnnotation] ?? '';
+  if (text === '') return {};
+  try {
+    const configuration = parseJson(text);
+    if (!isJsonObject(configuration)) return {};
+    // After an export was applied, removing its resourceVersion would make the next patch invalid.
+    if (isJsonObject(configuration['metadata']))
+      delete configuration['metadata']['resourceVersion'];
+    return configuration;
+  } catch (cause) {
+    throw new Error(`the live object's annotation ${lastAppliedAnnotation} is not JSON`, { cause });
+  }
+}
+
+/** A null in a manifest means "no value", also in a new object. */
+function withoutNulls(value: Json): Json {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, member]) =>
+      member === null || member === undefined ? [] : [[key, withoutNulls(member)]],
+    ),
+  );
+}

@@ -1,0 +1,139 @@
+// Reads the manifests that -f names, and determines which API object each one addresses.
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { errorMessage } from '../../runtime/error-message.js';
+import { describeFailure } from '../describe-failure.js';
+import { checkName, type ServedResource } from './rest-mapper.js';
+import { inApplyOrder } from '../server/initial-objects/apply-order.js';
+import { expandGlob, findManifestFiles } from '../server/initial-objects/glob.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { UsageError } from '../flags/config.js';
+import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../apiserver/apimachinery/manifest-reader.js';
+
+export interface ManifestSet {
+  /** The objects of all valid files, in the order in which to apply them. */
+  readonly manifests: readonly SourceManifest[];
+  /** One error for each invalid file. Such a file contributes no objects. */
+  readonly errors: readonly ManifestError[];
+}
+
+export interface ManifestLocations {
+  /** Files, directories or URLs, separated by commas, or `-` for standard input. */
+  readonly filename?: string | undefined;
+  readonly recursive?: boolean | undefined;
+}
+
+/** Throws if a path does not exist, or if the files are valid but hold no objects. */
+export async function loadManifests({
+  filename,
+  recursive = false,
+}: ManifestLocations): Promise<ManifestSet> {
+  if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
+  const files: SourceManifest[][] = [];
+  const errors: ManifestError[] = [];
+  // The name of an existing file may contain a comma.
+  for (const argument of existsSync(filename) ? [filename] : filename.split(',')) {
+    for await (const [name, bytes] of readInputs(argument, recursive)) {
+      try {
+        files.push(readManifestFile(bytes, name));
+      } catch (error) {
+        if (!(error instanceof ManifestError)) throw error;
+        errors.push(error);
+      }
+    }
+  }
+  const manifests = inApplyOrder(files.flat());
+  if (manifests.length + errors.length === 0) throw new UsageError(`no objects in ${filename}`);
+  return { manifests, errors };
+}
+
+function readManifestFile(bytes: Uint8Array, name: string): SourceManifest[] {
+  const directory = shellQuote(dirname(name));
+  const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
+  let manifests: SourceManifest[];
+  try {
+    manifests = readManifests(bytes, name, (text) => process.stderr.write(`Warning: ${text}\n`));
+  } catch (cause) {
+    // A kustomization does not need to state its apiVersion and kind.
+    if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
+    throw new ManifestError(advice, { cause });
+  }
+  if (manifests.some(({ object }) => object.apiVersion.startsWith('kustomize.config.k8s.io/')))
+    throw new ManifestError(advice);
+  return manifests;
+}
+
+async function* readInputs(
+  argument: string,
+  recursive: boolean,
+): AsyncGenerator<[name: string, bytes: Uint8Array]> {
+  if (argument === '') throw new UsageError('a file name given with -f may not be empty');
+  if (argument === '-') yield ['standard input', await buffer(process.stdin)];
+  else if (/^https?:\/\//.test(argument)) yield [argument, await download(argument)];
+  else {
+    const paths = await expandGlob(argument);
+    if (paths.length === 0) throw new Error(`${argument} does not exist`);
+    for (const file of await findManifestFiles(paths, { recursive }))
+      yield [file, await readFile(file)];
+  }
+}
+
+async function download(url: string): Promise<Uint8Array> {
+  const response = await fetch(url).catch((error: unknown) => {
+    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    throw new Error(`cannot read ${url}: ${errorMessage(cause)}`, { cause });
+  });
+  if (!response.ok) throw new Error(`cannot read ${url}: the server returned ${response.status}`);
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+/** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */
+export function nameOf({ metadata }: KubeObject): string {
+  const name = stringField(metadata.name, 'name');
+  checkName(name);
+  return name;
+}
+
+/**
+ * Returns the namespace to use for an object, or undefined for a cluster-scoped one. Throws if the
+ * manifest contradicts -n.
+ */
+export function namespaceOf(
+  { metadata }: KubeObject,
+  resource: ServedResource,
+  namespaces: { readonly flag: string | undefined; readonly context: string },
+): string | undefined {
+  const declared = stringField(metadata.namespace, 'namespace');
+  if (!resource.namespaced) return undefined;
+  const { flag, context } = namespaces;
+  if (declared === '') return flag ?? context;
+  if (flag !== undefined && flag !== declared) {
+    throw new UsageError(
+      `the namespace from the provided object "${declared}" does not match the namespace "${flag}". ` +
+        `You must pass '--namespace=${declared}' to perform this operation.`,
+    );
+  }
+  return declared;
+}
+
+function stringField(value: Json | undefined, field: string): string {
+  if (value === undefined || value === null) return '';
+  if (typeof value !== 'string') throw new UsageError(`metadata.${field} must be a string`);
+  return value;
+}
+
+/** Prints an error, prefixed with the position of the manifest that caused it. */
+export function reportError(error: unknown, source?: string): void {
+  const prefix = source === undefined ? '' : `${source}: `;
+  process.stderr.write(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
+}
+
+/** The suffix of a result line in each --dry-run mode, as kubectl prints it. */
+export const dryRunSuffixes = { none: '', client: ' (dry run)', server: ' (server dry run)' };

@@ -1,0 +1,205 @@
+// Maps resource names and kinds to API resources through discovery, and builds their URL paths.
+import { ServerError, type ApiClient } from './api-client.js';
+import { UsageError } from '../flags/config.js';
+import { didYouMean } from '../../runtime/suggest.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+
+export interface ServedResource {
+  readonly groupVersion: string;
+  readonly plural: string;
+  readonly singular: string;
+  readonly kind: string;
+  readonly shortNames: readonly string[];
+  readonly categories: readonly string[];
+  readonly namespaced: boolean;
+}
+
+interface ResourceList {
+  readonly groupVersion: string;
+  readonly resources: readonly {
+    readonly name: string;
+    readonly singularName: string;
+    readonly kind: string;
+    readonly namespaced: boolean;
+    readonly shortNames?: readonly string[];
+    readonly categories?: readonly string[];
+  }[];
+}
+
+interface GroupList {
+  readonly groups: readonly {
+    readonly preferredVersion: { readonly groupVersion: string };
+    readonly versions: readonly { readonly groupVersion: string }[];
+  }[];
+}
+
+export class RestMapper {
+  readonly #client: ApiClient;
+  readonly #lists = new Map<string, Promise<readonly ServedResource[]>>();
+
+  constructor(client: ApiClient) {
+    this.#client = client;
+  }
+
+  /**
+   * Resolves `pods`, `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`. The core group is
+   * searched first.
+   */
+  async resolveName(word: string): Promise<ServedResource> {
+    if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
+    const [name = '', ...qualifier] = word.toLowerCase().split('.');
+    const known: string[] = [];
+    const failures: string[] = [];
+    for await (const resource of this.#discover(qualifier.join('.'), failures)) {
+      if (isNamed(resource, name)) return resource;
+      known.push(resource.plural);
+    }
+    const advice =
+      failures.length > 0
+        ? `; discovery failed for ${failures.join(', ')}`
+        : didYouMean(name, known);
+    throw new UsageError(`the server has no resource type ${JSON.stringify(word)}${advice}`);
+  }
+
+  /** Like `resolveName`, but also expands a category such as `all`. */
+  async resolveNameOrCategory(word: string): Promise<readonly ServedResource[]> {
+    try {
+      return [await this.resolveName(word)];
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const members = new Map<string, ServedResource>();
+      for await (const resource of this.#discover('', [])) {
+        const key = formatObjectName(resource, '');
+        if (resource.categories.includes(word) && !members.has(key)) members.set(key, resource);
+      }
+      if (members.size === 0) throw error;
+      return [...members.values()];
+    }
+  }
+
+  async resolveKind(apiVersion: string, kind: string): Promise<ServedResource> {
+    const list = await this.#list(apiVersion).catch((error: unknown) => {
+      if (error instanceof ServerError && error.code === 404) return undefined;
+      throw error;
+    });
+    if (list === undefined)
+      throw new UsageError(`${kind}: the server has no version ${apiVersion}`);
+    const found = list.find((resource) => resource.kind === kind);
+    if (found !== undefined) return found;
+    const advice = didYouMean(
+      kind,
+      list.map((resource) => resource.kind),
+    );
+    throw new UsageError(`no kind ${kind} in version ${apiVersion}${advice}`);
+  }
+
+  /** Drops the cached discovery document of a group version, so that new CRDs are found. */
+  invalidate(apiVersion: string): void {
+    this.#lists.delete(apiVersion);
+  }
+
+  /**
+   * Yields the resources of `GROUP` or `VERSION.GROUP`, or of all groups if `qualifier` is empty.
+   * A group's preferred version comes first, but it need not contain all of the group's resources.
+   * An unavailable version, such as a stopped metrics server's, is added to `failures` and skipped.
+   */
+  async *#discover(qualifier: string, failures: string[]): AsyncGenerator<ServedResource> {
+    // Safe because the discovery API defines this shape.
+    const { groups } = (await this.#client.json({ path: '/apis' })) as GroupList;
+    const versions = groups.flatMap((group) => [group.preferredVersion, ...group.versions]);
+    for (const groupVersion of new Set(['v1', ...versions.map((entry) => entry.groupVersion)])) {
+      const { group, version } = parseApiVersion(groupVersion);
+      if (!['', group, `${version}.${group}`].includes(qualifier)) continue;
+      yield* await this.#list(groupVersion).catch((error: unknown) => {
+        if (!(error instanceof ServerError) || groupVersion === 'v1') throw error;
+        failures.push(`${groupVersion} (${error.message})`);
+        return [];
+      });
+    }
+  }
+
+  #list(groupVersion: string): Promise<readonly ServedResource[]> {
+    let list = this.#lists.get(groupVersion);
+    if (list === undefined) {
+      list = this.#load(groupVersion);
+      this.#lists.set(groupVersion, list);
+    }
+    return list;
+  }
+
+  async #load(groupVersion: string): Promise<readonly ServedResource[]> {
+    // Safe because the discovery API defines this shape.
+    const document = (await this.#client.json({
+      path: groupVersionPath(groupVersion),
+    })) as ResourceList;
+    return document.resources
+      .filter(({ name }) => !name.includes('/'))
+      .map(({ name, singularName, kind, namespaced, shortNames = [], categories = [] }) => ({
+        groupVersion,
+        plural: name,
+        singular: singularName === '' ? kind.toLowerCase() : singularName,
+        kind,
+        shortNames,
+        categories,
+        namespaced,
+      }));
+  }
+}
+
+const isNamed = (resource: ServedResource, name: string): boolean =>
+  resource.plural === name ||
+  resource.singular === name ||
+  resource.kind.toLowerCase() === name ||
+  resource.shortNames.includes(name);
+
+const groupVersionPath = (groupVersion: string): string =>
+  groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
+
+/**
+ * Rejects a name that would address something other than one object. A DELETE with an empty name,
+ * for example, would delete the whole collection.
+ */
+export function checkName(
+  name: string,
+  subject: 'resource name' | 'namespace' = 'resource name',
+): void {
+  if (name === '') throw new UsageError(`${subject} may not be empty`);
+  const invalid = `invalid ${subject} ${JSON.stringify(name)}`;
+  if (name === '.' || name === '..') throw new UsageError(`${invalid}: may not be '${name}'`);
+  const character = /[/%]/.exec(name)?.[0];
+  if (character !== undefined) throw new UsageError(`${invalid}: may not contain '${character}'`);
+}
+
+/** Splits a `RESOURCE/NAME` argument and checks the name. */
+export function splitResourceAndName(argument: string): [resource: string, name: string] {
+  const [resource = '', name, ...rest] = argument.split('/');
+  if (resource === '' || name === undefined || rest.length > 0)
+    throw new UsageError(`expected RESOURCE/NAME, not ${JSON.stringify(argument)}`);
+  checkName(name);
+  return [resource, name];
+}
+
+/** Returns the URL path of a collection or an object. An undefined namespace means all of them. */
+export function resourcePath(
+  resource: ServedResource,
+  namespace: string | undefined,
+  name?: string,
+): string {
+  let path = groupVersionPath(resource.groupVersion);
+  if (resource.namespaced && namespace !== undefined) {
+    checkName(namespace, 'namespace');
+    path += `/namespaces/${encodeURIComponent(namespace)}`;
+  }
+  if (name === undefined) return `${path}/${resource.plural}`;
+  checkName(name);
+  return `${path}/${resource.plural}/${encodeURIComponent(name)}`;
+}
+
+/** Formats a name as kubectl prints it: `deployment.apps/web`. */
+export function formatObjectName(
+  resource: Pick<ServedResource, 'groupVersion' | 'singular'>,
+  name: string,
+): string {
+  const { group } = parseApiVersion(resource.groupVersion);
+  return `${resource.singular}${group === '' ? '' : `.${group}`}/${name}`;
+}

@@ -1,0 +1,74 @@
+// Flags that select and configure admission plugins.
+import {
+  requireFlag,
+  UsageError,
+  type FlagTable,
+  type FlagValues,
+} from '../../runtime/flag-parser.js';
+import { admissionPlugins, integerIn, nonEmpty } from './parser/value-parsers.js';
+
+const maxSeconds = 2 ** 31 - 1;
+
+export const admissionFlags = {
+  'enable-admission-plugins': {
+    value: 'LIST',
+    isRepeated: true,
+    default: undefined,
+    help: 'Admission plugins to enable in addition to the defaults. See docs/compatibility.md for the list.',
+    parse: admissionPlugins,
+  },
+  'disable-admission-plugins': {
+    value: 'LIST',
+    isRepeated: true,
+    default: undefined,
+    help: 'Admission plugins to disable even though they are enabled by default.',
+    parse: admissionPlugins,
+  },
+  'admission-control-config-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'AdmissionConfiguration file (apiserver.config.k8s.io/v1) that configures admission plugins such as PodSecurity.',
+    parse: nonEmpty,
+  },
+  'default-not-ready-toleration-seconds': {
+    value: 'SECONDS',
+    default: '300',
+    help: 'Default tolerationSeconds for the node.kubernetes.io/not-ready taint.',
+    parse: integerIn(0, maxSeconds),
+  },
+  'default-unreachable-toleration-seconds': {
+    value: 'SECONDS',
+    default: '300',
+    help: 'Default tolerationSeconds for the node.kubernetes.io/unreachable taint.',
+    parse: integerIn(0, maxSeconds),
+  },
+} as const satisfies FlagTable;
+
+export interface AdmissionConfig {
+  readonly enabled: readonly string[];
+  readonly disabled: readonly string[];
+  readonly configFile: string | undefined;
+  /** The default tolerationSeconds for the not-ready and unreachable node taints. */
+  readonly tolerationSeconds: { readonly notReady: number; readonly unreachable: number };
+}
+
+/** @throws UsageError if a plugin is both enabled and disabled. */
+export function admissionConfig(values: FlagValues<typeof admissionFlags>): AdmissionConfig {
+  const enabled = values['enable-admission-plugins'] ?? [];
+  const disabled = values['disable-admission-plugins'] ?? [];
+  const [contradictory] = enabled.filter((name) => disabled.includes(name));
+  if (contradictory !== undefined) {
+    throw new UsageError(
+      `${contradictory} is in --enable-admission-plugins and in --disable-admission-plugins`,
+    );
+  }
+  return {
+    enabled,
+    disabled,
+    configFile: values['admission-control-config-file'],
+    tolerationSeconds: {
+      notReady: requireFlag(values, 'default-not-ready-toleration-seconds'),
+      unreachable: requireFlag(values, 'default-unreachable-toleration-seconds'),
+    },
+  };
+}

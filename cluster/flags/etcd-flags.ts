@@ -1,0 +1,68 @@
+// Flags for using an external etcd. Their names and meanings follow kube-apiserver.
+import { dayMs } from '../../runtime/time-units.js';
+import { etcdServers, durationIn, keyPrefix, nonEmpty } from './parser/value-parsers.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
+
+export const etcdFlags = {
+  'etcd-servers': {
+    value: 'URL[,URL]',
+    isRepeated: true,
+    default: undefined,
+    help: 'Client URLs of an external etcd cluster (3.4 to 3.6) to use instead of the embedded store.',
+    parse: etcdServers,
+  },
+  'etcd-cafile': {
+    value: 'FILE',
+    default: undefined,
+    help: 'CA bundle that verifies the certificates of --etcd-servers. Default: the root CAs of Node.js.',
+    parse: nonEmpty,
+  },
+  'etcd-certfile': {
+    value: 'FILE',
+    default: undefined,
+    help: 'Client certificate to present to --etcd-servers.',
+    parse: nonEmpty,
+  },
+  'etcd-keyfile': {
+    value: 'FILE',
+    default: undefined,
+    help: 'Private key for --etcd-certfile.',
+    parse: nonEmpty,
+  },
+  'etcd-prefix': {
+    value: 'PREFIX',
+    default: '/registry',
+    help: 'Prefix of the storage keys of all objects.',
+    parse: keyPrefix,
+  },
+  'etcd-compaction-interval': {
+    value: 'DURATION',
+    default: '5m0s',
+    help: 'How often to compact the store. Each compaction retains one interval of history. 0 disables it.',
+    parse: durationIn(0, dayMs),
+  },
+  'etcd-healthcheck-timeout': {
+    value: 'DURATION',
+    default: '2s',
+    help: 'Timeout for the health check of --etcd-servers.',
+    parse: durationIn(1, dayMs),
+  },
+  'etcd-readycheck-timeout': {
+    value: 'DURATION',
+    default: '2s',
+    help: 'Timeout for the readiness check of --etcd-servers.',
+    parse: durationIn(1, dayMs),
+  },
+  'etcd-db-metric-poll-interval': {
+    value: 'DURATION',
+    default: '30s',
+    help: 'Accepted and not used: the database size is read when metrics are scraped.',
+    parse: durationIn(0, dayMs),
+  },
+  'etcd-count-metric-poll-period': {
+    value: 'DURATION',
+    default: '1m0s',
+    help: 'Accepted and not used: objects are counted when metrics are scraped.',
+    parse: durationIn(0, dayMs),
+  },
+} as const satisfies FlagTable;

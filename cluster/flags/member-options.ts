@@ -1,0 +1,43 @@
+// Converts the flag-derived MemberConfig to the options that open a store member.
+import { join } from 'node:path';
+import { UsageError } from '../../runtime/flag-parser.js';
+import type { MemberConfig } from './member-config.js';
+import type { MemberOptions } from '../../store/index.js';
+
+export function memberOptions(
+  config: MemberConfig,
+  dataDir: string | undefined,
+): Omit<MemberOptions, 'onFatal'> {
+  const { peers, clients, autoCompaction } = config;
+  return {
+    ...(dataDir === undefined ? {} : { dataDir }),
+    name: config.name,
+    peerUrls: peers.advertiseUrls,
+    clientUrls: clients.advertiseUrls,
+    initialCluster: new Map(peers.initialCluster.map((peer) => [peer.name, peer.peerUrls])),
+    initialClusterState: peers.clusterState,
+    clusterToken: peers.clusterToken,
+    snapshotEntries: config.snapshotEntries,
+    heartbeatMs: config.heartbeatMs,
+    electionMs: config.electionMs,
+    quotaBytes: config.quotaBytes,
+    maxRequestBytes: config.maxRequestBytes,
+    maxTxnOps: config.maxTxnOps,
+    ...(autoCompaction === undefined ? {} : { autoCompaction }),
+    ...snapshotOptions(config, dataDir),
+  };
+}
+
+function snapshotOptions(
+  { snapshots }: MemberConfig,
+  dataDir: string | undefined,
+): Pick<MemberOptions, 'snapshots'> {
+  if (snapshots === undefined) return {};
+  const { intervalMs, retention } = snapshots;
+  const directory = snapshots.directory ?? (dataDir && join(dataDir, 'snapshots'));
+  if (directory === undefined)
+    throw new UsageError(
+      '--snapshot-interval requires --snapshot-dir when there is no data directory',
+    );
+  return { snapshots: { intervalMs, retention, directory } };
+}

@@ -1,0 +1,255 @@
+// The server's flag table, which drives parsing, --help and the library's options. Names and
+// meanings follow kube-apiserver and etcd.
+import { dayMs } from '../../runtime/time-units.js';
+import { serviceAccountFlags } from './service-account-flags.js';
+import { admissionFlags } from './admission-flags.js';
+import { auditFlags } from './audit-flags.js';
+import { authorizationFlags } from './authorization-flags.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
+import {
+  serviceUrls,
+  boolean,
+  durationIn,
+  integerIn,
+  ipAddress,
+  ipRanges,
+  list,
+  nonEmpty,
+  oneOf,
+  portRange,
+} from './parser/value-parsers.js';
+import { runtimeConfigFlags } from './runtime-config.js';
+import { etcdFlags } from './etcd-flags.js';
+import { frontProxyFlags } from './request-header-flags.js';
+import { proxyFlags } from './proxy-flags.js';
+import { processFlags } from './process-flags.js';
+import { authenticationFlags } from './authentication-flags.js';
+import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
+
+export const flags = {
+  'bind-address': {
+    value: 'IP',
+    default: '127.0.0.1',
+    help: 'IP address to listen on.',
+    parse: ipAddress,
+  },
+  'secure-port': {
+    value: 'PORT',
+    default: '6443',
+    help: 'Port to serve HTTPS on. 0 selects a free port.',
+    parse: integerIn(0, 65535),
+  },
+  'data-dir': {
+    value: 'DIR',
+    default: './frontdesk-data',
+    help: 'Directory for the store, the certificates and the admin kubeconfig.',
+    parse: nonEmpty,
+  },
+  'in-memory': {
+    value: '',
+    default: 'false',
+    help: 'Keep all data in memory. Only the kubeconfig is written to disk.',
+    parse: boolean,
+  },
+  kubeconfig: {
+    value: 'FILE',
+    default: undefined,
+    help: 'Path to write the admin kubeconfig to. Default: the file kubeconfig in --data-dir.',
+    parse: nonEmpty,
+  },
+  'storage-layout': {
+    value: 'NAME',
+    default: 'frontdesk',
+    help: 'Key layout of a new store: frontdesk or kubernetes. The layout of an existing store is detected.',
+    parse: oneOf('frontdesk', 'kubernetes'),
+  },
+  ...etcdFlags,
+  'service-cluster-ip-range': {
+    value: 'CIDR[,CIDR]',
+    default: '10.0.0.0/24',
+    help: 'CIDR range for Service cluster IPs, or one range per IP family for dual-stack.',
+    parse: ipRanges,
+  },
+  'service-node-port-range': {
+    value: 'FIRST-LAST',
+    default: '30000-32767',
+    help: 'Port range for Service node ports.',
+    parse: portRange,
+  },
+  'client-ca-file': {
+    value: 'FILE',
+    default: undefined,
+    help: "CA bundle that verifies client certificates, in addition to the server's own CA.",
+    parse: nonEmpty,
+  },
+  'tls-cert-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'Serving certificate, followed by any intermediate certificates. Default: a generated certificate.',
+    parse: nonEmpty,
+  },
+  'tls-private-key-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'Private key for --tls-cert-file.',
+    parse: nonEmpty,
+  },
+  'cert-dir': {
+    value: 'DIR',
+    default: undefined,
+    help: 'Directory with the serving certificate (apiserver.crt) and key (apiserver.key). They are generated if neither exists. --tls-cert-file takes precedence.',
+    parse: nonEmpty,
+  },
+  'token-auth-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'CSV file of static bearer tokens, with lines of the form token,user,uid,"group1,group2".',
+    parse: nonEmpty,
+  },
+  ...authorizationFlags,
+  'anonymous-auth': {
+    value: 'BOOL',
+    default: undefined,
+    help: 'Treat requests without credentials as system:anonymous. If false, they are rejected. Default: true, but limited to the health and version endpoints with AlwaysAllow.',
+    parse: boolean,
+  },
+  ...authenticationFlags,
+  ...serviceAccountFlags,
+  ...frontProxyFlags,
+  'encryption-provider-config': {
+    value: 'FILE',
+    default: undefined,
+    help: 'EncryptionConfiguration file (apiserver.config.k8s.io/v1) that selects the resources to encrypt at rest and their keys.',
+    parse: nonEmpty,
+  },
+  'encryption-provider-config-automatic-reload': {
+    value: 'BOOL',
+    default: 'false',
+    help: 'Reload --encryption-provider-config when the file changes.',
+    parse: boolean,
+  },
+  ...auditFlags,
+  'max-requests-inflight': {
+    value: 'COUNT',
+    default: '400',
+    help: 'Maximum concurrent read-only requests. With API Priority and Fairness enabled, it is added to --max-mutating-requests-inflight to give the total limit, and excess requests are queued.',
+    parse: integerIn(1, 100_000),
+  },
+  'max-mutating-requests-inflight': {
+    value: 'COUNT',
+    default: '200',
+    help: 'Maximum concurrent mutating requests. With API Priority and Fairness enabled, it is added to --max-requests-inflight to give the total limit.',
+    parse: integerIn(1, 100_000),
+  },
+  'enable-priority-and-fairness': {
+    value: 'BOOL',
+    default: 'true',
+    help: 'Enable API Priority and Fairness. If false, read-only and mutating requests have separate in-flight limits, and excess requests get 429.',
+    parse: boolean,
+  },
+  'max-connections': {
+    value: 'COUNT',
+    default: '10000',
+    help: 'Maximum number of open connections. Additional connections are closed.',
+    parse: integerIn(1, 1_000_000),
+  },
+  'disable-http2-serving': {
+    value: 'BOOL',
+    default: undefined,
+    help: 'Serve only HTTP/1.1. Default: false, but true on Node.js before 24 unless --bind-address is a loopback address.',
+    parse: boolean,
+  },
+  'http2-max-streams-per-connection': {
+    value: 'COUNT',
+    default: '0',
+    help: 'Maximum concurrent requests and watches on one HTTP/2 connection. 0 means 500.',
+    parse: integerIn(0, 100_000),
+  },
+  'request-timeout': {
+    value: 'DURATION',
+    default: '1m0s',
+    help: 'Timeout after which a request fails with 504. It also limits how long a client may take to read the response. It does not apply to watches.',
+    parse: durationIn(1, dayMs),
+  },
+  'min-request-timeout': {
+    value: 'SECONDS',
+    default: '1800',
+    help: 'Minimum duration in seconds of a watch without timeoutSeconds. The watch ends after one to two times this value.',
+    parse: integerIn(1, 86_400),
+  },
+  'event-ttl': {
+    value: 'DURATION',
+    default: '1h0m0s',
+    help: 'How long to retain an Event after its last write. Deletion can take up to five minutes longer. 0 retains Events forever.',
+    parse: durationIn(0, 366 * dayMs),
+  },
+  ...admissionFlags,
+  'webhook-service-url': {
+    value: 'LIST',
+    isRepeated: true,
+    default: undefined,
+    help: 'URLs to call for webhooks and APIServices that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a server under test, which has no endpoints.',
+    parse: serviceUrls,
+  },
+  ...proxyFlags,
+  ...runtimeConfigFlags,
+  controllers: {
+    value: 'LIST',
+    isRepeated: true,
+    default: '*',
+    help: 'Controllers to run: * enables all, NAME enables one, and -NAME disables one.',
+    parse: list,
+  },
+  'simulated-nodes': {
+    value: 'COUNT',
+    default: '0',
+    help: 'Number of simulated nodes. Above 0, the workload controllers, a scheduler and a simulated kubelet run, so that Pods become ready without containers.',
+    parse: integerIn(0, 5000),
+  },
+  'simulation-strict': {
+    value: '',
+    default: 'false',
+    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails.',
+    parse: boolean,
+  },
+  'simulation-timing': {
+    value: 'MODE',
+    default: 'instant',
+    help: 'With --simulated-nodes, how long Pods take to start and stop: instant, or realistic, which adds 1.5 seconds of ContainerCreating and honors probe delays and sleeps in hooks.',
+    parse: oneOf('instant', 'realistic'),
+  },
+  'pod-behavior-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'YAML or JSON file with rules that choose the behavior of simulated Pods by namespace, labels, image or command.',
+    parse: nonEmpty,
+  },
+  'enable-test-controls': {
+    value: '',
+    default: 'false',
+    help: 'Let administrators reset the cluster, inject faults and read the request log under /test-controls/v1/. For tests only.',
+    parse: boolean,
+  },
+  'watch-lag': {
+    value: 'DURATION',
+    default: '0s',
+    help: 'Deliver watch events this much later, so that the caches of controllers lag. Events and Leases are exempt. For tests only.',
+    parse: durationIn(0, dayMs),
+  },
+  'test-rules-file': {
+    value: 'FILE',
+    default: undefined,
+    help: 'YAML or JSON file with fault rules and scripted exec rules. For tests only.',
+    parse: nonEmpty,
+  },
+  ...storeFlags,
+  ...clusterFlags,
+  ...etcdApiFlags,
+  ...processFlags,
+  'allow-privileged': {
+    value: 'BOOL',
+    default: 'true',
+    help: 'Allow privileged and hostProcess containers in Pods and Pod templates.',
+    parse: boolean,
+  },
+} as const satisfies FlagTable;

@@ -1,0 +1,190 @@
+// Builds the admission chain. Webhook configurations and policies are read from the watch caches.
+import { randomUUID } from 'node:crypto';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
+import { withImpersonatorCheck } from '../../../apiserver/auth/authorization/impersonation.js';
+import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import { AdmissionChain, type AdmissionPlugin } from '../../../apiserver/admission/chain.js';
+import { aggregationHint } from '../../../apiserver/admission/plugins/aggregation-hint.js';
+import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.js';
+import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.js';
+import { resourceClaimStatusAuthorization } from '../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
+import { draAdminAccess } from '../../../apiserver/admission/plugins/dra-admin-access.js';
+import {
+  createEntryLister,
+  createEntryGetter,
+  createNamespaceIterator,
+  type EntryGetter,
+} from '../../../apiserver/admission/listers.js';
+import { policyParamAuthorization } from '../../../apiserver/admission/plugins/policy-param-authorization.js';
+import { defaultPlugins } from '../../../apiserver/admission/plugins/default-plugins.js';
+import {
+  readBinding,
+  readMutatingPolicy,
+  readValidatingPolicy,
+} from '../../../apiserver/admission/policies/policy.js';
+import { ConfigurationCache } from '../../../apiserver/admission/configuration-cache.js';
+import { rbacEscalationCheck } from '../../../apiserver/admission/plugins/rbac-escalation.js';
+import { readWebhooks } from '../../../apiserver/admission/webhooks/configurations.js';
+import type { WebhookPluginDeps } from '../../../apiserver/admission/webhooks/dispatcher.js';
+import type { Config } from '../../flags/config.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type {
+  GroupVersionKind,
+  Json,
+  KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import type { Incremental } from '../../../apiserver/apimachinery/incremental.js';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
+import type { Resource } from '../../../apiserver/kinds/resource.js';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
+import { typeOf } from '../../../apiserver/schema/compile-type.js';
+import type { TypeRegistry } from '../../../apiserver/schema/type-registry.js';
+import { readObject } from '../../../apiserver/schema/read-object.js';
+import type { Validator } from '../../../apiserver/schema/validator.js';
+import { selectPlugins, readPluginSettings } from './enabled-plugins.js';
+import type { WebhookClients } from '../webhook-client-setup.js';
+import { isControllerEnabled } from '../enabled-controllers.js';
+import type { ServerContext } from '../server-context.js';
+
+export interface AdmissionSetupDeps {
+  readonly resources: ResourceRegistry;
+  readonly caches: WatchCacheManager;
+  readonly types: TypeRegistry;
+  readonly validator: Validator;
+  readonly authorizer: Authorizer;
+  readonly rbac: RbacAuthorizer;
+  readonly webhookClients: WebhookClients;
+  /** Returns the server's loopback client. */
+  readonly client: () => LocalClient;
+}
+
+const namespacesResource = { group: '', version: 'v1', plural: 'namespaces' };
+
+export function createAdmission(
+  config: Config,
+  context: Pick<
+    ServerContext,
+    'log' | 'trace' | 'clock' | 'random' | 'admissionSetup' | 'simulation' | 'neverProxies'
+  >,
+  deps: AdmissionSetupDeps,
+): AdmissionChain {
+  const { log, trace, admissionSetup: setup, clock, random } = context;
+  const { resources, caches, client, webhookClients } = deps;
+  const { credentialsFor, imagePolicy } = setup.webhookConfig;
+  const authorizer = withImpersonatorCheck(deps.authorizer);
+  const getEntry = createEntryGetter(resources, caches);
+  const configurationCache = <T>(
+    plural: string,
+    read: (object: KubeObject) => Incremental<T>,
+  ): ConfigurationCache<T> => new ConfigurationCache(resources, caches, plural, read);
+  const namespace = async (name: string) => (await getEntry(namespacesResource, name))?.read();
+  const shared = { authorizer, equivalents: equivalentResourceMapper(resources) };
+  const webhooks: WebhookPluginDeps = {
+    ...shared,
+    mutating: configurationCache('mutatingwebhookconfigurations', readWebhooks),
+    validating: configurationCache('validatingwebhookconfigurations', readWebhooks),
+    client: webhookClients.client,
+    services: { ...webhookClients.services, credentialsFor },
+    namespaceLabels: async (name) => (await getEntry(namespacesResource, name))?.labels,
+    pruneAndDefault: createMutationDecoder(deps),
+    newUid: randomUUID,
+  };
+  const policyDeps = { ...shared, params: { resources, caches }, namespace };
+  const validatingPolicies = {
+    policies: configurationCache('validatingadmissionpolicies', readValidatingPolicy),
+    bindings: configurationCache('validatingadmissionpolicybindings', readBinding),
+    policyDeps,
+  };
+  const mutatingPolicies = {
+    policies: configurationCache('mutatingadmissionpolicies', readMutatingPolicy),
+    bindings: configurationCache('mutatingadmissionpolicybindings', readBinding),
+    policyDeps,
+    typeOf: (resource: Resource, kind: string) =>
+      typeOf(kindAndSchemaOf(resource, kind).schema ?? resource.schema, deps.types),
+    pruneAndDefault: webhooks.pruneAndDefault,
+  };
+  const lookups = { getEntry, ...lookupsOf(deps), authorizer };
+  const accounts = { clock, random, hasAccountController: hasServiceAccountController(config) };
+  const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
+
+  const { plugins, missing } = selectPlugins(
+    defaultPlugins(lookups, pluginDeps, readPluginSettings(config, setup)),
+    { ...lookups, resources, clock, imagePolicy, client, webhooks: webhookClients.client },
+    config,
+    setup,
+  );
+  for (const plugin of missing) log('admission plugin is not implemented', { plugin });
+  const mandatory = mandatoryPlugins({ ...deps, authorizer }, getEntry);
+  const simulated = context.simulation?.admissionPlugins ?? [];
+  // The hint names --enable-aggregation, which is of no use to a server that never proxies.
+  const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
+  return new AdmissionChain([...plugins, ...mandatory, ...simulated, ...hints], trace);
+}
+
+const hasServiceAccountController = ({ controllers }: Config): boolean =>
+  isControllerEnabled(controllers, 'serviceaccount-controller');
+
+/** Checks that are part of the API itself and cannot be disabled by a flag. */
+const mandatoryPlugins = (
+  { authorizer, resources, rbac }: AdmissionSetupDeps,
+  getEntry: EntryGetter,
+): readonly AdmissionPlugin[] => [
+  rbacEscalationCheck(authorizer, rbac),
+  policyParamAuthorization({ authorizer, resources, getEntry }),
+  csrImpersonationCheck(authorizer),
+  draAdminAccess(getEntry),
+  resourceClaimStatusAuthorization(authorizer),
+];
+
+const lookupsOf = ({ resources, caches }: AdmissionSetupDeps) => ({
+  listObjects: createEntryLister(resources, caches),
+  iterateNamespace: createNamespaceIterator(resources, caches),
+});
+
+/** Decodes, validates and defaults a mutated object as if a client had sent it. */
+const createMutationDecoder =
+  ({ types, validator }: AdmissionSetupDeps): WebhookPluginDeps['pruneAndDefault'] =>
+  (resource, value) => {
+    const { gvk, schema } = kindAndSchemaOf(resource, value['kind']);
+    // Safe because these are connect options, which have no schema.
+    if (schema === undefined) return value as KubeObject;
+    const options = {
+      gvk,
+      schemaName: schema,
+      fieldValidation: 'Ignore',
+      warn: () => undefined,
+    } as const;
+    const object = withMutationErrors(() =>
+      readObject(value, [], { ...options, types, validator }),
+    );
+    if (schema === resource.schema) resource.strategy.applyDefaults?.(object);
+    return object;
+  };
+
+/** Strips the prefix of a decoding error that blames the client, which did not send this object. */
+function withMutationErrors(read: () => KubeObject): KubeObject {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    const reason = error.message.replace(
+      /^\S+ in version "[^"]*" cannot be handled as an? \S+: /,
+      '',
+    );
+    throw new ApiError(error.code, error.reason, reason);
+  }
+}
+
+/** Returns the kind and schema of the resource, or of the subresource that takes the given kind. */
+function kindAndSchemaOf(
+  { group, version, kind, schema, subresources }: Resource,
+  requestedKind: Json | undefined,
+): { readonly gvk: GroupVersionKind; readonly schema: string | undefined } {
+  const subresource = Object.values(subresources).find(
+    (candidate) => candidate.kind.kind === requestedKind,
+  );
+  return subresource === undefined || requestedKind === kind
+    ? { gvk: { group, version, kind }, schema }
+    : { gvk: subresource.kind, schema: subresource.schema };
+}

@@ -1,0 +1,68 @@
+// Reads the kubeconfigs that the admission configuration file references: the ImagePolicyWebhook
+// endpoint, and the credentials to present to admission webhooks.
+import { isAbsolute } from 'node:path';
+import { checkConfigurationKind } from '../../../apiserver/admission/plugins/optional/configuration.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  invalid,
+  formatFieldErrors,
+} from '../../../apiserver/apimachinery/validation/field-error.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  endpointFromKubeconfig,
+  loadAdmissionKubeconfig,
+  type WebhookCredentials,
+} from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
+import type { WebhookEndpoint } from '../../../apiserver/webhook-client/webhook-client.js';
+import { invalidPluginConfiguration } from './config-file.js';
+
+export interface AdmissionWebhookConfig {
+  /** The endpoint that ImagePolicyWebhook calls. */
+  readonly imagePolicy?: WebhookEndpoint | undefined;
+  /** Returns the credentials for the admission webhook at `host:port`. */
+  readonly credentialsFor?: ((target: string) => WebhookCredentials | undefined) | undefined;
+}
+
+const mutatingPlugin = 'MutatingAdmissionWebhook';
+const validatingPlugin = 'ValidatingAdmissionWebhook';
+const version = 'apiserver.config.k8s.io/v1';
+
+/** @throws UsageError if a configuration or kubeconfig is invalid. */
+export async function readAdmissionWebhookConfig(
+  configurations: ReadonlyMap<string, JsonObject>,
+): Promise<AdmissionWebhookConfig> {
+  const readPlugin = async <T>(
+    plugin: string,
+    open: (configuration: JsonObject) => Promise<T>,
+  ): Promise<T | undefined> => {
+    const configuration = configurations.get(plugin);
+    try {
+      return configuration && (await open(configuration));
+    } catch (error) {
+      throw invalidPluginConfiguration(plugin, error);
+    }
+  };
+  const loadCredentials = (configuration: JsonObject) => {
+    checkConfigurationKind(configuration, [version], 'WebhookAdmissionConfiguration');
+    // Both webhook plugins share one set of credentials, so their configurations must be equal.
+    const mutatingConfiguration = configurations.get(mutatingPlugin) ?? configuration;
+    if (!equalJson(configuration, mutatingConfiguration))
+      throw new Error(`it must be configured as ${mutatingPlugin} is`);
+    const path = getString(configuration, 'kubeConfigFile');
+    // A misspelled field name also ends up here, as an empty path.
+    if (!isAbsolute(path))
+      throw new Error(
+        formatFieldErrors([invalid('kubeConfigFile', path, 'must be an absolute file path')]),
+      );
+    return loadAdmissionKubeconfig(path);
+  };
+  return {
+    imagePolicy: await readPlugin('ImagePolicyWebhook', (configuration) =>
+      endpointFromKubeconfig(getString(configuration, 'imagePolicy', 'kubeConfigFile')),
+    ),
+    credentialsFor:
+      (await readPlugin(validatingPlugin, loadCredentials)) ??
+      (await readPlugin(mutatingPlugin, loadCredentials)),
+  };
+}

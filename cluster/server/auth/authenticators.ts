@@ -1,0 +1,95 @@
+// Sets up OIDC, webhook and anonymous authentication. The OIDC and webhook code is loaded on
+// demand.
+import type { AnonymousRules } from '../../../apiserver/auth/authentication/oidc/config-validation.js';
+import type { AudienceAwareAuthenticator } from '../../../apiserver/auth/authentication/bearer-token.js';
+import type { Config } from '../../flags/config.js';
+import type { TokenWebhookConfig } from '../../flags/authentication-config.js';
+import type { AnonymousMode } from '../../../apiserver/http/filters/authenticate.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import type { MetricFamily } from '../../../runtime/metrics.js';
+import { flagFileError } from '../flag-files.js';
+import type { AuthenticatorsDeps } from './authentication-config-reloader.js';
+
+export interface Authenticators {
+  /** The token authenticators, in the order in which they are tried. */
+  readonly tokenAuthenticators: readonly AudienceAwareAuthenticator[];
+  readonly anonymous: AnonymousMode;
+  readonly metrics: () => readonly MetricFamily[];
+}
+
+/** @throws UsageError if a configuration file is unreadable or invalid. */
+export async function createAuthenticators(
+  config: Config,
+  deps: AuthenticatorsDeps,
+): Promise<Authenticators> {
+  const jwtAuthenticators = await createJwtAuthenticators(config, deps);
+  const { webhook } = config.authentication;
+  if (webhook === undefined) return jwtAuthenticators;
+  return {
+    ...jwtAuthenticators,
+    tokenAuthenticators: [
+      ...jwtAuthenticators.tokenAuthenticators,
+      await openWebhook(config, webhook, deps),
+    ],
+  };
+}
+
+async function createJwtAuthenticators(
+  config: Config,
+  deps: AuthenticatorsDeps,
+): Promise<Authenticators> {
+  const { file, oidc } = config.authentication;
+  const { anonymous } = config;
+  const withoutFile = { tokenAuthenticators: [], anonymous, metrics: () => [] };
+  if (file === undefined && oidc === undefined) return withoutFile;
+  const { watchAuthenticationConfig, createOidcAuthenticator } =
+    await import('./authentication-config-reloader.js');
+  if (file === undefined)
+    return {
+      ...withoutFile,
+      tokenAuthenticators:
+        oidc === undefined ? [] : [await createOidcAuthenticator(config, oidc, deps)],
+    };
+  const reloading = await watchAuthenticationConfig(config, file, deps);
+  return {
+    tokenAuthenticators: [reloading],
+    anonymous: anonymousModeOf(reloading.anonymous) ?? anonymous,
+    metrics: () => reloading.reloads.families(),
+  };
+}
+
+async function openWebhook(
+  { accountTokens: { audiences } }: Config,
+  { file, version, cacheTtlMs }: TokenWebhookConfig,
+  { clock, lifetime: { signal } }: AuthenticatorsDeps,
+): Promise<AudienceAwareAuthenticator> {
+  const [{ WebhookTokenAuthenticator }, { WebhookClient }, { endpointFromKubeconfig }] =
+    await Promise.all([
+      import('../../../apiserver/auth/authentication/token-webhook.js'),
+      import('../../../apiserver/webhook-client/webhook-client.js'),
+      import('../../../apiserver/webhook-client/kubeconfig-endpoint.js'),
+    ]);
+  const client = new WebhookClient(yieldToEventLoop);
+  signal.addEventListener('abort', () => {
+    client.close();
+  });
+  const endpoint = await endpointFromKubeconfig(file).catch((error: unknown) => {
+    throw flagFileError('authentication-token-webhook-config-file', file, error);
+  });
+  const headers = { 'User-Agent': 'kube-apiserver', ...endpoint.headers };
+  return new WebhookTokenAuthenticator({
+    endpoint: { ...endpoint, headers },
+    client,
+    version,
+    audiences,
+    cacheTtlMs,
+    clock,
+    signal,
+  });
+}
+
+function anonymousModeOf(rules: AnonymousRules | undefined): AnonymousMode | undefined {
+  if (rules === undefined) return undefined;
+  if (!rules.isEnabled) return 'none';
+  return rules.paths.length === 0 ? 'all' : new Set(rules.paths);
+}

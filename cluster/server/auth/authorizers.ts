@@ -1,0 +1,160 @@
+// Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
+// authorizers are loaded on demand.
+import { readFile } from 'node:fs/promises';
+import { errorMessage } from '../../../runtime/error-message.js';
+import {
+  UnionAuthorizer,
+  type NamedAuthorizer,
+} from '../../../apiserver/auth/authorization/union-authorizer.js';
+import {
+  alwaysAllow,
+  alwaysDeny,
+  type Mode,
+} from '../../../apiserver/auth/authorization/always-allow-deny.js';
+import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+import {
+  RbacAuthorizer,
+  type AuthorizerInformerDeps,
+} from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.js';
+import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
+import type { FileWatchOptions } from '../file-watcher.js';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import type { AuthorizerSpec } from './authorization-configuration.js';
+import type { WebhookAuthorizers } from './webhook-authorizers.js';
+
+export interface OpenedAuthorizers {
+  readonly authorizer: UnionAuthorizer;
+  /** Present even without the RBAC mode, because privilege escalation checks need it. */
+  readonly rbac: RbacAuthorizer;
+  /**
+   * Starts watching the objects that authorizers depend on. Decisions wait for the initial sync.
+   */
+  readonly follow: (informerDeps: AuthorizerInformerDeps) => void;
+  readonly metrics: () => readonly MetricSource[];
+}
+
+export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>;
+
+/** @throws UsageError if an authorizer's configuration is invalid. */
+export async function openAuthorizers(
+  config: AuthorizationConfig,
+  deps: AuthorizersDeps,
+): Promise<OpenedAuthorizers> {
+  const factory = new AuthorizerFactory(config, deps);
+  const { modes, configFile } = config;
+  const authorizer = new UnionAuthorizer([]);
+  const families: (() => readonly MetricSource[])[] = [() => authorizer.families()];
+  if (configFile === undefined) {
+    const specs = modes.map((type) => ({
+      type,
+      name: type === 'Webhook' ? 'default' : type.toLowerCase(),
+    }));
+    authorizer.replace(await withUsageError(modes.join(), () => factory.createAll(specs)));
+  } else {
+    const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
+    const open = (specs: readonly AuthorizerSpec[]) => factory.createAll(specs);
+    families.push(
+      await withUsageError(`--authorization-config ${configFile}`, () =>
+        watchAuthorizationConfig(configFile, open, authorizer, deps),
+      ),
+    );
+  }
+  return {
+    authorizer,
+    rbac: factory.rbac,
+    follow: (informerDeps) => {
+      factory.follow(informerDeps);
+    },
+    metrics: () => [...families.flatMap((collect) => collect()), ...factory.metrics()],
+  };
+}
+
+async function withUsageError<T>(source: string, open: () => Promise<T>): Promise<T> {
+  try {
+    return await open();
+  } catch (error) {
+    throw new UsageError(`${source}: ${errorMessage(error)}`);
+  }
+}
+
+/** Creates authorizers on demand. Each type is a singleton, except Webhook. */
+class AuthorizerFactory {
+  readonly rbac: RbacAuthorizer;
+  readonly #config: AuthorizationConfig;
+  readonly #deps: AuthorizersDeps;
+  readonly #instances = new Map<AuthorizationMode, Mode>();
+  /** The authorizers that watch objects. One that a reload creates is started at once. */
+  readonly #informerUsers: { readonly start: (informerDeps: AuthorizerInformerDeps) => void }[];
+  #informerDeps: AuthorizerInformerDeps | undefined;
+  #webhooks: WebhookAuthorizers | undefined;
+
+  constructor(config: AuthorizationConfig, deps: AuthorizersDeps) {
+    this.#config = config;
+    this.#deps = deps;
+    this.rbac = new RbacAuthorizer();
+    this.#informerUsers = [this.rbac];
+  }
+
+  follow(informerDeps: AuthorizerInformerDeps): void {
+    this.#informerDeps = informerDeps;
+    for (const authorizer of this.#informerUsers) authorizer.start(informerDeps);
+  }
+
+  metrics(): readonly MetricSource[] {
+    return this.#webhooks?.metrics() ?? [];
+  }
+
+  async createAll(specs: readonly AuthorizerSpec[]): Promise<readonly NamedAuthorizer[]> {
+    const authorizers: NamedAuthorizer[] = [];
+    for (const spec of specs) {
+      const mode =
+        spec.type === 'Webhook'
+          ? await this.#createWebhook(spec)
+          : await this.#getOrCreate(spec.type);
+      authorizers.push({ type: spec.type, name: spec.name, mode });
+    }
+    return authorizers;
+  }
+
+  async #getOrCreate(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
+    const mode = this.#instances.get(type) ?? (await this.#create(type));
+    this.#instances.set(type, mode);
+    return mode;
+  }
+
+  async #create(type: Exclude<AuthorizationMode, 'Webhook'>): Promise<Mode> {
+    switch (type) {
+      case 'AlwaysAllow':
+        return alwaysAllow;
+      case 'AlwaysDeny':
+        return alwaysDeny;
+      case 'RBAC':
+        return this.rbac;
+      case 'ABAC': {
+        const { policyFile } = this.#config;
+        if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
+        const { AbacAuthorizer } = await import('../../../apiserver/auth/authorization/abac.js');
+        return new AbacAuthorizer(decodeText(await readFile(policyFile)));
+      }
+      case 'Node': {
+        const { NodeAuthorizer } =
+          await import('../../../apiserver/auth/authorization/node/node-authorizer.js');
+        const role = defaultRbac().find(({ metadata }) => metadata.name === 'system:node');
+        const node = new NodeAuthorizer(readRules(role ?? {}));
+        this.#informerUsers.push(node);
+        if (this.#informerDeps !== undefined) node.start(this.#informerDeps);
+        return node;
+      }
+    }
+  }
+
+  async #createWebhook(spec: AuthorizerSpec): Promise<Mode> {
+    const { WebhookAuthorizers } = await import('./webhook-authorizers.js');
+    this.#webhooks ??= new WebhookAuthorizers(this.#deps);
+    return this.#webhooks.open(spec, this.#config.webhook);
+  }
+}

@@ -1,0 +1,164 @@
+// Manages the keys of ServiceAccount tokens: this server's signing key, the verification keys from
+// flags, and the public keys of other servers that share the store. Private keys are never shared.
+import { join } from 'node:path';
+import type { FindObject } from '../../../apiserver/auth/authentication/bound-object-lookup.js';
+import {
+  parseServiceAccountKeys,
+  parseSigningKey,
+  type ServiceAccountKey,
+  type ServiceAccountKeySet,
+  type SigningKey,
+} from '../../../apiserver/auth/authentication/service-account/keys.js';
+import { createEntryGetter } from '../../../apiserver/admission/listers.js';
+import type { Config } from '../../flags/config.js';
+import { apiServer } from '../../../apiserver/apimachinery/user-info.js';
+import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
+import { localClient } from '../../../apiserver/rest/local-client.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import { ensureDirectory } from '../../../store/index.js';
+import { watchFiles, RetryableReloadError } from '../file-watcher.js';
+import { readFlagFile } from '../flag-files.js';
+import { publishNext, publishAndWatch, type SharedPemType } from '../certs/shared-ca-bundle.js';
+import type { CaBundleDeps } from '../certs/ca-bundle.js';
+
+const publicKeys: SharedPemType = {
+  keyPrefix: '.service-account-keys',
+  nameOf: (pem) => parseKeysOrEmpty(pem)[0]?.id ?? '',
+  isValid: (pem) => parseKeysOrEmpty(pem).length > 0,
+};
+
+function parseKeysOrEmpty(pem: string): readonly ServiceAccountKey[] {
+  try {
+    return parseServiceAccountKeys(pem);
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Enables issuing and verifying ServiceAccount tokens.
+ * @throws UsageError if a key file is unreadable or invalid.
+ */
+export async function openServiceAccountTokens(
+  config: Config,
+  context: CaBundleDeps,
+  deps: ApiDeps,
+): Promise<void> {
+  const client = localClient(deps, apiServer, { manager: 'kube-apiserver' });
+  const keys = await openKeys(config, context, deps.layout.root);
+  deps.accountTokens.open(keys, createObjectFinder(deps), (secret, labels) => {
+    const { uid, name, namespace } = secret.metadata;
+    const ref = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } };
+    return client.patch(ref, { metadata: { uid, labels } });
+  });
+}
+
+/** Returns a lookup of current core/v1 objects in the watch caches. */
+export function createObjectFinder({
+  resources,
+  caches,
+}: Pick<ApiDeps, 'resources' | 'caches'>): FindObject {
+  const getEntry = createEntryGetter(resources, caches);
+  return (plural, path) => getEntry({ group: '', version: 'v1', plural }, path);
+}
+
+async function openKeys(
+  config: Config,
+  { store, clock, lifetime, log }: CaBundleDeps,
+  root: string,
+): Promise<() => ServiceAccountKeySet> {
+  const { keyFiles } = config.accountTokens;
+  const initialKey = await openSigningKey(config);
+  let { signing } = initialKey;
+  const keysFromFlags = await Promise.all(
+    keyFiles.map((path) => readFlagFile('service-account-key-file', path, parseServiceAccountKeys)),
+  );
+  /** Previous signing keys, so that tokens issued before a rotation stay valid. */
+  const previousKeys: SigningKey[] = [];
+  let peerKeys: readonly ServiceAccountKey[] = [];
+  let keys: ServiceAccountKeySet;
+  const setPeerKeys = (shared: readonly string[]): void => {
+    peerKeys = shared.flatMap(parseKeysOrEmpty);
+    rebuildKeys();
+  };
+  const rebuildKeys = (): void => {
+    const all = [signing, ...previousKeys, ...keysFromFlags.flat(), ...peerKeys];
+    keys = { signing, all: [...new Map(all.map((key) => [key.id, key])).values()] };
+  };
+  rebuildKeys();
+  const { signal } = lifetime;
+  const sharingOptions = {
+    store,
+    clock,
+    signal,
+    root,
+    log,
+    dataDir: config.dataDir,
+    pemType: publicKeys,
+    getOwnPem: () => publicKeyPem(signing),
+    onChange: setPeerKeys,
+  };
+  const rotateSigningKey = async (key: SigningKey): Promise<void> => {
+    // Publish the key first, so that other servers can verify the first token that it signs.
+    if (!config.inMemory)
+      await publishNext(sharingOptions, publicKeyPem(key)).catch((cause: unknown) => {
+        throw new RetryableReloadError('cannot publish the public key to the other servers', {
+          cause,
+        });
+      });
+    previousKeys.push(signing);
+    signing = key;
+    rebuildKeys();
+  };
+  const { path, pem } = initialKey;
+  if (path !== undefined) {
+    // The rotation runs in `read`, not `onChange`, because it is asynchronous and may need a retry.
+    const read = async ([text = '']: readonly string[]) => rotateSigningKey(parseSigningKey(text));
+    const flag = 'service-account-signing-key-file';
+    const options = { clock, signal, log, flag, paths: [path], read, onChange: () => undefined };
+    void watchFiles(options, [pem]);
+  }
+  if (!config.inMemory) setPeerKeys(await publishAndWatch(sharingOptions));
+  return () => keys;
+}
+
+const publicKeyPem = ({ publicKey }: SigningKey): string =>
+  publicKey.export({ type: 'spki', format: 'pem' }).toString();
+
+interface LoadedSigningKey {
+  readonly signing: SigningKey;
+  readonly pem: string;
+  /** Undefined if the key exists only in memory. */
+  readonly path: string | undefined;
+}
+
+/**
+ * Unless a flag provides the key, it is generated on the first start and stored with the
+ * certificates.
+ */
+async function openSigningKey({
+  dataDir,
+  inMemory,
+  accountTokens: { signingKeyFile },
+}: Config): Promise<LoadedSigningKey> {
+  if (signingKeyFile !== undefined) {
+    const flag = 'service-account-signing-key-file';
+    return readFlagFile(flag, signingKeyFile, (pem) => ({
+      signing: parseSigningKey(pem),
+      pem,
+      path: signingKeyFile,
+    }));
+  }
+  const directory = dataDir && join(dataDir, 'pki');
+  const path = directory && join(directory, 'service-account.key');
+  const storedPem = path && (await readFileIfExists(path));
+  if (storedPem) return { signing: parseSigningKey(storedPem), pem: storedPem, path };
+  const { generatePrivateKey } = await import('../../../apiserver/pki/certificates.js');
+  const pem = generatePrivateKey();
+  const isPersisted = directory !== undefined && path !== undefined && !inMemory;
+  if (isPersisted) {
+    ensureDirectory(directory);
+    await writePrivate(path, pem);
+  }
+  return { signing: parseSigningKey(pem), pem, path: isPersisted ? path : undefined };
+}

@@ -1,0 +1,40 @@
+// Creates webhook authorizers that share one client and one set of metrics. Loaded on demand.
+import {
+  WebhookAuthorizer,
+  type WebhookAuthorizerDeps,
+} from '../../../apiserver/auth/authorization/webhook/webhook-authorizer.js';
+import { WebhookMetrics } from '../../../apiserver/auth/authorization/webhook/webhook-metrics.js';
+import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
+import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
+import type { AuthorizerSpec } from './authorization-configuration.js';
+import { webhookSettingsFromFlags } from './webhook-authorizer-config.js';
+
+export class WebhookAuthorizers {
+  readonly #client = new WebhookClient(yieldToEventLoop);
+  readonly #metrics = new WebhookMetrics();
+  readonly #deps: Pick<WebhookAuthorizerDeps, 'clock' | 'signal'>;
+
+  constructor(deps: Pick<WebhookAuthorizerDeps, 'clock' | 'signal'>) {
+    this.#deps = deps;
+    deps.signal.addEventListener('abort', () => {
+      this.#client.close();
+    });
+  }
+
+  metrics(): readonly MetricSource[] {
+    return [this.#metrics.registry];
+  }
+
+  /** Falls back to `flags` if the authorizer does not come from a configuration file. */
+  async open(
+    { webhook }: AuthorizerSpec,
+    flags: AuthorizationConfig['webhook'],
+  ): Promise<WebhookAuthorizer> {
+    const { clock, signal } = this.#deps;
+    const settings = webhook ?? (await webhookSettingsFromFlags(flags));
+    const deps = { client: this.#client, clock, metrics: this.#metrics, signal };
+    return new WebhookAuthorizer(settings, deps);
+  }
+}

@@ -1,0 +1,117 @@
+// Tracks the CAs that this server trusts for client certificates and writes into kubeconfigs. The
+// bundle changes as servers that share the store join and leave.
+import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
+import type { Pki } from '../../../apiserver/pki/pki.js';
+import type { Config } from '../../flags/config.js';
+import type { Listener } from '../../../apiserver/http/transport/listener.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/index.js';
+import { buildAuthenticationInfo } from '../auth/extension-apiserver-authentication.js';
+import type { Credentials } from './credential-files.js';
+import type { Log } from '../logger.js';
+import { publishAndWatch } from './shared-ca-bundle.js';
+
+export interface CaBundleDeps {
+  readonly store: KeyValueStore;
+  readonly clock: Clock;
+  readonly lifetime: { readonly signal: AbortSignal };
+  readonly credentials: Credentials;
+  readonly log: Log;
+}
+
+export interface CaBundle {
+  /** The CAs of all servers, starting with this server's. */
+  readonly caCertificates: readonly string[];
+  /** The PEM bundle with which clients verify this server. */
+  readonly serverCaPem: string;
+  /** The same bundle, sorted so that it is identical on all servers. */
+  readonly bundle: string;
+  /** The data of the ConfigMap `extension-apiserver-authentication`. */
+  readonly authenticationInfo: Readonly<Record<string, string>>;
+  /** Subscribes to changes of the CAs or certificates. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+  /** Updates the listener and the authenticator and calls `onChange`, now and on every change. */
+  serve(consumers: CaConsumers, onChange: () => Promise<void>): Promise<void>;
+  /** Signals that this server's credentials or certificates were replaced. */
+  renewed(): void;
+}
+
+/** The components that depend on the CA bundle. */
+export interface CaConsumers {
+  readonly listener: Pick<Listener, 'reloadTls'>;
+  readonly authenticator: Pick<Authenticator, 'trust'>;
+}
+
+/** Creates a subscribe function, which returns the matching unsubscribe function. */
+const createSubscribe =
+  (listeners: Set<() => void>) =>
+  (listener: () => void): (() => void) => {
+    listeners.add(listener);
+    return () => {
+      listeners.delete(listener);
+    };
+  };
+
+/** An in-memory store has no other servers, so nothing is published to it. */
+export async function openCaBundle(
+  config: Config,
+  { store, clock, lifetime, credentials, log }: CaBundleDeps,
+  root: string,
+  pki: Pki,
+): Promise<CaBundle> {
+  let caCertificates: readonly string[] = [pki.authority];
+  let updateConsumers: () => Promise<void> = () => Promise.resolve();
+  const listeners = new Set<() => void>();
+  const notify = (): void => {
+    for (const listener of listeners) listener();
+    updateConsumers().catch((error: unknown) => {
+      log('failed to write kubeconfig', {}, error);
+    });
+  };
+  if (!config.inMemory) {
+    caCertificates = await publishAndWatch({
+      store,
+      clock,
+      signal: lifetime.signal,
+      root,
+      log,
+      getOwnPem: () => pki.authority,
+      dataDir: config.dataDir,
+      onChange: (certificates) => {
+        caCertificates = certificates;
+        notify();
+      },
+    });
+  }
+  return {
+    get caCertificates() {
+      return caCertificates;
+    },
+    // A user-provided serving certificate is trusted directly. Otherwise clients trust the CAs of
+    // all servers.
+    get serverCaPem() {
+      return credentials.serving?.certificate ?? caCertificates.join('');
+    },
+    get bundle() {
+      return credentials.serving?.certificate ?? [...caCertificates].sort().join('');
+    },
+    get authenticationInfo() {
+      return buildAuthenticationInfo(config, credentials, caCertificates);
+    },
+    onChange: createSubscribe(listeners),
+    renewed: notify,
+    serve: ({ listener, authenticator }, onChange) => {
+      let pending = Promise.resolve();
+      updateConsumers = () => {
+        const { clientAuthorities, proxyAuthorities } = credentials;
+        const userCas = [...caCertificates, ...clientAuthorities];
+        listener.reloadTls(credentials.serving ?? pki.serving, [...userCas, ...proxyAuthorities]);
+        authenticator.trust(userCas, proxyAuthorities);
+        // Serialize the calls, so that the latest state is written last.
+        pending = pending.then(onChange, onChange);
+        return pending;
+      };
+      return updateConsumers();
+    },
+  };
+}

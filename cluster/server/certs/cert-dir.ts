@@ -1,0 +1,19 @@
+// Generates a self-signed serving certificate in an empty --cert-dir, as kube-apiserver does.
+import { existsSync } from 'node:fs';
+import { servingSans } from '../../../apiserver/pki/serving-sans.js';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
+import type { Config } from '../../flags/config.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+
+/** Never overwrites an existing certificate or key. */
+export async function fillCertDir(config: Config): Promise<void> {
+  const { certDirFiles, servingFiles, bindAddress, serviceIpRanges } = config;
+  if (certDirFiles === undefined || servingFiles !== undefined) return;
+  if (existsSync(certDirFiles.certificate) || existsSync(certDirFiles.key)) return;
+  await openSelfSigned({
+    commonName: 'kube-apiserver',
+    hosts: servingSans(bindAddress, serviceIpRanges),
+    nowMs: systemTimeMs(),
+    paths: certDirFiles,
+  });
+}

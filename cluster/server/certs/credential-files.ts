@@ -1,0 +1,123 @@
+// Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import type { KeyPair } from '../../../apiserver/pki/certificates.js';
+import { parsePemCertificates } from '../../../apiserver/auth/authentication/certificate-chain.js';
+import {
+  parseTokenFile,
+  StaticTokenAuthenticator,
+} from '../../../apiserver/auth/authentication/bearer-token.js';
+import { UsageError, type Config } from '../../flags/config.js';
+import type { KeyPairFiles } from '../../flags/proxy-flags.js';
+import { readFlagFile, readFlagFileText } from '../flag-files.js';
+
+/** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
+export interface Credentials {
+  /** The tokens from --token-auth-file. */
+  readonly tokens: readonly StaticTokenAuthenticator[];
+  /** The PEM bundle from --client-ca-file. */
+  readonly clientAuthorities: readonly string[];
+  /** The PEM bundle from --requestheader-client-ca-file. */
+  readonly proxyAuthorities: readonly string[];
+  /** The key pair from --tls-cert-file or --cert-dir. */
+  readonly serving: KeyPair | undefined;
+  /** The key pair from --kubelet-client-certificate. */
+  readonly kubeletClient: KeyPair | undefined;
+  /** The PEM bundle from --kubelet-certificate-authority. */
+  readonly kubeletCa: string | undefined;
+  /** The key pair from --proxy-client-cert-file. */
+  readonly proxyClient: KeyPair | undefined;
+  /** The generated front-proxy CAs of all servers. Only extension API servers trust them. */
+  readonly generatedProxyCas: readonly string[];
+}
+
+export type MutableCredentials = { -readonly [Name in keyof Credentials]: Credentials[Name] };
+
+export async function readCredentials(config: Config): Promise<MutableCredentials> {
+  const { tokenFile, clientCaFile, frontProxy, kubelet, aggregation } = config;
+  const servingFiles = servingFilesOf(config);
+  const [tokens, clientCa, proxyCa, certificate, key] = await Promise.all([
+    tokenFile === undefined
+      ? []
+      : readFlagFile('token-auth-file', tokenFile, (text) => [
+          new StaticTokenAuthenticator(parseTokenFile(text)),
+        ]),
+    clientCaFile === undefined
+      ? undefined
+      : readFlagFile('client-ca-file', clientCaFile, checkCertificate),
+    frontProxy.caFile &&
+      readFlagFile('requestheader-client-ca-file', frontProxy.caFile, checkCertificate),
+    servingFiles &&
+      readFlagFile(servingCertFlag(config), servingFiles.certificate, checkCertificate),
+    servingFiles && readFlagFileText(servingKeyFlag(config), servingFiles.key),
+  ]);
+  return {
+    tokens,
+    clientAuthorities: clientCa === undefined ? [] : [clientCa],
+    proxyAuthorities: proxyCa === undefined ? [] : [proxyCa],
+    serving: certificate === undefined || key === undefined ? undefined : { certificate, key },
+    generatedProxyCas: [],
+    kubeletClient: kubelet.clientFiles && (await readKeyPair(kubelet.clientFiles)),
+    kubeletCa:
+      kubelet.caFile &&
+      (await readFlagFile('kubelet-certificate-authority', kubelet.caFile, checkCertificate)),
+    proxyClient: aggregation?.clientFiles && (await readKeyPair(aggregation.clientFiles)),
+  };
+}
+
+async function readKeyPair({ certificate, key }: KeyPairFiles): Promise<KeyPair> {
+  const pem = await readFlagFile(certificate.flag, certificate.path, checkCertificate);
+  return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]));
+}
+
+/** Throws if the key does not match, which happens while only one file has been replaced. */
+export function parseKeyPair([certificate = '', key = '']: readonly string[]): KeyPair {
+  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
+    throw new Error('the private key does not match the certificate');
+  return { certificate, key };
+}
+
+/**
+ * Rejects a CA that is in both PEM bundles. Without --requestheader-allowed-names, any user with a
+ * certificate from that CA could act as a front proxy and assume any identity.
+ */
+export function assertDistinctProxyCas(
+  proxies: readonly string[],
+  clients: readonly string[],
+): void {
+  const fingerprintsOf = (texts: readonly string[]): readonly string[] =>
+    texts.flatMap(parsePemCertificates).map(({ fingerprint256 }) => fingerprint256);
+  const clientFingerprints = new Set(fingerprintsOf(clients));
+  if (fingerprintsOf(proxies).some((fingerprint) => clientFingerprints.has(fingerprint)))
+    throw new UsageError(
+      '--requestheader-client-ca-file: this CA also signs user certificates; set --requestheader-allowed-names to the common names of your proxies',
+    );
+}
+
+type ServingFiles = Config['certDirFiles'];
+
+export const servingFilesOf = ({ servingFiles, certDirFiles }: Config): ServingFiles =>
+  servingFiles ?? ifBothExist(certDirFiles);
+
+function ifBothExist(files: ServingFiles): ServingFiles {
+  return files && existsSync(files.certificate) && existsSync(files.key) ? files : undefined;
+}
+
+export const servingCertFlag = ({ servingFiles }: Config): string =>
+  servingFiles === undefined ? 'cert-dir' : 'tls-cert-file';
+
+const servingKeyFlag = ({ servingFiles }: Config): string =>
+  servingFiles === undefined ? 'cert-dir' : 'tls-private-key-file';
+
+/**
+ * Throws unless every certificate in the bundle parses, because the clients of an unparsable CA
+ * could not be identified.
+ */
+export function checkCertificate(pem: string): string {
+  try {
+    if (parsePemCertificates(pem).length > 0) return pem;
+  } catch (cause) {
+    throw new Error('a certificate in it cannot be read', { cause });
+  }
+  throw new Error('no PEM certificate in it');
+}

@@ -1,0 +1,50 @@
+// The generated CA by which extension API servers recognize this server. It is separate from the
+// cluster CA, and never authenticates a request to this server. Each server has its own, and shares
+// the certificate through the store.
+import { join } from 'node:path';
+import type { Config } from '../../flags/config.js';
+import { createClientCertificate, type KeyPair } from '../../../apiserver/pki/certificates.js';
+import {
+  frontProxyCaName,
+  frontProxyClientName,
+  leafValidityDays,
+  openCa,
+  validity,
+} from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+import type { ServerContext } from '../server-context.js';
+import { issueOnDemand } from './client-certificates.js';
+import { caCertificates, publishAndWatch } from './shared-ca-bundle.js';
+
+/** Returns a function that provides the client certificate. */
+export async function openFrontProxyCa(
+  { dataDir, inMemory }: Config,
+  { store, clock, lifetime, log, credentials }: ServerContext,
+  root: string,
+  onChange: () => void,
+): Promise<() => Promise<KeyPair>> {
+  const directory = inMemory ? undefined : dataDir && join(dataDir, 'pki');
+  const ca = await openCa(directory, 'front-proxy-ca', frontProxyCaName, systemTimeMs());
+  credentials.generatedProxyCas = inMemory
+    ? [ca.certificate]
+    : await publishAndWatch({
+        pemType: { ...caCertificates, keyPrefix: '.front-proxy-cas' },
+        store,
+        clock,
+        signal: lifetime.signal,
+        root,
+        log,
+        dataDir,
+        getOwnPem: () => ca.certificate,
+        onChange: (certificates) => {
+          credentials.generatedProxyCas = certificates;
+          onChange();
+        },
+      });
+  const subject = { commonName: frontProxyClientName };
+  return issueOnDemand((nowMs) =>
+    Promise.resolve(
+      createClientCertificate(ca, frontProxyCaName, subject, validity(nowMs, leafValidityDays)),
+    ),
+  );
+}

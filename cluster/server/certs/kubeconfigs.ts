@@ -1,0 +1,38 @@
+// Generates kubeconfigs with client certificates. Certificates use the system time, not the
+// cluster's injected clock, because TLS verification does too.
+import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
+import { issueClientCertificate, type Pki } from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+import type { CaBundle } from './ca-bundle.js';
+
+export class Kubeconfigs {
+  readonly #url: string;
+  readonly #caBundle: Pick<CaBundle, 'serverCaPem'>;
+  readonly #pki: Pki;
+
+  constructor(url: string, caBundle: Pick<CaBundle, 'serverCaPem'>, pki: Pki) {
+    this.#url = url;
+    this.#caBundle = caBundle;
+    this.#pki = pki;
+  }
+
+  forAdmin(namespace?: string): string {
+    return this.#format('frontdesk-admin', this.#pki.admin, namespace);
+  }
+
+  /** Issues a certificate for any username. The user does not have to be registered. */
+  async forUser(name: string, groups: readonly string[]): Promise<string> {
+    const subject = { commonName: name, organizations: groups };
+    return this.#format(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));
+  }
+
+  #format(user: string, client: Pki['admin'], namespace?: string): string {
+    return formatKubeconfig({
+      url: this.#url,
+      authority: this.#caBundle.serverCaPem,
+      user,
+      client,
+      namespace,
+    });
+  }
+}

@@ -1,0 +1,106 @@
+// Loads or generates the PEM material for the store's TLS listeners. An invalid file causes a
+// UsageError that names its flag.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import type { KeyPair } from '../../../apiserver/pki/certificates.js';
+import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
+import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
+import { UsageError } from '../../flags/config.js';
+import type { TlsFiles } from '../../flags/member-config.js';
+import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+import type { TlsRules } from '../../../runtime/net/listen.js';
+import { readFlagFile, readFlagFileText } from '../flag-files.js';
+import { checkCertificate } from './credential-files.js';
+import { readTlsRules } from './peer-verification.js';
+
+export interface ListenerTls extends KeyPair {
+  /**
+   * The CA bundle that verifies the remote side. If undefined, no client certificate is requested.
+   */
+  readonly trusted: string | undefined;
+  /** Whether clients must present a certificate signed by a CA in `trusted`. */
+  readonly requiresClientCert: boolean;
+  readonly rules: TlsRules;
+}
+
+export interface TlsRequest {
+  readonly listenerType: 'client' | 'peer';
+  readonly files: TlsFiles;
+  readonly listenUrls: readonly string[];
+  /** The directory for a generated certificate. If undefined, it is not persisted. */
+  readonly directory: string | undefined;
+}
+
+/**
+ * Returns undefined if no listener uses TLS. A provided certificate takes precedence over a
+ * generated one.
+ */
+export async function readListenerTls(request: TlsRequest): Promise<ListenerTls | undefined> {
+  const { listenerType, files, listenUrls } = request;
+  if (!listenUrls.some(isSecure)) return undefined;
+  const prefix = listenerType === 'peer' ? 'peer-' : '';
+  const trusted =
+    files.trusted &&
+    (await readFlagFile(`${prefix}trusted-ca-file`, files.trusted, checkCertificate));
+  if (files.clientCertAuth && trusted === undefined) {
+    throw new UsageError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
+  }
+  const { certificate, key } = files;
+  const pair =
+    certificate === undefined || key === undefined
+      ? await openSelfSigned({
+          commonName: 'etcd',
+          hosts: hostsOf(listenUrls),
+          nowMs: systemTimeMs(),
+          paths: selfSignedPaths(request.directory),
+        })
+      : await readKeyPair(prefix, certificate, key);
+  // As in etcd, setting a trusted CA implies that client certificates are required.
+  const rules = files.limits && readTlsRules(files.limits, crlFlags[listenerType]);
+  return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules: rules ?? {} };
+}
+
+const selfSignedPaths = (directory: string | undefined): SelfSignedOptions['paths'] =>
+  directory === undefined
+    ? undefined
+    : { certificate: join(directory, 'cert.pem'), key: join(directory, 'key.pem') };
+
+const crlFlags = { client: 'client-crl-file', peer: 'peer-crl-file' } as const;
+
+/**
+ * Reads the files of `--<prefix>cert-file` and `--<prefix>key-file`.
+ * @throws UsageError if a file is invalid or the key does not match.
+ */
+export async function readKeyPair(
+  prefix: string,
+  certificate: string,
+  key: string,
+): Promise<KeyPair> {
+  const [certificatePem, keyPem] = await Promise.all([
+    readFlagFile(`${prefix}cert-file`, certificate, checkCertificate),
+    readFlagFileText(`${prefix}key-file`, key),
+  ]);
+  let isMatching: boolean;
+  try {
+    isMatching = new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem));
+  } catch {
+    throw new UsageError(`--${prefix}key-file ${key}: no PEM key in it`);
+  }
+  if (!isMatching) {
+    throw new UsageError(`--${prefix}key-file ${key}: not the key of --${prefix}cert-file`);
+  }
+  return { certificate: certificatePem, key: keyPem };
+}
+
+/** Returns the SANs of a generated certificate: the listen hosts and this machine's names. */
+function hostsOf(listenUrls: readonly string[]): string[] {
+  const listenHosts = listenUrls
+    .filter((url) => !isSocketFile(url))
+    .map((url) => hostAndPort(url).host)
+    .filter((host) => !isUnspecified(host));
+  const machine = hostname();
+  const machineNames = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
+  return [...new Set([...listenHosts, 'localhost', '127.0.0.1', '::1', ...machineNames])];
+}

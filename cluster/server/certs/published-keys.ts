@@ -1,0 +1,51 @@
+// Records in the data directory which CAs and public keys this server has published. If it restarts
+// with a different key, it withdraws all earlier ones, so that replacing a stolen key revokes it. A
+// key change at runtime is a rotation, and earlier signatures stay valid.
+import { join } from 'node:path';
+import { readFileIfExists, writePrivate } from '../../../apiserver/pki/pki.js';
+import { encodeKey } from '../../../apiserver/storage/keys.js';
+import { ensureDirectory, type KeyValueStore } from '../../../store/index.js';
+import type { Log } from '../logger.js';
+
+export interface PublishedKeyRecord {
+  readonly store: KeyValueStore;
+  readonly log: Log;
+  readonly dataDir: string;
+  /** The type of key, used as the record's file name. */
+  readonly keyType: string;
+  /** The storage key of the server's current CA or public key. */
+  readonly key: string;
+}
+
+/** Must be called at startup, before `key` is published. */
+export async function withdrawReplaced(record: PublishedKeyRecord): Promise<void> {
+  const { store, log, key: currentKey } = record;
+  const earlier = await readRecord(record);
+  if (earlier.at(-1) === currentKey) return;
+  for (const key of earlier.filter((earlierKey) => earlierKey !== currentKey)) {
+    const success = [{ type: 'delete', key: encodeKey(key) }] as const;
+    await store.txn({ compare: [], success, failure: [] });
+    log('replaced key withdrawn from the store', { key });
+  }
+  await writeRecord(record, [currentKey]);
+}
+
+/** Must be called on rotation, before `key` is published. */
+export async function recordRotation(record: PublishedKeyRecord): Promise<void> {
+  const earlier = (await readRecord(record)).filter((earlierKey) => earlierKey !== record.key);
+  await writeRecord(record, [...earlier, record.key]);
+}
+
+/** The records are outside pki/, because operators delete that directory to get new keys. */
+const recordDirectory = ({ dataDir }: PublishedKeyRecord): string => join(dataDir, 'published');
+
+/** The file has one storage key per line, and the last one is current. */
+async function readRecord(record: PublishedKeyRecord): Promise<readonly string[]> {
+  const text = (await readFileIfExists(join(recordDirectory(record), record.keyType))) ?? '';
+  return text.split('\n').filter((line) => line !== '');
+}
+
+async function writeRecord(record: PublishedKeyRecord, keys: readonly string[]): Promise<void> {
+  ensureDirectory(recordDirectory(record));
+  await writePrivate(join(recordDirectory(record), record.keyType), `${keys.join('\n')}\n`);
+}

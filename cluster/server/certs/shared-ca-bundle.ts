@@ -1,0 +1,141 @@
+// Lets servers that share a store trust each other. Each publishes its CA certificate and its
+// ServiceAccount public key there, so client certificates and tokens work on every server. Private
+// keys never leave a server, so a cluster needs no shared secret and the store reveals no key.
+//
+// This adds no exposure: the values are public, and write access to these storage keys already
+// implies write access to every object.
+import { X509Certificate } from 'node:crypto';
+import { decodeUtf8 } from '../../../runtime/utf8.js';
+import { encodeKey } from '../../../apiserver/storage/keys.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
+import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
+import type { Log } from '../logger.js';
+import { publishPem } from './ca-publisher.js';
+import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';
+
+/** Describes one type of PEM data that servers share. */
+export interface SharedPemType {
+  /** The key prefix below the root. No resource path starts with a dot, so it cannot collide. */
+  readonly keyPrefix: string;
+  readonly nameOf: (pem: string) => string;
+  /** Validates an entry, because other writers may have stored anything. */
+  readonly isValid: (pem: string, nowMs: number) => boolean;
+}
+
+export const caCertificates: SharedPemType = {
+  keyPrefix: '.authorities',
+  nameOf: (pem) => new X509Certificate(pem).fingerprint256.replaceAll(':', '').toLowerCase(),
+  isValid: isValidCa,
+};
+
+export interface SharedPemOptions {
+  /** Default: CA certificates. */
+  readonly pemType?: SharedPemType;
+  readonly store: KeyValueStore;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** The prefix of all storage keys, such as `/registry`. */
+  readonly root: string;
+  /** Returns this server's current PEM data. */
+  readonly getOwnPem: () => string;
+  /** If undefined, the published entry expires after the process exits. */
+  readonly dataDir: string | undefined;
+  readonly log: Log;
+  /** Receives all entries, starting with this server's, whenever they change. */
+  readonly onChange: (all: readonly string[]) => void;
+}
+
+const maxSharedEntries = 64;
+const retryMs = 1000;
+
+const prefixOf = ({ root, pemType = caCertificates }: SharedPemOptions): string =>
+  `${root}/${pemType.keyPrefix}/`;
+
+/**
+ * Publishes this server's entry and returns all entries. Watches for changes until the signal
+ * aborts.
+ */
+export async function publishAndWatch(options: SharedPemOptions): Promise<readonly string[]> {
+  const { signal } = options;
+  await publish(options, options.getOwnPem(), withdrawReplaced);
+  const initial = await readEntries(options);
+  void watchEntries(options, initial.revision);
+  signal.throwIfAborted();
+  return initial.all;
+}
+
+/** Publishes the next entry before a rotation. Earlier entries stay published. */
+export const publishNext = (options: SharedPemOptions, next: string): Promise<void> =>
+  publish(options, next, recordRotation);
+
+async function publish(
+  options: SharedPemOptions,
+  ownPem: string,
+  updateRecord?: (published: PublishedKeyRecord) => Promise<void>,
+): Promise<void> {
+  const { dataDir, pemType = caCertificates } = options;
+  const key = prefixOf(options) + pemType.nameOf(ownPem);
+  // The data directory records what was published, so that a restart can withdraw a replaced key.
+  if (dataDir !== undefined)
+    await updateRecord?.({ ...options, dataDir, key, keyType: pemType.keyPrefix.slice(1) });
+  await publishPem({ ...options, pem: ownPem, key, isPersistent: dataDir !== undefined });
+}
+
+async function readEntries(
+  options: SharedPemOptions,
+): Promise<{ all: readonly string[]; revision: number }> {
+  const { store, clock, pemType = caCertificates } = options;
+  const key = encodeKey(prefixOf(options));
+  const newestFirst = { target: 'create', order: 'descend' } as const;
+  const query = { key, end: prefixEnd(key), sort: newestFirst, limit: maxSharedEntries };
+  const { kvs, revision } = await store.range(query);
+  const pems = kvs.map(({ value }) => decodeUtf8(value));
+  const ownPem = options.getOwnPem();
+  // Publish again if another server that had the same key withdrew it while this one still uses it.
+  if (!pems.includes(ownPem) && pems.length < maxSharedEntries) await publish(options, ownPem);
+  const others = pems.filter((pem) => pem !== ownPem && pemType.isValid(pem, clock.now()));
+  return { all: [ownPem, ...others], revision };
+}
+
+async function watchEntries(options: SharedPemOptions, startAfterRevision: number): Promise<void> {
+  const { store, clock, signal, onChange } = options;
+  const key = encodeKey(prefixOf(options));
+  for (let revision = startAfterRevision; ;) {
+    try {
+      const query = { key, end: prefixEnd(key), startRevision: revision + 1 };
+      for await (const { events } of store.watch(query, signal)) {
+        if (events.length === 0) continue;
+        const latest = await readEntries(options);
+        revision = latest.revision;
+        onChange(latest.all);
+      }
+    } catch {
+      // The store has no leader, or the revision was compacted.
+    }
+    // The watch has ended, so relist after a delay.
+    if (signal.aborted) return;
+    await sleep(clock, retryMs, signal);
+    revision = await relist(options, revision);
+  }
+}
+
+async function relist(options: SharedPemOptions, revision: number): Promise<number> {
+  if (options.signal.aborted) return revision;
+  try {
+    const latest = await readEntries(options);
+    options.onChange(latest.all);
+    return latest.revision;
+  } catch {
+    return revision;
+  }
+}
+
+/** Rejects leaf certificates and expired CAs. */
+function isValidCa(pem: string, nowMs: number): boolean {
+  try {
+    const { ca, validTo } = new X509Certificate(pem);
+    return ca && Date.parse(validTo) > nowMs;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,136 @@
+// Builds the dependencies that REST handlers, controllers and discovery share. It opens no
+// listener.
+import { randomUUID } from 'node:crypto';
+import type { Authenticator } from '../../apiserver/auth/authentication/authenticator.js';
+import type { Authorizer, RuleResolver } from '../../apiserver/auth/authorization/authorizer.js';
+import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import type { RbacAuthorizer } from '../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.js';
+import type { Config } from '../flags/config.js';
+import type { AuditLog } from '../../apiserver/http/audit/audit-log.js';
+import { auditLoopbackWrites } from '../../apiserver/http/audit/loopback-writes.js';
+import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
+import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
+import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { apiServer } from '../../apiserver/apimachinery/user-info.js';
+import { localClient } from '../../apiserver/rest/local-client.js';
+import type { ApiDeps } from '../../apiserver/api-deps.js';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
+import { KeyLayout } from '../../apiserver/storage/keys.js';
+import { loadBuiltInTypes } from '../../apiserver/schema/type-registry.js';
+import { Validator } from '../../apiserver/schema/validator.js';
+import {
+  createWebhookConverter,
+  findConversionWarning,
+} from '../../apiserver/webhook-client/conversion-review.js';
+import type { MetricSource } from '../../runtime/prometheus.js';
+import { createAdmission } from './admission/setup.js';
+import { createWebhookClients, type WebhookClients } from './webhook-client-setup.js';
+import type { ServerContext } from './server-context.js';
+import { createStorage } from './storage-backend/create-storage.js';
+import type { Authenticators } from './auth/authenticators.js';
+import { createSimulationHooks } from './create-controller-api.js';
+
+export interface AccessControl {
+  readonly authenticator: Authenticator;
+  readonly accountTokens: ServiceAccountTokens;
+  readonly authorizer: Authorizer & RuleResolver;
+  readonly rbac: RbacAuthorizer;
+  readonly authenticators: Authenticators;
+  readonly auditLog: AuditLog | undefined;
+  readonly authorizationMetrics: () => readonly MetricSource[];
+}
+
+export function createApi(
+  config: Config,
+  context: ServerContext,
+  { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
+): ApiDeps {
+  const { clock, random, lifetime } = context;
+  const layout = new KeyLayout(config.storageLayout, config.keyRoot);
+  const resources = createResourceRegistry(config);
+  const types = loadBuiltInTypes();
+  context.simulation?.registerMetricsApi({ resources, types });
+  const { storage, caches, store } = createStorage(context, resources, layout);
+  if (store.isHistorical !== true) recordRevisions(caches, context);
+  const validator = new Validator(types);
+  const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
+  // Admission is a part of `deps` but also needs a client over `deps`, so the client is lazy.
+  const client = (): LocalClient => localClient(deps, apiServer);
+  const admissionDeps = {
+    resources,
+    caches,
+    types,
+    validator,
+    authorizer,
+    rbac,
+    webhookClients,
+    client,
+  };
+  const deps: ApiDeps = {
+    store,
+    storage,
+    caches,
+    layout,
+    resources,
+    types,
+    validator,
+    admission: createAdmission(config, context, admissionDeps),
+    ...conversionDeps(context, webhookClients),
+    authorizer,
+    ruleResolver: authorizer,
+    // A TokenReview has no connection of its own, so the requesting user stands in for one.
+    reviewToken: (token, audiences, fairnessKey) =>
+      authenticator.review(token, audiences, {
+        address: `user ${fairnessKey}`,
+        connection: `user ${fairnessKey}`,
+      }),
+    accountTokens,
+    minWatchTimeoutMs: config.watchTimeoutMinMs,
+    clock,
+    random,
+    newUid: randomUUID,
+    simulation: context.simulation && createSimulationHooks(context.simulation, () => deps),
+    proxy: mayProxy(context)
+      ? { kubeletAddressTypes: config.kubelet.addressTypes, services: webhookClients.services }
+      : undefined,
+    writeObservers: new Set(),
+    readObservers: new Set(),
+    auditHook: auditLog && auditLoopbackWrites(auditLog, clock),
+  };
+  return deps;
+}
+
+/** The addresses in a backup or an earlier revision may now belong to other hosts. */
+const mayProxy = ({ store, neverProxies }: ServerContext): boolean =>
+  store.isHistorical !== true && neverProxies !== true;
+
+const conversionDeps = (
+  { lifetime, simulation, isBackup }: ServerContext,
+  { client, services }: WebhookClients,
+): Pick<ApiDeps, 'convertByWebhook' | 'findConversionWarning' | 'skipsConversionWebhooks'> => ({
+  convertByWebhook: createWebhookConverter(client, services, lifetime.signal, randomUUID),
+  findConversionWarning: simulation && ((config) => findConversionWarning(config, services)),
+  skipsConversionWebhooks: isBackup === true,
+});
+
+function createResourceRegistry(config: Config): ResourceRegistry {
+  const kinds = builtInKinds({
+    serviceIpRanges: config.serviceIpRanges,
+    nodePortRange: config.nodePortRange,
+    customResourceDefinition,
+    storageMigration: config.storageMigration,
+    allowPrivileged: config.allowPrivileged,
+  });
+  return new ResourceRegistry(builtInResources(kinds));
+}
+
+/** Records each new revision on the timeline, and logs when a restored etcd moves it back. */
+function recordRevisions(caches: WatchCacheManager, { timeline, log }: ServerContext): void {
+  caches.follow((revision) => {
+    if (revision < timeline.revision)
+      log('etcd revision went back', { from: String(timeline.revision), to: String(revision) });
+    timeline.reached(revision);
+  });
+}

@@ -1,0 +1,27 @@
+// Reads files that flags name, and reports failures as a UsageError that includes the flag.
+import { readFile } from 'node:fs/promises';
+import { errorMessage } from '../../runtime/error-message.js';
+import { UsageError } from '../flags/config.js';
+import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+
+/** Reads the file and parses it with `read`, which throws if the contents are invalid. */
+export async function readFlagFile<T>(
+  flag: string,
+  path: string,
+  read: (text: string) => T | Promise<T>,
+): Promise<T> {
+  try {
+    return await read(decodeText(await readFile(path)));
+  } catch (error) {
+    throw flagFileError(flag, path, error);
+  }
+}
+
+export function flagFileError(flag: string, path: string, error: unknown): UsageError {
+  const reason = errorMessage(error);
+  // System errors already include the path.
+  return new UsageError(`--${flag}${reason.includes(path) ? '' : ` ${path}`}: ${reason}`);
+}
+
+export const readFlagFileText = (flag: string, path: string): Promise<string> =>
+  readFlagFile(flag, path, (text) => text);

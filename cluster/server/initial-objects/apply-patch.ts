@@ -1,0 +1,62 @@
+// The parts of applying a manifest that need the built-in type data.
+import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  parseApiVersion,
+  type Json,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
+import { createThreeWayPatch } from '../../../apiserver/patch/three-way-patch.js';
+import { typeOf } from '../../../apiserver/schema/compile-type.js';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
+
+export interface ApplyPatch {
+  readonly type: 'strategic' | 'merge';
+  readonly patch: JsonObject;
+}
+
+function builtInTypeOf({ apiVersion, kind }: KubeObject): Type | undefined {
+  const name = kubernetesTypes.nameOf({ ...parseApiVersion(apiVersion), kind });
+  return name === undefined ? undefined : typeOf(name, kubernetesTypes);
+}
+
+/** Returns the patch of a client-side apply, or undefined if there is nothing to change. */
+export function createApplyPatch(
+  previous: JsonObject,
+  desired: KubeObject,
+  live: KubeObject,
+): ApplyPatch | undefined {
+  const type = builtInTypeOf(desired);
+  const patch = createThreeWayPatch({ previous, desired, live }, type);
+  if (Object.keys(patch).length === 0) return undefined;
+  return { type: type === undefined ? 'merge' : 'strategic', patch };
+}
+
+/**
+ * Returns a copy that server-side apply accepts. Of list items with the same key, such as two
+ * environment variables with one name, only the last is kept.
+ */
+export function withoutRepeatedItems(object: KubeObject): KubeObject {
+  const copy = cloneJson(object);
+  dropRepeatedItems(copy, builtInTypeOf(object));
+  return copy;
+}
+
+function dropRepeatedItems(value: Json | undefined, type: Type | undefined): void {
+  if (isJsonObject(value)) {
+    for (const [name, member] of Object.entries(value))
+      dropRepeatedItems(member, type?.map?.fields.get(name)?.type);
+  }
+  const list = type?.list;
+  if (!Array.isArray(value) || list === undefined || list.kind === 'atomic') return;
+  const keyOf = (item: Json): string =>
+    stringifyJson(
+      isJsonObject(item) && list.kind === 'map'
+        ? list.keys.map((key) => item[key.name] ?? key.default ?? null)
+        : item,
+    );
+  value.splice(0, value.length, ...new Map(value.map((item) => [keyOf(item), item])).values());
+  for (const item of value) dropRepeatedItems(item, list.item);
+}

@@ -1,0 +1,47 @@
+// FRONTDESK_KEEP_ON_FAILURE, which keeps the cluster of a failed run open for inspection.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../runtime/error-message.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { durationIn } from '../flags/parser/value-parsers.js';
+
+const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
+const maxMs = 24 * 3600_000;
+
+/**
+ * Returns how long to keep a failed run's cluster, or 0 to stop it at once. Call it before the run,
+ * so that a mistake in the value does not show only after a failure.
+ * @throws UsageError if the value is not a duration.
+ */
+export function readKeepOnFailureMs(env = process.env): number {
+  const text = env[variableName] ?? '';
+  try {
+    return text === '' ? 0 : durationIn(0, maxMs)(text);
+  } catch (error) {
+    throw new UsageError(`invalid ${variableName} ${JSON.stringify(text)}: ${errorMessage(error)}`);
+  }
+}
+
+export interface KeptCluster {
+  readonly consoleLink: () => Promise<string>;
+  readonly kubeconfigPath: string;
+}
+
+/**
+ * Prints how to reach the cluster, and resolves after `keepMs` or when `signal` aborts. It writes to
+ * stderr itself, because test frameworks hold back `console` output until a test has ended.
+ * @param subject What has failed, such as the name of a test.
+ */
+export async function keepOnFailure(
+  cluster: KeptCluster,
+  { subject, keepMs, signal }: { subject: string; keepMs: number; signal?: AbortSignal },
+): Promise<void> {
+  if (keepMs === 0 || signal?.aborted === true) return;
+  process.stderr.write(
+    `frontdesk: ${subject} failed. Its cluster stays open for ${keepMs / 1000} s, or until Ctrl-C.\n` +
+      `  ${await cluster.consoleLink()}\n` +
+      `  export KUBECONFIG=${shellQuote(cluster.kubeconfigPath)}\n`,
+  );
+  // Only an abort rejects the wait.
+  await sleep(keepMs, undefined, { signal }).catch(() => undefined);
+}

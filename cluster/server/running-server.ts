@@ -1,0 +1,118 @@
+// The handle that `startServer` returns, through which the CLI and the library use a server.
+import type { MemberLink } from '../../console/member-link.js';
+import type { RecorderSource } from '../../console/recorder.js';
+import type { Trace } from '../../store/index.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import type { Config } from '../flags/config.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import { localClient } from '../../apiserver/rest/local-client.js';
+import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
+import type { Simulation } from '../../simulation/simulation.js';
+import type { Kubeconfigs } from './certs/kubeconfigs.js';
+import type { AccessControl } from './create-api.js';
+import type { ServerContext } from './server-context.js';
+import {
+  createConsoleHost,
+  createMemberLink,
+  createRecorderSource,
+  type ConsoleHost,
+} from './serving/console.js';
+import type { ServedApi } from './serving/serve-api.js';
+import type { TestSupport } from './serving/test-controls.js';
+import {
+  settle,
+  waitUntilIdle,
+  type SettleOptions,
+  type WaitOptions,
+} from '../test-controls/settle.js';
+import type { ApiDeps } from '../../apiserver/api-deps.js';
+
+export interface RunningServer extends TestSupport, ConsoleHost {
+  readonly url: string;
+  /** The path of the admin kubeconfig, or undefined if none was written. */
+  readonly kubeconfigPath: string | undefined;
+  readonly kubeconfigs: Kubeconfigs;
+  /** Returns an in-process client that acts as the user. */
+  client(user: UserInfo): LocalClient;
+  /** Undefined unless the cluster has simulated nodes. */
+  readonly simulation: Simulation | undefined;
+  /** Resolves when the cluster is at rest. Rejects with a ClusterError on timeout. */
+  settled(options: SettleOptions): Promise<void>;
+  /** Resolves when no simulated controller is busy. Rejects with a ClusterError on timeout. */
+  idle(options: WaitOptions): Promise<void>;
+  /** Calls `observer` for each write request from now on. */
+  observeWrites(observer: WriteObserver): void;
+  /** Calls `observer` for each get, list and watch from now on. */
+  observeReads(observer: WriteObserver): void;
+  /** Returns the built-in and custom resources that are served now. */
+  resources(): readonly Resource[];
+  /** Rejects when the store has failed and the process must exit. */
+  readonly failed: Promise<never>;
+  /**
+   * Resolves when the store's member is removed from its cluster. The caller should then stop the
+   * server.
+   */
+  readonly removed: Promise<void>;
+  /** Emits the trace events of every request. */
+  readonly trace: Trace;
+  /** The state that the console and /debug/trace observe. */
+  readonly recorderSource: RecorderSource;
+  /** The console's connection to this member, for observing it and injecting faults. */
+  readonly link: MemberLink;
+  /**
+   * Lists the requests that ran at or after the monotonic time `sinceMs`, longest first, as `PATCH
+   * /path`.
+   */
+  requestsSince(sinceMs: number): readonly string[];
+  /** Stops accepting connections, ends watches and closes the store, within a second. */
+  stop(): Promise<void>;
+}
+
+/** The results of the steps of startup. */
+interface RunningServerDeps extends Pick<RunningServer, 'kubeconfigPath' | 'kubeconfigs'> {
+  readonly deps: ApiDeps;
+  readonly access: AccessControl;
+  readonly served: ServedApi;
+  readonly testSupport: TestSupport;
+}
+
+export function createRunningServer(
+  config: Config,
+  context: ServerContext,
+  { deps, access, served, testSupport, kubeconfigPath, kubeconfigs }: RunningServerDeps,
+): RunningServer {
+  const { simulation } = context;
+  const recorderSource = createRecorderSource(config, context);
+  const link = createMemberLink(recorderSource, context, deps, testSupport);
+  const consoleHost = createConsoleHost(
+    { context, access, deps, links: [link], kubeconfigPath, keyRoot: config.keyRoot },
+    testSupport,
+    served.testHooks,
+  );
+  return {
+    ...testSupport,
+    ...consoleHost,
+    url: served.url,
+    kubeconfigPath,
+    kubeconfigs,
+    client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
+    simulation,
+    settled: (options) => settle(deps, simulation, options),
+    idle: async (options) => simulation && waitUntilIdle(deps, simulation, options),
+    observeWrites: (observer) => deps.writeObservers?.add(observer),
+    observeReads: (observer) => deps.readObservers?.add(observer),
+    resources: () => deps.resources.all(),
+    failed: context.failed,
+    removed: context.removed,
+    trace: context.trace,
+    recorderSource,
+    link,
+    requestsSince: (sinceMs) => served.metrics.recent.namesSince(sinceMs),
+    stop: async () => {
+      served.state.isStopping = true;
+      testSupport.testControls?.stop();
+      await context.lifetime.end();
+    },
+  };
+}

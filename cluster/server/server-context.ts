@@ -1,0 +1,56 @@
+// Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
+import type { Clock } from '../../runtime/clock.js';
+import type { ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
+import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
+import type { Simulation } from '../../simulation/simulation.js';
+import type { Timeline } from '../../apiserver/storage/revision-timeline.js';
+import type { Rules } from '../test-controls/rules-file.js';
+import type { InitialObjects } from './initial-objects/initial-objects.js';
+import type { AdmissionSetup } from './admission/enabled-plugins.js';
+import type { ShutdownStack } from './shutdown-stack.js';
+import type { Log } from './logger.js';
+import type { EncryptionWrapper } from './storage-backend/encryption.js';
+import type { OpenStore } from './storage-backend/types.js';
+import type { MutableCredentials } from './certs/credential-files.js';
+
+/** The dependencies that the caller injects into a server. */
+export interface ServerDeps {
+  readonly clock: Clock;
+  /** Returns a uniform number in [0, 1). */
+  readonly random: () => number;
+  readonly log: Log;
+  /** Receives the Raft and membership events of a multi-member cluster. */
+  readonly onClusterEvent: (event: ClusterEvent) => void;
+  /** Receives every API warning that is returned to a client, including duplicates. */
+  readonly onWarning: (text: string) => void;
+  /** The console's fault injector, if fault injection is enabled. */
+  readonly faultInjector?: FaultInjector | undefined;
+  readonly podBehavior?: PodBehaviorFunction | undefined;
+  /** Rules that take precedence over those of --pod-behavior-file. */
+  readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
+  /** Objects to create before the server is ready. A reset restores them. */
+  readonly initialObjects?: InitialObjects | undefined;
+  /** Starts the test controls, without their routes, even if no flag asks for them. */
+  readonly alwaysHasTestControls?: boolean | undefined;
+  /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */
+  readonly neverProxies?: boolean | undefined;
+}
+
+export interface ServerContext extends OpenStore, ServerDeps {
+  /** The store is a backup: writes are rejected and no webhook is called. */
+  readonly isBackup?: true;
+  readonly trace: Trace;
+  /** Undefined if encryption at rest is not configured. */
+  readonly encrypted: EncryptionWrapper | undefined;
+  readonly lifetime: ShutdownStack;
+  /** Aborts when startup is canceled. */
+  readonly starting: AbortSignal;
+  readonly credentials: MutableCredentials;
+  readonly admissionSetup: AdmissionSetup;
+  /** Records the time and author of each revision. */
+  readonly timeline: Timeline;
+  /** Undefined unless the cluster has simulated nodes. */
+  readonly simulation?: Simulation | undefined;
+  /** Undefined unless a flag asks for test controls. */
+  readonly testRules?: Rules | undefined;
+}

@@ -1,0 +1,258 @@
+// Starts a server. `startServer` reads the configuration files and opens the store, and `serve`
+// builds everything on top of it. Each step registers its cleanup with the ShutdownStack, which runs
+// them in reverse order.
+import { join } from 'node:path';
+import { systemClock } from '../../runtime/clock.js';
+import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
+import { Trace } from '../../store/index.js';
+import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
+import type { ServerAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import type { Controller, ControllerSettings } from '../../controllers/framework/types.js';
+import { coreControllers, startControllers } from '../../controllers/registry.js';
+import { serveCrds } from '../../apiserver/crd/crd-serving.js';
+import type { Config } from '../flags/config.js';
+import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.js';
+import { firstAddress, servingSans } from '../../apiserver/pki/serving-sans.js';
+import { detectLayout } from '../../apiserver/storage/detect-layout.js';
+import { Timeline } from '../../apiserver/storage/revision-timeline.js';
+import { loadAdmissionSetup } from './admission/enabled-plugins.js';
+import type { Aggregation } from './aggregation.js';
+import { openAccessControl } from './auth/access-control.js';
+import { createObjectFinder, openServiceAccountTokens } from './auth/service-account-keys.js';
+import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
+import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
+import { readCredentials } from './certs/credential-files.js';
+import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
+import { Kubeconfigs } from './certs/kubeconfigs.js';
+import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
+import { createApi } from './create-api.js';
+import { createControllerApi } from './create-controller-api.js';
+import { selectControllers } from './enabled-controllers.js';
+import { createRunningServer, type RunningServer } from './running-server.js';
+import type { ServerContext, ServerDeps } from './server-context.js';
+import { serveEtcdClients } from './serving/etcd-listener.js';
+import { serveApi, type ServedApi } from './serving/serve-api.js';
+import { prepareForTests, readTestRules } from './serving/test-controls.js';
+import { ShutdownStack } from './shutdown-stack.js';
+import { hintAtSimulation } from './simulation-hint.js';
+import { openEncryption } from './storage-backend/encryption.js';
+import { openStore } from './storage-backend/open-store.js';
+import {
+  isTransientStoreError,
+  retryUntilStoreAvailable,
+} from './storage-backend/read-retry-store.js';
+import { MemberRemovedError } from './storage-backend/types.js';
+import type { ApiDeps } from '../../apiserver/api-deps.js';
+
+export type { RunningServer };
+
+const defaultDeps: ServerDeps = {
+  clock: systemClock,
+  random: Math.random,
+  log: () => undefined,
+  onClusterEvent: () => undefined,
+  onWarning: () => undefined,
+};
+
+/**
+ * Starts a server. On failure, everything that was opened is closed again.
+ * @throws UsageError if the configuration is invalid.
+ * @throws DataDirError if the data directory is not writable or is in use.
+ * @throws WalCorruptionError if the WAL is damaged.
+ * @throws StoreError 'stopped' if `signal` aborts while waiting for a quorum.
+ * @throws MemberRemovedError if this member was removed from its cluster.
+ * @throws The system error if the address cannot be bound.
+ */
+export async function startServer(
+  config: Config,
+  signal?: AbortSignal,
+  overrides: Partial<ServerDeps> = {},
+): Promise<RunningServer> {
+  const serverDeps = { ...defaultDeps, ...overrides };
+  const trace = new Trace(serverDeps.clock);
+  // An invalid file is reported before the store is opened.
+  const credentials = await readCredentials(config);
+  const admissionSetup = await loadAdmissionSetup(config);
+  const { controllers, simulation } = await selectControllers(config, serverDeps);
+  const testRules = await readTestRules(config);
+  const lifetime = new ShutdownStack();
+  try {
+    const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
+    const openedStore = await openStore(config, { ...serverDeps, trace, signal });
+    lifetime.defer(() => openedStore.store.close());
+    const context: ServerContext = {
+      ...serverDeps,
+      ...openedStore,
+      credentials,
+      admissionSetup,
+      encrypted,
+      simulation,
+      testRules,
+      trace,
+      lifetime,
+      starting: signal ? AbortSignal.any([signal, lifetime.signal]) : lifetime.signal,
+      timeline: new Timeline(serverDeps.clock),
+    };
+    const removed = openedStore.removed.then(() => {
+      throw new MemberRemovedError();
+    });
+    return await Promise.race([serve(config, context, controllers), openedStore.failed, removed]);
+  } catch (error) {
+    await lifetime.end();
+    throw withUrlFlag(error, config);
+  }
+}
+
+/** `controllers` are the optional controllers that --controllers has enabled. */
+async function serve(
+  config: Config,
+  context: ServerContext,
+  controllers: readonly Controller[],
+): Promise<RunningServer> {
+  const {
+    lifetime: { signal },
+    leadership,
+    simulation,
+  } = context;
+
+  // Build the API, and store the objects that the first request needs.
+  const pki = await openPki(config);
+  const { access, bootstrapTokens, startAuthorizers } = await openAccessControl(
+    config,
+    context,
+    pki,
+  );
+  const deps = createApi(await withDetectedLayout(config, context), context, access);
+  bootstrapTokens.open(createObjectFinder(deps));
+  const caBundle = await prepareCluster(config, context, deps, pki, controllers);
+  startAuthorizers({ resources: deps.resources, caches: deps.caches, signal });
+  const aggregation = await openAggregation(config, context, deps, caBundle);
+  const aggregator = aggregation?.aggregator;
+
+  // Open the port, and write the kubeconfig, which is rewritten whenever the CA bundle changes.
+  const served = await serveApi(config, { ...context, aggregator }, deps, access, pki);
+  const kubeconfigPath = await resolveKubeconfigPath(config, served.url);
+  const kubeconfigs = new Kubeconfigs(served.url, caBundle, pki);
+  const caConsumers = { listener: served.listener, authenticator: access.authenticator };
+  await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
+  startCertificateRotation(config, { ...context, pki, trust: caBundle });
+
+  // Start the controllers. Readiness waits only for the core controllers.
+  const controllerDeps = {
+    api: createControllerApi(deps),
+    signal,
+    leadership,
+    report: logControllerFailure(context),
+  };
+  const settings: ControllerSettings = {
+    compactEveryMs: config.compactEveryMs,
+    eventTtlMs: config.eventTtlMs,
+    csrSigner: createCsrSigner(pki),
+    address: kubernetesServiceAddress(config, served),
+    rootCa: caBundle,
+    aggregatedApis: aggregator,
+  };
+  const options = { ...controllerDeps, ...settings };
+  await startControllers(options, coreControllers);
+  await serveEtcdClients(config, context, pki, caBundle);
+  void warnAboutUnboundUsers(config, context, access.rbac);
+  void startControllers(options, controllers.concat(aggregation?.controller ?? []));
+  if (simulation === undefined) hintAtSimulation(deps, context.log);
+  else simulation.start(controllerDeps);
+
+  const testSupport = await prepareForTests(config, context, deps, served.testHooks);
+  served.state.becomeReady();
+  return createRunningServer(config, context, {
+    deps,
+    access,
+    served,
+    testSupport,
+    kubeconfigPath,
+    kubeconfigs,
+  });
+}
+
+const openPki = (config: Config): Promise<RenewablePki> =>
+  RenewablePki.open({
+    directory: config.dataDir && join(config.dataDir, 'pki'),
+    persists: !config.inMemory,
+    hosts: servingSans(config.bindAddress, config.serviceIpRanges),
+  });
+
+/** Existing keys decide the layout. `--storage-layout` applies to a new store. */
+async function withDetectedLayout(config: Config, context: ServerContext): Promise<Config> {
+  if (context.inMemory) return config;
+  const detect = () => detectLayout(context.store, config.keyRoot, config.storageLayout);
+  return {
+    ...config,
+    storageLayout: await retryUntilStoreAvailable(detect, context.clock, context.starting),
+  };
+}
+
+/** Loads the shared keys, creates the default objects and serves the CRDs. It waits for a quorum. */
+async function prepareCluster(
+  config: Config,
+  context: ServerContext,
+  deps: ApiDeps,
+  pki: Pki,
+  controllers: readonly Controller[],
+): Promise<CaBundle> {
+  const { clock, lifetime, starting } = context;
+  const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
+    retryUntilStoreAvailable(step, clock, starting);
+  await withRetry(() => deps.caches.start(lifetime.signal));
+  const caBundle = await withRetry(() => openCaBundle(config, context, deps.layout.root, pki));
+  await withRetry(() => openServiceAccountTokens(config, context, deps));
+  const enabled = [...coreControllers, ...controllers];
+  const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
+  await withRetry(() => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]));
+  await withRetry(() => serveCrds(deps, lifetime.signal));
+  return caBundle;
+}
+
+async function openAggregation(
+  config: Config,
+  context: ServerContext,
+  deps: ApiDeps,
+  caBundle: CaBundle,
+): Promise<Aggregation | undefined> {
+  if (config.aggregation === undefined) return undefined;
+  const { startAggregation } = await import('./aggregation.js');
+  return startAggregation(config, context, deps, () => {
+    caBundle.renewed();
+  });
+}
+
+/** The `kubernetes` Service points to the leader, which is known to be up. */
+function kubernetesServiceAddress(
+  { serviceIpRanges: serviceRanges }: Config,
+  { ip, port }: ServedApi,
+): ServerAddress | undefined {
+  const serviceIp = firstAddress(serviceRanges[0] ?? '');
+  return serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port };
+}
+
+/** Transient store errors are not logged, because the loss of quorum is already reported once. */
+const logControllerFailure =
+  ({ log }: ServerContext) =>
+  (controller: string, error: unknown, about?: string): void => {
+    if (!isTransientStoreError(error))
+      log('controller failed', { controller, ...(about !== undefined && { about }) }, error);
+  };
+
+/** Names the flag whose URL cannot be bound. The store reports only the address. */
+function withUrlFlag(error: unknown, { store: { peers, clients } }: Config): unknown {
+  if (!isListenError(error)) return error;
+  const { address = '', port = -1 } = error;
+  // A Unix socket has a path and no port.
+  const suffix = port < 0 ? address : `:${port}`;
+  const urlsByFlag = {
+    'listen-peer-urls': peers.listenUrls,
+    'listen-client-urls': clients.listenUrls,
+    'listen-metrics-urls': clients.metricsUrls,
+  };
+  for (const [flag, urls] of Object.entries(urlsByFlag))
+    if (urls.some((url) => url.replace(/\/$/, '').endsWith(suffix)))
+      return withListenFlags(error, flag);
+  return error;
+}

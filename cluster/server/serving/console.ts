@@ -1,0 +1,136 @@
+// Starts the web console for a running server. Its code is loaded on demand.
+import type { ConsoleOptions, ConsoleServer } from '../../../console/console-server.js';
+import { LocalMemberLink, type MemberLink } from '../../../console/member-link.js';
+import type { RecorderSource } from '../../../console/recorder.js';
+import type { Config } from '../../flags/config.js';
+import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
+import type { FaultHandle } from '../../../apiserver/apimachinery/test-control-types.js';
+import type { TestSupport } from './test-controls.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import type { AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
+import { createKeyToResource } from './key-to-resource.js';
+
+interface OpenConsoleOptions {
+  readonly port: number;
+  readonly mayControl: boolean;
+  readonly opensOn?: ConsoleOptions['opensOn'];
+  /** Records from now on, even while no page is open. */
+  readonly alwaysRecord?: boolean;
+}
+
+type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
+
+/** Returns the server state that the console and /debug/trace observe. */
+export const createRecorderSource = (
+  { store }: Config,
+  {
+    clock,
+    trace,
+    node,
+    faultInjector,
+  }: Pick<ServerContext, 'clock' | 'trace' | 'node' | 'faultInjector'>,
+): RecorderSource => ({
+  name: node === undefined ? 'frontdesk' : store.name,
+  clock,
+  trace,
+  node,
+  faultInjector,
+  nameOf: (member) => node?.nameOf(member) ?? member.toString(16),
+});
+
+/** Returns the console's connection to this server. */
+export function createMemberLink(
+  recorderSource: RecorderSource,
+  { simulation }: ServerContext,
+  { caches }: Pick<ApiDeps, 'caches'>,
+  { testControls }: TestSupport,
+): MemberLink {
+  let lag: FaultHandle | undefined;
+  return new LocalMemberLink(recorderSource, {
+    setControllersEnabled: (isEnabled) => simulation?.setEnabled(isEnabled),
+    dropWatchHistory: (revision) => {
+      caches.dropHistory(revision);
+    },
+    setWatchLag: (ms) => {
+      lag?.remove();
+      lag =
+        ms === 0
+          ? undefined
+          : testControls?.inject({ optional: true, action: { type: 'watch-lag', ms } });
+    },
+  });
+}
+
+/** The console of one server, which is started at most once. */
+export interface ConsoleHost {
+  /** Starts the web console. A later call ignores its options. */
+  readonly openConsole: (options: OpenConsoleOptions) => Promise<OpenedConsole>;
+  /** Returns a new single-use link. It starts a read-only console if there is none. */
+  readonly consoleLink: () => Promise<string>;
+}
+
+/** The console in which a test is inspected. */
+export const debuggingConsole = {
+  port: 0,
+  mayControl: false,
+  opensOn: 'requests',
+  alwaysRecord: true,
+} as const;
+
+/** Administrators can ask for a link once the console runs, or at any time with test controls. */
+export function createConsoleHost(
+  deps: Omit<OpenConsoleDeps, keyof OpenConsoleOptions>,
+  { startRequestLog, testControls }: TestSupport,
+  hooks: TestHooks,
+): ConsoleHost {
+  let opening: Promise<OpenedConsole> | undefined;
+  const start = async (options: OpenConsoleOptions): Promise<OpenedConsole> => {
+    const log = await startRequestLog();
+    const consoleServer = await openConsole({ ...deps, ...options, requests: () => log.find() });
+    hooks.consoleLink = consoleLink;
+    return consoleServer;
+  };
+  const open = (options: OpenConsoleOptions): Promise<OpenedConsole> =>
+    (opening ??= start(options).catch((error: unknown) => {
+      opening = undefined;
+      throw error;
+    }));
+  const consoleLink = async (): Promise<string> => (await open(debuggingConsole)).newLink();
+  if (testControls) hooks.consoleLink = consoleLink;
+  return { openConsole: open, consoleLink };
+}
+
+interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
+  readonly context: ServerContext;
+  readonly access: AccessControl;
+  readonly deps: Pick<ApiDeps, 'resources' | 'layout' | 'store'>;
+  readonly keyRoot: string;
+  readonly kubeconfigPath: string | undefined;
+}
+
+export async function openConsole({
+  context,
+  access,
+  deps,
+  alwaysRecord = false,
+  ...options
+}: OpenConsoleDeps): Promise<OpenedConsole> {
+  const { ConsoleServer } = await import('../../../console/console-server.js');
+  const consoleServer = await ConsoleServer.listen({
+    ...options,
+    ...context,
+    store: deps.store,
+    users: {
+      authorizer: access.authorizer,
+      resourceOf: createKeyToResource(deps.resources, deps.layout),
+      userOfToken: (token) => access.authenticator.userOfToken(token),
+    },
+    authorOf: (revision) => context.timeline.authorOf(revision)?.user,
+    hasLog: context.node !== undefined,
+    hasSimulation: context.simulation !== undefined,
+    alwaysRecord,
+  });
+  context.lifetime.defer(() => consoleServer.close());
+  return consoleServer;
+}

@@ -1,0 +1,109 @@
+// Serves the etcd API on --listen-client-urls, for etcdctl and backups. It bypasses Kubernetes
+// access control, so it is off by default. With --auto-tls, clients need an administrator's
+// certificate from one of the servers' CAs.
+import { UsageError, type Config } from '../../flags/config.js';
+import { isSecure } from '../../flags/parser/url-parsers.js';
+import { startEtcdApi } from '../../../store/index.js';
+import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
+import type { Pki } from '../../../apiserver/pki/pki.js';
+import type { ServerContext } from '../server-context.js';
+import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';
+import { administratorsOnly } from '../certs/peer-verification.js';
+import type { CaBundle } from '../certs/ca-bundle.js';
+
+/** The same shutdown grace period as the Kubernetes API listener has. */
+const graceMs = 300;
+
+export async function serveEtcdClients(
+  { store: { clients, electionMs, maxRequestBytes } }: Config,
+  context: ServerContext,
+  pki: Pki,
+  caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
+): Promise<void> {
+  const { node, clock, random, log, lifetime } = context;
+  const { listenUrls, metricsUrls } = clients;
+  const urls = [...listenUrls, ...metricsUrls];
+  if (node === undefined || urls.length === 0) return;
+  const usesServerPki = clients.tls.auto && clients.tls.certificate === undefined;
+  if (usesServerPki && clients.tls.trusted !== undefined) {
+    throw new UsageError(
+      "--auto-tls uses the server's own CA and cannot be combined with --trusted-ca-file",
+    );
+  }
+  const open = (tls: ListenerTls | undefined): Promise<EtcdListener> =>
+    startEtcdApi(node, {
+      listenClientUrls: listenUrls,
+      listenMetricsUrls: metricsUrls,
+      ...(tls && { tls: tlsMaterial(tls) }),
+      electionMs,
+      maxRequestBytes,
+      clock,
+      random,
+      report: (error) => {
+        log('etcd client request failed', {}, error);
+      },
+    });
+  if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
+  const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const server = await open(
+    usesServerPki ? undefined : await readListenerTls({ listenerType: 'client', ...tlsRequest }),
+  );
+  lifetime.defer(() => server.close(graceMs));
+}
+
+interface EtcdListener {
+  close(graceMs: number): Promise<void>;
+}
+
+/**
+ * Reopens the listener when the CA bundle or the serving certificate changes. This also drops
+ * connections that were authenticated by a withdrawn CA, which could otherwise publish that CA
+ * again.
+ */
+async function serveWithCaReload(
+  open: (tls: ListenerTls) => Promise<EtcdListener>,
+  { log, lifetime }: ServerContext,
+  pki: Pki,
+  caBundle: Pick<CaBundle, 'caCertificates' | 'onChange'>,
+): Promise<void> {
+  let [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
+  let currentListener: Promise<EtcdListener | undefined> = open(
+    tlsFromServerPki(serving, caCertificates),
+  );
+  const unsubscribe = caBundle.onChange(() => {
+    if (serving === pki.serving && caCertificates.join() === caBundle.caCertificates.join()) return;
+    [serving, caCertificates] = [pki.serving, caBundle.caCertificates];
+    currentListener = currentListener
+      .then((server) => server?.close(graceMs))
+      .then(() => open(tlsFromServerPki(serving, caCertificates)))
+      .catch((error: unknown) => {
+        log('failed to reopen etcd listener', {}, error);
+        return undefined;
+      });
+  });
+  lifetime.defer(async () => {
+    unsubscribe();
+    const server = await currentListener.catch(() => undefined);
+    await server?.close(graceMs);
+  });
+  await currentListener;
+}
+
+const tlsFromServerPki = (
+  serving: Pki['serving'],
+  caCertificates: readonly string[],
+): ListenerTls => ({
+  ...serving,
+  trusted: caCertificates.join(''),
+  requiresClientCert: true,
+  rules: { checkCertificate: administratorsOnly },
+});
+
+/** Converts the material to the format of the store's listeners. */
+export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({
+  ...tls.rules,
+  cert: Buffer.from(tls.certificate),
+  key: Buffer.from(tls.key),
+  ...(tls.trusted === undefined ? {} : { trustedCa: Buffer.from(tls.trusted) }),
+  clientCertAuth: tls.requiresClientCert,
+});

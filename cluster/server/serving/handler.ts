@@ -1,0 +1,232 @@
+// Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
+import { encodeUtf8 } from '../../../runtime/utf8.js';
+import type { Aggregator } from '../../aggregator/aggregator.js';
+import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
+import type { Config } from '../../flags/config.js';
+import type { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
+import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.js';
+import type { DocumentRequest } from '../../../apiserver/http/response/cached-document.js';
+import { Discovery, servedGroups } from '../../../apiserver/http/endpoints/discovery.js';
+import type { FlowController } from '../../../apiserver/http/flow-control/controller.js';
+import type { HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
+import { indentBytes, prefersPretty } from '../../../apiserver/http/response/json-body.js';
+import type { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
+import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.js';
+import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
+import { OpenApiDocuments } from './openapi-documents.js';
+import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
+import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
+import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
+import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
+import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
+import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
+import type { RequestInfo } from '../../../apiserver/http/filters/request-info.js';
+import { ResourceRoutes } from '../../../apiserver/http/endpoints/resource-routes.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import type { Timeline } from '../../../apiserver/storage/revision-timeline.js';
+import type { Rest } from '../../../apiserver/rest/rest-request.js';
+import { createRecorderSource } from './console.js';
+import type { HistoricalApiCache } from '../time-travel/historical-api-cache.js';
+import type { Authenticators } from '../auth/authenticators.js';
+import type { MetricSource } from '../../../runtime/prometheus.js';
+import {
+  prefixEnd,
+  type KeyValueStore,
+  type FaultInjector,
+  type MemberApi,
+  type Trace,
+} from '../../../store/index.js';
+import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+
+const loadDebugTrace = loadOnDemand(() => import('../../../console/debug-trace.js'));
+
+export interface HandlerDeps {
+  readonly config: Config;
+  readonly isBackup?: true;
+  /** The API layer's dependencies, such as resources, storage and caches. */
+  readonly deps: ApiDeps;
+  readonly rest: Rest;
+  /** Identifies the user of a request, from any kind of credential. */
+  readonly authenticator: Authenticator;
+  readonly authorizer: Authorizer;
+  /**
+   * The JWT and webhook authenticators, which `authenticator` calls. The handler reads only their
+   * metrics and the setting for anonymous requests.
+   */
+  readonly authenticators: Authenticators;
+  readonly authorizationMetrics: () => readonly MetricSource[];
+  readonly timeline: Timeline;
+  readonly auditLog: AuditLog | undefined;
+  readonly metrics: RequestMetrics;
+  readonly flowControl: FlowController;
+  readonly protobuf: ProtobufRenderer;
+  readonly proxy: SubresourceProxyDeps;
+  readonly aggregator?: Aggregator | undefined;
+  readonly health: HealthChecks;
+  readonly failures: FailureLog;
+  readonly onWarning: (text: string) => void;
+  readonly trace: Trace;
+  readonly testHooks: TestHooks;
+  readonly faultInjector?: FaultInjector | undefined;
+  readonly lifetime: { readonly signal: AbortSignal };
+  /** This server's member of the embedded store, not a Node. Undefined with an external etcd. */
+  readonly node: MemberApi | undefined;
+  /** The raw store that /inspect exposes. Values are not decrypted. */
+  readonly store: KeyValueStore;
+  /** Returns `host:port`, which is known once the listener is bound. */
+  readonly address: () => string;
+}
+
+export function createHandler(
+  handlerDeps: HandlerDeps,
+  historicalApis: HistoricalApiCache,
+): Handler {
+  const { config, metrics } = handlerDeps;
+  const routes = createRoutes(handlerDeps);
+  return createFilterChain(
+    {
+      authenticator: handlerDeps.authenticator,
+      anonymous: handlerDeps.authenticators.anonymous,
+      authorizer: handlerDeps.authorizer,
+      constrainedImpersonation: config.constrainedImpersonation,
+      auditLog: handlerDeps.auditLog,
+      metrics,
+      flowControl: handlerDeps.flowControl,
+      requestTimeoutMs: config.requestTimeoutMs,
+      failures: handlerDeps.failures,
+      trace: handlerDeps.trace,
+      faultInjector: handlerDeps.faultInjector,
+      testHooks: handlerDeps.testHooks,
+    },
+    (context) => {
+      if (handlerDeps.isBackup) rejectWriteToBackup(context.info);
+      return context.revision === undefined || isRevisionIndependent(context.info)
+        ? routes(context)
+        : historicalApis.handle(context, context.revision);
+    },
+  );
+}
+
+/**
+ * Health, version and metrics describe the running server, so they ignore a historical revision.
+ */
+const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
+  type === 'path' && !/^\/(?:apis?|openapi|inspect)(?:\/|$)/.test(path);
+
+/** Creates the routes that run after the filter chain. */
+export function createRoutes(handlerDeps: HandlerDeps): Handler {
+  const { deps: apiDeps, metrics, aggregator } = handlerDeps;
+  const resourceRoutes = new ResourceRoutes(
+    apiDeps.resources,
+    handlerDeps.rest,
+    {
+      metrics,
+      protobuf: handlerDeps.protobuf,
+      proxy: handlerDeps.proxy,
+      objectClock: apiDeps.simulation?.clock,
+      trace: handlerDeps.trace,
+      hasWatchers: (resource) => apiDeps.caches.for(resource).watcherCount > 0,
+    },
+    handlerDeps.onWarning,
+  );
+  const pathRoutes = createPathRoutes(handlerDeps);
+  const handleLocally: Handler = (context) =>
+    context.info.type === 'resource'
+      ? resourceRoutes.handle(context, context.info)
+      : pathRoutes.handle(context);
+  return aggregator === undefined
+    ? handleLocally
+    : (context) => aggregator.route(context, handleLocally);
+}
+
+function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
+  const { config, deps: apiDeps, authorizer, timeline, health, address } = handlerDeps;
+  let discovery: Discovery | undefined;
+  const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
+  const openapi = new OpenApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
+  return new CoreRoutes({
+    health,
+    discovery: (context) => {
+      discovery ??= new Discovery(apiDeps.resources, address(), aggregated);
+      const { acceptEncoding, ...request } = documentRequest(context);
+      // Pretty-printed responses are not compressed.
+      const discoveryRequest = prefersPretty(context) ? request : { ...request, acceptEncoding };
+      return prettyPrintIfRequested(context, discovery.serve(context.info.path, discoveryRequest));
+    },
+    app: {
+      openapiV2: async (context) => openapi.v2(documentRequest(context)),
+      openapiV3: async (context) =>
+        openapi.v3(context.info.path, context.query.get('hash'), documentRequest(context)),
+      openid: {
+        issuer: () => apiDeps.accountTokens.rules.issuers[0] ?? '',
+        jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,
+        keys: () => apiDeps.accountTokens.keys.all,
+      },
+      metrics: {
+        requests: handlerDeps.metrics,
+        flowControl: handlerDeps.flowControl,
+        store: apiDeps.store,
+        storedObjects: () => countObjects(apiDeps),
+        auditDropped: () => handlerDeps.auditLog?.dropped ?? 0,
+        authMetrics: () => [
+          ...handlerDeps.authenticators.metrics(),
+          ...handlerDeps.authorizationMetrics(),
+        ],
+        node: handlerDeps.node,
+        lifetime: handlerDeps.lifetime.signal,
+      },
+      debugTrace: async (context) => {
+        const { debugTrace } = await loadDebugTrace();
+        return debugTrace(
+          context,
+          createRecorderSource(config, { ...handlerDeps, clock: apiDeps.clock }),
+        );
+      },
+      consoleLink: () => handlerDeps.testHooks.consoleLink?.(),
+      // The /inspect and /debug routes use these to authorize requests and to read history.
+      changes: { deps: apiDeps, authorizer, timeline },
+      flowControl: handlerDeps.flowControl,
+      store: handlerDeps.store,
+      keyRoot: apiDeps.layout.root,
+      apiPaths: () =>
+        servedGroups(apiDeps.resources, aggregated()).flatMap(({ name, versions }) =>
+          name === ''
+            ? versions.map((version) => `/api/${version}`)
+            : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
+        ),
+    },
+  });
+}
+
+const documentRequest = (context: RequestContext): DocumentRequest => ({
+  accept: context.request.headers.accept,
+  ifNoneMatch: context.request.headers['if-none-match'],
+  acceptEncoding: context.request.headers['accept-encoding'],
+});
+
+function prettyPrintIfRequested(
+  context: RequestContext,
+  reply: Reply | undefined,
+): Reply | undefined {
+  if (reply?.type !== 'bytes' || reply.code !== 200 || !prefersPretty(context)) return reply;
+  if (!reply.contentType.startsWith('application/json')) return reply;
+  return { ...reply, body: indentBytes(reply.body) };
+}
+
+/** Counts the stored objects of each resource, for /metrics. */
+async function countObjects({
+  resources,
+  layout,
+  store,
+}: Pick<ApiDeps, 'resources' | 'layout' | 'store'>): Promise<Map<string, number>> {
+  const counts = new Map<string, number>();
+  for (const resource of resources.all()) {
+    const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
+    if (resource.virtual || counts.has(name)) continue;
+    const key = encodeUtf8(layout.prefix(resource));
+    const { count } = await store.range({ key, end: prefixEnd(key), countOnly: true });
+    counts.set(name, count);
+  }
+  return counts;
+}

@@ -1,0 +1,116 @@
+// Defines the checks of /livez, /readyz and /healthz. The embedded store counts for liveness. An
+// external etcd counts only for readiness, because restarting the server would not bring it back.
+import assert from 'node:assert/strict';
+import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import type { Config } from '../../flags/config.js';
+import type { HealthCheck, HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/index.js';
+import type { Log } from '../logger.js';
+
+export class ServerState {
+  isStopping = false;
+  #resolveReady: () => void = () => undefined;
+  /** Resolves when startup is complete. */
+  readonly ready = new Promise<void>((resolve) => {
+    this.#resolveReady = resolve;
+  });
+
+  becomeReady(): void {
+    this.#resolveReady();
+  }
+}
+
+/**
+ * How long a check waits for startup to finish. Test harnesses poll slowly, so waiting saves them a
+ * retry. Probes time out after a second.
+ */
+const startupWaitMs = 500;
+
+export function healthChecks(
+  { store, clock }: { readonly store: KeyValueStore; readonly clock: Clock },
+  { etcd, keyRoot }: Pick<Config, 'etcd' | 'keyRoot'>,
+  state: ServerState,
+): HealthChecks {
+  const ping: HealthCheck = { name: 'ping', check: () => undefined };
+  const started: HealthCheck = {
+    name: 'poststarthook/bootstrap',
+    check: () => withTimeout(state.ready, startupWaitMs, clock),
+  };
+  const lifecycleChecks: readonly HealthCheck[] = [
+    started,
+    {
+      name: 'shutdown',
+      check: () => {
+        assert(!state.isStopping, 'the server is shutting down');
+      },
+    },
+  ];
+  if (etcd === undefined) {
+    const check = async (): Promise<void> => {
+      const { hasLeader } = await store.status();
+      assert(hasLeader, 'the store has no leader');
+    };
+    const livez = [ping, { name: 'etcd', check }];
+    return {
+      livez,
+      healthz: [started],
+      readyz: [{ name: 'etcd-readiness', check }, ...lifecycleChecks],
+    };
+  }
+  // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
+  const key = encodeUtf8(`${keyRoot}/health`);
+  const readWithin = (timeoutMs: number) => () =>
+    withTimeout(store.range({ key }), timeoutMs, clock);
+  return {
+    livez: [ping],
+    healthz: [started],
+    readyz: [
+      { name: 'etcd', check: readWithin(etcd.healthTimeoutMs) },
+      { name: 'etcd-readiness', check: readWithin(etcd.readyTimeoutMs) },
+      ...lifecycleChecks,
+    ],
+  };
+}
+
+/**
+ * Logs why a check fails, because the response withholds the reason. Anonymous clients can run the
+ * checks, so a reason is logged again only after the check has passed or failed differently.
+ */
+export function withFailureLog({ livez, healthz, readyz }: HealthChecks, log: Log): HealthChecks {
+  const lastReasons = new Map<string, string>();
+  const wrap = ({ name, check }: HealthCheck): HealthCheck => ({
+    name,
+    check: async () => {
+      try {
+        await check();
+        lastReasons.delete(name);
+      } catch (error) {
+        const reason = errorMessage(error);
+        if (lastReasons.get(name) !== reason) log('health check failed', { check: name, reason });
+        lastReasons.set(name, reason);
+        throw error;
+      }
+    },
+  });
+  return { livez: livez.map(wrap), healthz: healthz.map(wrap), readyz: readyz.map(wrap) };
+}
+
+function withTimeout(promise: Promise<unknown>, timeoutMs: number, clock: Clock): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const cancel = clock.after(timeoutMs, () => {
+      reject(new Error(`timed out after ${timeoutMs} ms`));
+    });
+    promise.then(
+      () => {
+        cancel();
+        resolve();
+      },
+      (error: unknown) => {
+        cancel();
+        reject(error instanceof Error ? error : new Error(String(error)));
+      },
+    );
+  });
+}

@@ -1,0 +1,128 @@
+// Builds the HTTP handler and starts the HTTPS listener.
+import { withListenFlags } from '../../../runtime/net/listen-error.js';
+import { Listener } from '../../../apiserver/http/transport/listener.js';
+import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
+import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
+import { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
+import { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
+import type { Config } from '../../flags/config.js';
+import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
+import type { Pki } from '../../../apiserver/pki/pki.js';
+import type { ApiDeps } from '../../../apiserver/api-deps.js';
+import { RestHandler } from '../../../apiserver/rest/rest-handler.js';
+import type { AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
+import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
+import { generatedKubeletClient } from '../certs/client-certificates.js';
+import { createFlowControl } from './flow-control.js';
+import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
+import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
+
+export interface ServedApi {
+  readonly listener: Listener;
+  readonly url: string;
+  /** The IP address at which clients reach the server. */
+  readonly ip: string;
+  readonly port: number;
+  readonly metrics: RequestMetrics;
+  /** The state that health checks report. */
+  readonly state: ServerState;
+  readonly testHooks: TestHooks;
+}
+
+function proxyDeps(config: Config, { credentials }: ServerContext, pki: Pki): HandlerDeps['proxy'] {
+  const generated = generatedKubeletClient(pki);
+  return {
+    frontProxy: config.frontProxy,
+    kubeletTimeoutMs: config.kubelet.timeoutMs,
+    kubeletClient: async () => credentials.kubeletClient ?? generated(),
+    kubeletCa: () => credentials.kubeletCa,
+  };
+}
+
+export async function serveApi(
+  config: Config,
+  context: ServerContext & Pick<HandlerDeps, 'aggregator'>,
+  deps: ApiDeps,
+  access: AccessControl,
+  pki: Pki,
+): Promise<ServedApi> {
+  const { clock, credentials, lifetime } = context;
+  const state = new ServerState();
+  const metrics = new RequestMetrics();
+  const ip = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
+  // The handler is built before the listener, whose port is known only once it is bound.
+  const bound: { listener?: Listener } = {};
+  const address = (): string => `${ip.includes(':') ? `[${ip}]` : ip}:${bound.listener?.port ?? 0}`;
+  const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
+    context.log(message, { method, path, auditId }, error);
+  };
+  const handlerDeps: HandlerDeps = {
+    ...context,
+    ...access,
+    config,
+    deps,
+    rest: new RestHandler(deps),
+    metrics,
+    flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
+    protobuf: new ProtobufRenderer(),
+    proxy: proxyDeps(config, context, pki),
+    health: withFailureLog(healthChecks(context, config, state), context.log),
+    failures: logFailure,
+    address,
+    testHooks: {},
+  };
+  const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
+  const listenOptions = {
+    ...config,
+    isAggregated: context.aggregator?.serves,
+    serving: credentials.serving ?? pki.serving,
+    clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
+  };
+  const listener = await Listener.listen(listenOptions, handler, clock, logFailure).catch(
+    (error: unknown) => {
+      throw withListenFlags(error, 'secure-port', 'bind-address');
+    },
+  );
+  bound.listener = listener;
+  lifetime.defer(() => listener.close());
+  const { testHooks } = handlerDeps;
+  return {
+    listener,
+    testHooks,
+    url: `https://${address()}`,
+    ip,
+    port: listener.port,
+    metrics,
+    state,
+  };
+}
+
+function createHistoricalApis(
+  context: ServerContext,
+  access: AccessControl,
+  handlerDeps: HandlerDeps,
+): HistoricalApiCache {
+  const { config, deps } = handlerDeps;
+  return new HistoricalApiCache({
+    ...context,
+    open: async (store, signal) => {
+      const configWithLayout = { ...config, storageLayout: deps.layout.layout };
+      const historicalDeps = await openHistoricalApi(
+        configWithLayout,
+        context,
+        access,
+        store,
+        signal,
+      );
+      const overrides = {
+        store,
+        deps: historicalDeps,
+        rest: new RestHandler(historicalDeps),
+        node: undefined,
+        aggregator: undefined,
+      };
+      return createRoutes({ ...handlerDeps, ...overrides, lifetime: { signal } });
+    },
+  });
+}

@@ -1,0 +1,54 @@
+// Composes the layers between the REST handlers and the store. From the top:
+//
+//   ResourceStorage   one per resource. It traces its writes, and fences those of controllers.
+//   WatchCacheManager serves its reads.
+//   EncryptingStore   only with --encryption-provider-config. All that is above sees plain values.
+//   context.store     the backend: an etcd client, or the embedded member (open-store.ts). Either
+//                     retries a read that a leader change has interrupted.
+import {
+  isResourceQuota,
+  quotaUsageHook,
+} from '../../../apiserver/admission/plugins/resource-quota/usage-tracker.js';
+import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
+import type { Resource } from '../../../apiserver/kinds/resource.js';
+import { allocationHook } from '../../../apiserver/storage/allocations.js';
+import { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
+import type { KeyLayout } from '../../../apiserver/storage/keys.js';
+import { nodePortBitmapHook } from '../../../apiserver/storage/node-port-bitmap.js';
+import { StorageProvider } from '../../../apiserver/storage/storage-provider.js';
+import type { WriteRules } from '../../../apiserver/storage/storage-types.js';
+import type { KeyValueStore } from '../../../store/index.js';
+import type { ServerContext } from '../server-context.js';
+import { createKeyToResource } from '../serving/key-to-resource.js';
+
+type StorageContext = Pick<ServerContext, 'store' | 'clock'> &
+  Partial<Pick<ServerContext, 'encrypted' | 'trace' | 'timeline' | 'faultInjector'>>;
+
+export interface StorageLayers {
+  readonly storage: StorageProvider<Resource>;
+  readonly caches: WatchCacheManager;
+  /** The store above the encryption layer. */
+  readonly store: KeyValueStore;
+}
+
+export function createStorage(
+  { store: backend, encrypted, clock, trace, timeline, faultInjector }: StorageContext,
+  resources: ResourceRegistry,
+  layout: KeyLayout,
+): StorageLayers {
+  const store = encrypted?.(backend, createKeyToResource(resources, layout)) ?? backend;
+  const caches = new WatchCacheManager(store, layout, clock, trace);
+
+  const writeRulesOf = (resource: Resource): WriteRules => ({
+    hooks: [
+      allocationHook(resource, layout),
+      quotaUsageHook(resource, { resources, caches, clock }),
+      nodePortBitmapHook(resource, layout, store),
+    ].filter((hook) => hook !== undefined),
+    // Every write under a quota updates it while holding the lock of the namespace's quotas. Under
+    // any other lock, a write of the quota itself would keep losing to them.
+    locksPerNamespace: isResourceQuota(resource),
+  });
+  const deps = { store, layout, caches, writeRulesOf, timeline, trace, faultInjector };
+  return { storage: new StorageProvider(deps), caches, store };
+}

@@ -1,0 +1,45 @@
+// Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
+import type { EncryptedResource } from '../../../apiserver/encryption/value-transformer.js';
+import type { Config } from '../../flags/config.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { KeyValueStore } from '../../../store/index.js';
+import { watchFiles } from '../file-watcher.js';
+import type { Log } from '../logger.js';
+import { readFlagFileText, flagFileError } from '../flag-files.js';
+
+/** Wraps a store so that values are encrypted on write and decrypted on read. */
+export type EncryptionWrapper = (
+  store: KeyValueStore,
+  resourceOf: (storeKey: string) => EncryptedResource | undefined,
+) => KeyValueStore;
+
+interface EncryptionDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Returns undefined if encryption is not configured.
+ * @throws UsageError if the file is unreadable or invalid.
+ */
+export async function openEncryption(
+  { encryption: { path, automaticReload } }: Pick<Config, 'encryption'>,
+  { clock, log, signal }: EncryptionDeps,
+): Promise<EncryptionWrapper | undefined> {
+  if (path === undefined) return undefined;
+  const { readEncryptionConfig, EncryptingStore } =
+    await import('../../../apiserver/encryption/index.js');
+  const flag = 'encryption-provider-config';
+  const text = await readFlagFileText(flag, path);
+  const read = ([contents = '']: readonly string[]) => readEncryptionConfig(contents);
+  let keys = await read([text]).catch((error: unknown) => {
+    throw flagFileError(flag, path, error);
+  });
+  const onChange = (reloaded: typeof keys): void => {
+    keys = reloaded;
+  };
+  if (automaticReload)
+    void watchFiles({ paths: [path], flag, clock, signal, log, read, onChange }, [text]);
+  return (store, resourceOf) => new EncryptingStore(store, { keys: () => keys, resourceOf });
+}

@@ -1,0 +1,90 @@
+// Connects to the external etcd in --etcd-servers. Several API servers may share it, and the
+// controllers run on the one that holds the leader lease.
+import { randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import type { Config } from '../../flags/config.js';
+import type { EtcdConfig } from '../../flags/etcd-config.js';
+import { startLeaseElection } from '../../../controllers/framework/lease-leader-election.js';
+import type { OpenStore, OpenStoreDeps } from './types.js';
+import {
+  connectEtcd,
+  StoreError,
+  EtcdUnreachableError,
+  type EtcdClientOptions,
+} from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+
+/** The time that kube-apiserver waits for etcd at startup. */
+const connectTimeoutMs = 60_000;
+/** The first attempt is short, so that an unreachable etcd is logged before the long wait. */
+const firstAttemptTimeoutMs = 2_000;
+const resignTimeoutMs = 500;
+
+export async function openEtcdStore(
+  { keyRoot }: Config,
+  etcd: EtcdConfig,
+  { clock, signal, log }: Pick<OpenStoreDeps, 'clock' | 'signal' | 'log'>,
+): Promise<OpenStore> {
+  const options = {
+    ...(await clientOptions(etcd)),
+    prefix: `${keyRoot}/`,
+    clock,
+    ...(signal && { signal }),
+  };
+  const endpoints = etcd.endpoints.join(',');
+  const store = await connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
+    .catch((error: unknown) => {
+      if (!isUnreachable(error)) throw error;
+      log('etcd cannot be reached yet', { endpoints }, error);
+      return connectEtcd({ ...options, connectTimeoutMs });
+    })
+    .catch((error: unknown) => {
+      throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
+    });
+  const campaigning = new AbortController();
+  const leadership = startLeaseElection({
+    store,
+    clock,
+    key: `${keyRoot}/.leaders/controllers`,
+    identity: `${hostname()}_${randomUUID()}`,
+    signal: campaigning.signal,
+  });
+  await leadership.settled;
+  // Closing the store first gives up the lease, so that another server can take over at once.
+  const close = store.close.bind(store);
+  store.close = async () => {
+    campaigning.abort();
+    // Do not wait long for an unresponsive etcd, because the lease expires on its own.
+    await Promise.race([leadership.resign(), pause(clock, resignTimeoutMs)]);
+    await close();
+  };
+  return {
+    store,
+    node: undefined,
+    inMemory: undefined,
+    leadership,
+    // An etcd outage is not fatal. The server waits for it to recover.
+    failed: new Promise<never>(() => undefined),
+    removed: new Promise<void>(() => undefined),
+  };
+}
+
+const isUnreachable = (error: unknown): boolean =>
+  error instanceof StoreError && error.code === 'stopped';
+
+const pause = (clock: Clock, ms: number): Promise<void> =>
+  new Promise((resolve) => {
+    clock.after(ms, resolve);
+  });
+
+async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
+  const { endpoints, caFile, clientFiles } = etcd;
+  if (caFile === undefined && clientFiles === undefined) return { endpoints };
+  const clientKeyPair = clientFiles && {
+    cert: await readFile(clientFiles.certificate),
+    key: await readFile(clientFiles.key),
+  };
+  const ca = caFile === undefined ? {} : { ca: await readFile(caFile) };
+  return { endpoints, tls: { ...ca, ...clientKeyPair } };
+}

@@ -1,0 +1,69 @@
+// Lets requests wait through a leader election, which takes a second or two. If there is no leader
+// for longer, pending and new requests fail immediately with the names of the unreachable members.
+// A pending write may still be committed.
+import { NoQuorumError } from '../../../apiserver/storage/store-errors.js';
+import { StoreError, type MemberApi } from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+import { formatMembers } from '../raft-event-messages.js';
+
+type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;
+
+const timeoutMs = 3_000;
+
+export class NoLeaderTimeout {
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  readonly #waiting = new Set<(error: StoreError) => void>();
+  #cancel: (() => void) | undefined;
+  #hasExpired = false;
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+    cluster.onLeaderChange(() => {
+      this.#update();
+    });
+    this.#update();
+  }
+
+  /**
+   * Runs `call`. If the timeout expires first, rejects with StoreError 'no-leader', caused by
+   * NoQuorumError.
+   */
+  run<T>(call: () => Promise<T>): Promise<T> {
+    if (this.#hasExpired) return Promise.reject(this.#noLeader());
+    return new Promise<T>((resolve, reject) => {
+      this.#waiting.add(reject);
+      const leave = (): void => {
+        this.#waiting.delete(reject);
+      };
+      call().then(resolve, reject).finally(leave);
+    });
+  }
+
+  #update(): void {
+    if (this.#cluster.hasLeader) {
+      this.#cancel?.();
+      this.#cancel = undefined;
+      this.#hasExpired = false;
+      return;
+    }
+    this.#cancel ??= this.#clock.after(timeoutMs, () => {
+      this.#hasExpired = true;
+      const error = this.#noLeader();
+      for (const reject of this.#waiting) reject(error);
+      this.#waiting.clear();
+    });
+  }
+
+  #noLeader(): StoreError {
+    const { unreachable } = this.#cluster;
+    const reason =
+      unreachable.length === 0
+        ? 'its members have not elected one'
+        : `cannot reach ${formatMembers(unreachable)}`;
+    return new StoreError('no-leader', {
+      cause: new NoQuorumError(`the store has no leader: ${reason}`),
+    });
+  }
+}

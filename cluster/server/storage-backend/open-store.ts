@@ -1,0 +1,52 @@
+// Opens the embedded store or connects to an external etcd. This runs early in startup, because the
+// member's lock on the data directory protects another server's files.
+import type { Config } from '../../flags/config.js';
+import { memberOptions } from '../../flags/member-options.js';
+import { raftLeadership } from '../../../controllers/framework/leader-election.js';
+import { openEtcdStore } from './external-etcd.js';
+import type { OpenStore, OpenStoreDeps } from './types.js';
+import { NoLeaderTimeout } from './no-leader-timeout.js';
+import { ReadRetryStore } from './read-retry-store.js';
+import { openTransport } from './peer-transport.js';
+import { openMember } from '../../../store/index.js';
+
+export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
+  const { clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
+  if (config.etcd) return openEtcdStore(config, config.etcd, deps);
+  let fail: (error: unknown) => void = () => undefined;
+  const failed = new Promise<never>((_resolve, reject) => {
+    fail = reject;
+  });
+  // The caller awaits `failed` later. Until then, a rejection must not count as unhandled.
+  failed.catch(() => undefined);
+  const dataDir = config.inMemory ? undefined : config.dataDir;
+  const transport = await openTransport(config.store, dataDir, clock);
+  const opening = openMember({
+    ...memberOptions(config.store, dataDir),
+    clock,
+    random,
+    trace,
+    ...(faultInjector && { faultInjector }),
+    ...(transport && { transport, onClusterEvent }),
+    ...(signal && { signal }),
+    onFatal: (error) => {
+      fail(error);
+    },
+    onSnapshotFailed: (error) => {
+      log('scheduled snapshot failed', {}, error);
+    },
+  });
+  // A fatal error while waiting for a quorum is more informative than the resulting 'stopped'.
+  const member = await Promise.race([opening, failed]);
+  return {
+    // A single member has no leader changes.
+    store: transport
+      ? new ReadRetryStore(member.store, new NoLeaderTimeout(member, clock))
+      : member.store,
+    node: member,
+    inMemory: config.inMemory ? member : undefined,
+    leadership: raftLeadership(member, clock),
+    failed,
+    removed: member.removed,
+  };
+}

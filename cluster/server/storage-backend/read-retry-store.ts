@@ -1,0 +1,85 @@
+// Retries reads that fail because the leader changed, as etcd's client does. Writes are not
+// retried, because a failed write may have been committed. Startup steps are idempotent, so they
+// are retried as a whole.
+import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
+import type { NoLeaderTimeout } from './no-leader-timeout.js';
+import {
+  StoreError,
+  type KeyValueStore,
+  type RangeQuery,
+  type RangeResult,
+  type StoreErrorCode,
+  type Txn,
+  type TxnResult,
+} from '../../../store/index.js';
+import type { Clock } from '../../../runtime/clock.js';
+
+const maxAttempts = 5;
+const retryDelayMs = 200;
+const transientCodes: readonly StoreErrorCode[] = [
+  'leader-changed',
+  'no-leader',
+  'not-leader',
+  'timeout',
+];
+
+export class ReadRetryStore extends StoreDecorator {
+  readonly #noLeaderTimeout: Pick<NoLeaderTimeout, 'run'>;
+
+  constructor(store: KeyValueStore, noLeaderTimeout: Pick<NoLeaderTimeout, 'run'>) {
+    super(store);
+    this.#noLeaderTimeout = noLeaderTimeout;
+  }
+
+  override range(query: RangeQuery): Promise<RangeResult> {
+    // A serializable read is served locally and needs no leader.
+    if (query.linearizable === false) return this.store.range(query);
+    return this.#noLeaderTimeout.run(() => retryRead(() => this.store.range(query)));
+  }
+
+  override txn(txn: Txn): Promise<TxnResult> {
+    const ops = [...txn.success, ...txn.failure];
+    const isWrite = ops.some(({ type }) => type !== 'range');
+    const run = (): Promise<TxnResult> => this.store.txn(txn);
+    return this.#noLeaderTimeout.run(isWrite ? run : () => retryRead(run));
+  }
+}
+
+async function retryRead<T>(read: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await read();
+    } catch (error) {
+      const isChange = error instanceof StoreError && error.code === 'leader-changed';
+      if (!isChange || tries >= maxAttempts) throw error;
+    }
+  }
+}
+
+/**
+ * Retries a startup step on transient store errors. Rejects on any other error or when `signal`
+ * aborts.
+ */
+export async function retryUntilStoreAvailable<T>(
+  step: () => Promise<T>,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<T> {
+  for (;;) {
+    try {
+      return await step();
+    } catch (error) {
+      if (signal.aborted || !isTransientStoreError(error)) throw error;
+      await new Promise<void>((resolve) => {
+        clock.after(retryDelayMs, resolve);
+      });
+      signal.throwIfAborted();
+    }
+  }
+}
+
+/** Accepts a StoreError, or an API error that wraps one. */
+export function isTransientStoreError(error: unknown): boolean {
+  const found = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  return found instanceof StoreError && transientCodes.includes(found.code);
+}

@@ -1,0 +1,49 @@
+// Types shared by the embedded and external storage backends.
+import type { Leadership } from '../../../controllers/framework/leader-election.js';
+import type { Log } from '../logger.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type {
+  ClusterEvent,
+  KeyValueStore,
+  Member,
+  FaultInjector,
+  MemberApi,
+  Tracer,
+} from '../../../store/index.js';
+
+export interface OpenStore {
+  readonly store: KeyValueStore;
+  /** Undefined if the store is an external etcd. */
+  readonly node: MemberApi | undefined;
+  /** Set only for an in-memory store, because persistent data must never be reset. */
+  readonly inMemory: Member | undefined;
+  /** This server's leadership among the servers that share the store. */
+  readonly leadership: Leadership;
+  /** Rejects when the store has failed and the process must exit. */
+  readonly failed: Promise<never>;
+  /** Resolves when this member was removed from its cluster. */
+  readonly removed: Promise<void>;
+}
+
+/**
+ * Fails the startup of a member that was removed while it was down, which would otherwise wait
+ * forever.
+ */
+export class MemberRemovedError extends Error {
+  constructor() {
+    super('this member was removed from its cluster');
+    this.name = 'MemberRemoved';
+  }
+}
+
+export interface OpenStoreDeps {
+  readonly clock: Clock;
+  readonly random: () => number;
+  /** Cancels the wait for a quorum. */
+  readonly signal: AbortSignal | undefined;
+  readonly log: Log;
+  readonly trace: Tracer;
+  readonly faultInjector?: FaultInjector | undefined;
+  /** Receives Raft and membership events. */
+  readonly onClusterEvent: (event: ClusterEvent) => void;
+}

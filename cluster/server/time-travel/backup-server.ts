@@ -1,0 +1,150 @@
+// Serves a backup as a read-only API. Unlike cluster/server/server.ts it seeds no objects, starts no
+// controllers and keeps its certificates in memory. It opens no outgoing connections.
+import { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
+import { ServiceAccountTokens } from '../../../apiserver/auth/authentication/service-account/token-authenticator.js';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
+import { alwaysLeading } from '../../../controllers/framework/leader-election.js';
+import { parseFlags, type Config } from '../../flags/config.js';
+import { servingSans } from '../../../apiserver/pki/serving-sans.js';
+import { formatKubeconfig } from '../../../apiserver/pki/kubeconfig.js';
+import { openPki } from '../../../apiserver/pki/pki.js';
+import { detectLayout } from '../../../apiserver/storage/detect-layout.js';
+import { Timeline } from '../../../apiserver/storage/revision-timeline.js';
+import { systemClock, systemTimeMs } from '../../../runtime/clock.js';
+import { Trace, type KeyValueStore } from '../../../store/index.js';
+import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
+import { createApi, type AccessControl } from '../create-api.js';
+import type { ServerContext } from '../server-context.js';
+import { ShutdownStack } from '../shutdown-stack.js';
+import type { Log } from '../logger.js';
+import { openConsole } from '../serving/console.js';
+import { serveApi } from '../serving/serve-api.js';
+import { openEncryption } from '../storage-backend/encryption.js';
+import { openAuthorizers } from '../auth/authorizers.js';
+import { readCredentials } from '../certs/credential-files.js';
+import { createAuthenticators } from '../auth/authenticators.js';
+import { FixedRevisionStore } from './fixed-revision-store.js';
+
+export interface BackupServerOptions {
+  /** 0 selects a free port. */
+  readonly port: number;
+  /** The prefix of all keys, such as `/registry`. */
+  readonly keyRoot: string;
+  readonly encryptionConfigFile: string | undefined;
+  readonly log: Log;
+  /** Also serves the console, on this port. 0 selects a free port. */
+  readonly consolePort?: number | undefined;
+}
+
+export interface BackupServer {
+  readonly url: string;
+  /** The text of a kubeconfig with the only credentials that the server accepts. */
+  readonly kubeconfig: string;
+  /** A single-use link to the console, if it is served. */
+  readonly consoleLink: string | undefined;
+  /** Stops the server and leaves the store open. */
+  stop(): Promise<void>;
+}
+
+const fixedFlags = [
+  '--in-memory',
+  '--bind-address=127.0.0.1',
+  '--anonymous-auth=false',
+  '--enable-priority-and-fairness=false',
+  // Access reviews are POST requests, so they would reach the webhooks in the backup.
+  '--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,MutatingAdmissionPolicy,ValidatingAdmissionPolicy',
+];
+
+export async function startBackupServer(
+  store: KeyValueStore,
+  { port, keyRoot, encryptionConfigFile, log, consolePort }: BackupServerOptions,
+): Promise<BackupServer> {
+  const config: Config = {
+    ...parseFlags(fixedFlags),
+    dataDir: undefined,
+    kubeconfigPath: undefined,
+    port,
+    keyRoot,
+    storageLayout: await detectLayout(store, keyRoot, 'kubernetes'),
+    encryption: { path: encryptionConfigFile, automaticReload: false },
+  };
+  const lifetime = new ShutdownStack();
+  const { signal } = lifetime;
+  try {
+    const context = await createContext(config, store, lifetime, log);
+    const authorizers = await openAuthorizers(config.authorization, { ...context, signal });
+    const accountTokens = new ServiceAccountTokens(config.accountTokens, systemClock);
+    const auth = await createAuthenticators(config, context);
+    const access: AccessControl = {
+      authenticator: new Authenticator([], accountTokens, undefined, auth.tokenAuthenticators),
+      accountTokens,
+      authenticators: auth,
+      authorizer: authorizers.authorizer,
+      rbac: authorizers.rbac,
+      authorizationMetrics: authorizers.metrics,
+      auditLog: undefined,
+    };
+    const deps = createApi(config, context, access);
+    await deps.caches.start(signal);
+    await serveCrds(deps, signal);
+    // The backup's RBAC rules answer `kubectl auth can-i --as`. They do not limit the administrator.
+    authorizers.follow({ resources: deps.resources, caches: deps.caches, signal });
+    const inMemoryPki = { directory: undefined, persists: false, nowMs: systemTimeMs() };
+    const pki = await openPki({ ...inMemoryPki, hosts: servingSans(config.bindAddress, []) });
+    const { url, state, testHooks } = await serveApi(config, context, deps, access, pki);
+    state.becomeReady();
+    const settings = {
+      mayControl: false,
+      opensOn: 'keys',
+      links: [],
+      kubeconfigPath: undefined,
+    } as const;
+    const consoleServer =
+      consolePort === undefined
+        ? undefined
+        : await openConsole({ ...settings, port: consolePort, keyRoot, context, access, deps });
+    if (consoleServer) testHooks.consoleLink = () => Promise.resolve(consoleServer.newLink());
+    const { authority, admin: client } = pki;
+    return {
+      url,
+      kubeconfig: formatKubeconfig({ url, authority, user: 'frontdesk-admin', client }),
+      consoleLink: consoleServer?.newLink(),
+      stop: () => lifetime.end(),
+    };
+  } catch (error) {
+    await lifetime.end();
+    throw error;
+  }
+}
+
+async function createContext(
+  config: Config,
+  store: KeyValueStore,
+  lifetime: ShutdownStack,
+  log: Log,
+): Promise<ServerContext> {
+  const clock = systemClock;
+  const { signal } = lifetime;
+  const never = new Promise<never>(() => undefined);
+  return {
+    isBackup: true,
+    store: new FixedRevisionStore(store, (await store.status()).revision),
+    node: undefined,
+    inMemory: undefined,
+    leadership: alwaysLeading,
+    failed: never,
+    removed: never,
+    clock,
+    random: Math.random,
+    log,
+    onClusterEvent: () => undefined,
+    onWarning: () => undefined,
+    trace: new Trace(clock),
+    timeline: new Timeline(clock),
+    lifetime,
+    starting: signal,
+    encrypted: await openEncryption(config, { clock, log, signal }),
+    credentials: await readCredentials(config),
+    admissionSetup: await loadAdmissionSetup(config),
+  };
+}

@@ -1,0 +1,68 @@
+// Creates the client and the Service resolver that admission and conversion webhooks share.
+import { createEntryGetter } from '../../apiserver/admission/listers.js';
+import type { Config } from '../flags/config.js';
+import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { WatchCacheManager } from '../../apiserver/storage/cache/watch-cache-manager.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { WebhookClient } from '../../apiserver/webhook-client/webhook-client.js';
+import type { ServiceLookup } from '../../apiserver/webhook-client/service-resolver.js';
+import type { ServerContext } from './server-context.js';
+import { createSimulatedAddresses } from './simulated-addresses.js';
+
+export interface WebhookClients {
+  readonly client: WebhookClient;
+  readonly services: ServiceLookup;
+}
+
+const services = { group: '', version: 'v1', plural: 'services' };
+const endpoints = { group: '', version: 'v1', plural: 'endpoints' };
+
+export function createWebhookClients(
+  config: Config,
+  { lifetime }: Pick<ServerContext, 'lifetime'>,
+  resources: ResourceRegistry,
+  caches: WatchCacheManager,
+): WebhookClients {
+  const client = new WebhookClient(yieldToEventLoop);
+  lifetime.signal.addEventListener('abort', () => {
+    client.close();
+  });
+  return { client, services: serviceLookup(config, resources, caches) };
+}
+
+const serviceLookup = (
+  config: Config,
+  resources: ResourceRegistry,
+  caches: WatchCacheManager,
+): ServiceLookup => ({
+  overrides: config.webhookServiceUrls,
+  simulated: createSimulatedAddresses(config.simulation, resources, caches),
+  service: async (path) => (await createEntryGetter(resources, caches)(services, path))?.read(),
+  endpointSlices: async (namespace, service) => {
+    const slices = resources.find('discovery.k8s.io', 'v1', 'endpointslices');
+    if (slices === undefined) return [];
+    const cache = caches.for(slices);
+    await cache.ready({ type: 'any' });
+    const matchingSlices = cache
+      .all(namespace)
+      .filter(({ labels }) => labels['kubernetes.io/service-name'] === service);
+    if (matchingSlices.length > 0) return matchingSlices.map((entry) => entry.read());
+    const manualEndpoints = await createEntryGetter(resources, caches)(
+      endpoints,
+      `${namespace}/${service}`,
+    );
+    return manualEndpoints === undefined ? [] : mirrorEndpoints(manualEndpoints.read());
+  },
+});
+
+/** Converts manually created Endpoints to EndpointSlices, as the mirroring controller would. */
+const mirrorEndpoints = (manualEndpoints: KubeObject): readonly JsonObject[] =>
+  getObjects(manualEndpoints, 'subsets').map((subset) => ({
+    ports: [...getObjects(subset, 'ports')],
+    endpoints: getObjects(subset, 'addresses').map((address) => ({
+      addresses: [getString(address, 'ip')],
+      targetRef: address['targetRef'] ?? null,
+    })),
+  }));

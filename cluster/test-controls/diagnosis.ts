@@ -1,0 +1,89 @@
+// Explains why a wait may have failed: rejected requests, and Pods that are not ready.
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type { Pod } from '../../apiserver/kinds/objects.js';
+import { isRejected } from './match.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+
+const maxLines = 5;
+
+/** Keeps text from clients on one line, and keeps it from controlling a terminal. */
+const asOneLine = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
+
+function limited(lines: readonly string[]): string[] {
+  const more = lines.length > maxLines ? [`and ${lines.length - maxLines} more`] : [];
+  return [...lines.slice(0, maxLines).map(asOneLine), ...more];
+}
+
+/** Returns text such as `update Website/status by operator`. */
+export function describeRequest(record: RequestRecord): string {
+  const { verb, kind, resource, subresource, path, user } = record;
+  return `${verb} ${kind || resource || path}${subresource && `/${subresource}`} by ${user}`;
+}
+
+/** Returns a line for each distinct text, with its count, the most frequent first. */
+export function summarizeByCount(
+  records: readonly RequestRecord[],
+  textOf: (record: RequestRecord) => string,
+  detailOf: (last: RequestRecord) => string = () => '',
+): string[] {
+  const groups = new Map<string, { count: number; last: RequestRecord }>();
+  for (const record of records)
+    groups.set(textOf(record), {
+      count: (groups.get(textOf(record))?.count ?? 0) + 1,
+      last: record,
+    });
+  return limited(
+    [...groups]
+      .sort(([, a], [, b]) => b.count - a.count)
+      .map(([text, { count, last }]) => `${count} x ${text}${detailOf(last)}`),
+  );
+}
+
+/** Clients routinely look for an object or a path that does not exist. */
+const isLookup = ({ code, verb, kind, resource }: RequestRecord): boolean =>
+  code === 404 && verb === 'get' && (kind !== '' || resource === '');
+
+export const describeRejections = (records: readonly RequestRecord[]): string[] =>
+  summarizeByCount(
+    records.filter((record) => isRejected(record) && !isLookup(record)),
+    (record) => `${describeRequest(record)}: ${record.code ?? ''}`,
+    ({ fault, message = '' }) => (fault ? ` (injected by rule ${fault.id})` : ` ${message}`),
+  );
+
+export async function describeUnreadyPods(
+  client: LocalClient,
+  isSimulated: boolean,
+): Promise<string[]> {
+  const { items } = await client.list<Pod>({ apiVersion: 'v1', kind: 'Pod' });
+  return limited(
+    items.flatMap((pod) => {
+      const { namespace = '', name } = pod.metadata;
+      const reason = whyNotReady(pod, isSimulated);
+      return reason === undefined ? [] : `Pod ${namespace}/${name} is not ready: ${reason}`;
+    }),
+  );
+}
+
+function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | undefined {
+  const { phase = '', conditions = [], initContainerStatuses = [] } = status;
+  const conditionOf = (type: string) => conditions.find((condition) => condition.type === type);
+  const explain = (cause: { reason?: string | undefined; message?: string | undefined } = {}) =>
+    [cause.reason, cause.message].filter(Boolean).join(': ');
+  if (phase === 'Succeeded' || conditionOf('Ready')?.status === 'True') return undefined;
+  if (spec.nodeName === undefined) {
+    const fallback = isSimulated ? 'it is not scheduled' : 'the cluster has no simulated nodes';
+    return explain(conditionOf('PodScheduled')) || fallback;
+  }
+  for (const { name, state, restartCount } of [
+    ...initContainerStatuses,
+    ...(status.containerStatuses ?? []),
+  ]) {
+    const { waiting, terminated } = state ?? {};
+    const restarts = restartCount > 0 ? ` (restarts: ${restartCount})` : '';
+    if (waiting !== undefined && waiting.reason !== 'PodInitializing')
+      return `container ${name}: ${explain(waiting)}${restarts}`;
+    if (terminated !== undefined && terminated.exitCode !== 0)
+      return `container ${name}: ${explain(terminated)}, exit code ${terminated.exitCode}${restarts}`;
+  }
+  return explain(status) || explain(conditionOf('Ready')) || phase;
+}

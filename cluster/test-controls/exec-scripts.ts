@@ -1,0 +1,142 @@
+// Decides the output of commands in simulated Pods. Nothing is executed.
+import { errorMessage } from '../../runtime/error-message.js';
+import { fieldsOf, integer, isRecord, string, type FieldReader } from '../../runtime/fields.js';
+import { internalError } from '../../apiserver/apimachinery/api-error.js';
+import type { CommandOutput, ScriptedCommand } from '../../apiserver/rest/rest-request.js';
+import type { ExecScriptSource, ExecTarget } from '../../simulation/kubelet/connect.js';
+import { matchesAny } from './match.js';
+import { pattern, withoutUndefined } from './parse.js';
+import type {
+  ExecFunction,
+  ExecRule,
+  ExecScriptHandle,
+} from '../../apiserver/apimachinery/test-control-types.js';
+
+const matchKeys = ['namespace', 'pod', 'container', 'command'] as const;
+const outputKeys = ['stdout', 'stderr', 'exitCode'];
+
+const readOutput = (field: FieldReader): CommandOutput => ({
+  stdout: field('stdout', string) ?? '',
+  stderr: field('stderr', string) ?? '',
+  exitCode: field('exitCode', integer(0, 255)) ?? 0,
+});
+
+/** @throws InputError if `input` is not an ExecRule. */
+export function parseExecRule(input: unknown): ExecRule {
+  const field = fieldsOf(input, 'exec rule', ['match', ...outputKeys]);
+  const readMatch = (value: unknown): ExecRule['match'] => {
+    if (!isRecord(value)) return undefined;
+    const matchField = fieldsOf(value, 'match', matchKeys, 'match.');
+    return withoutUndefined(
+      Object.fromEntries(matchKeys.map((key) => [key, matchField(key, pattern)])),
+    );
+  };
+  return withoutUndefined({
+    match: field('match', ['an object', readMatch]),
+    ...readOutput(field),
+  });
+}
+
+const asFunction =
+  ({ match = {}, ...output }: ExecRule): ExecFunction =>
+  (call) => {
+    const texts = { ...call, command: call.command.join(' ') };
+    return matchKeys.every((key) => matchesAny(match[key], texts[key])) ? output : undefined;
+  };
+
+interface Script {
+  readonly id: number;
+  readonly run: ExecFunction;
+  count: number;
+}
+
+export class ExecScripts implements ExecScriptSource {
+  readonly #scripts = new Set<Script>();
+  /** The rules of the file, which apply if no other does. */
+  readonly #fallbacks: readonly Script[];
+
+  constructor(fallbacks: readonly ExecRule[]) {
+    this.#fallbacks = fallbacks.map((rule) => ({ id: 0, run: asFunction(rule), count: 0 }));
+  }
+
+  add(id: number, source: ExecRule | ExecFunction): ExecScriptHandle {
+    const script = {
+      id,
+      run: typeof source === 'function' ? source : asFunction(source),
+      count: 0,
+    };
+    this.#scripts.add(script);
+    return {
+      id,
+      get count() {
+        return script.count;
+      },
+      remove: () => void this.remove(id),
+    };
+  }
+
+  /** Returns false if there is no such script. */
+  remove(id: number): boolean {
+    const script = [...this.#scripts].find((candidate) => candidate.id === id);
+    return script !== undefined && this.#scripts.delete(script);
+  }
+
+  clear(): void {
+    this.#scripts.clear();
+  }
+
+  get isEmpty(): boolean {
+    return this.#scripts.size + this.#fallbacks.length === 0;
+  }
+
+  async find(target: ExecTarget): Promise<ScriptedCommand | undefined> {
+    for (const script of [...this.#scripts, ...this.#fallbacks]) {
+      const command = await offerCommand(script.run, target);
+      if (command === undefined) continue;
+      script.count += 1;
+      return command;
+    }
+    return undefined;
+  }
+}
+
+const describeFailure = (error: unknown): string =>
+  `the exec function failed: ${errorMessage(error)}`;
+
+/**
+ * Resolves to undefined if `run` declines the command. The client sends its input only after the
+ * upgrade, so `run` accepts the command either by returning a result or by asking for the input.
+ */
+function offerCommand(run: ExecFunction, target: ExecTarget): Promise<ScriptedCommand | undefined> {
+  return new Promise((resolve, reject) => {
+    // The first call of `stdin` accepts the command, and waits until the server runs the command.
+    let input: Promise<string> | undefined;
+    const stdin = (): Promise<string> =>
+      (input ??= new Promise<Uint8Array>((provideInput) => {
+        resolve((bytes) => {
+          provideInput(bytes);
+          return output.then(
+            (result) => result ?? { stdout: '', stderr: '', exitCode: 0 },
+            (error: unknown) => ({
+              stdout: '',
+              stderr: `${describeFailure(error)}\n`,
+              exitCode: 1,
+            }),
+          );
+        });
+      }).then((bytes) => Buffer.from(bytes).toString()));
+    const output = (async () => {
+      const result = await run({ ...target, stdin });
+      return result === undefined ? result : readOutput(fieldsOf(result, 'result', outputKeys));
+    })();
+    output.then(
+      (result) => {
+        // This has no effect if `stdin` has already resolved the promise.
+        resolve(result && (() => Promise.resolve(result)));
+      },
+      (error: unknown) => {
+        reject(internalError(describeFailure(error)));
+      },
+    );
+  });
+}

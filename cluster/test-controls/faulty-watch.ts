@@ -1,0 +1,158 @@
+// Sits between a watch and its response, before events are encoded, and applies watch faults.
+// Events are delayed, or cut off at the end of the stream, but never reordered or skipped.
+import { sleep, systemClock } from '../../runtime/clock.js';
+import { gone } from '../../apiserver/apimachinery/api-error.js';
+import { readBoolean } from '../../apiserver/rest/query-options.js';
+import { createWatchEvent } from '../../apiserver/storage/cache/event-history.js';
+import type {
+  WatchFrameEvent,
+  WatchSink,
+} from '../../apiserver/storage/cache/watch-cache-types.js';
+import type { Fault } from './fault.js';
+import type { LoggedRequest, MutableRecord } from './request-log.js';
+
+/** Beyond this, the watch cache keeps only a position, as it does for a slow client. */
+const maxQueuedBatches = 10_000;
+
+interface Batch {
+  /** Undefined for the end of the stream. */
+  readonly events: readonly WatchFrameEvent[] | undefined;
+  readonly sentAtMs: number;
+}
+
+export class FaultyWatch implements WatchSink {
+  readonly id: string;
+  readonly record: MutableRecord;
+  readonly #sink: WatchSink;
+  /** The faults that delay events, each with the function that ends its hold. */
+  readonly #delays = new Map<Fault, () => void>();
+  readonly #onLateEvents: LoggedRequest['onLateEvents'];
+  #queue: Batch[] = [];
+  /** Set while the queue is being delivered. New events must then be queued, to keep their order. */
+  #delivering: Promise<void> | undefined;
+  /** Interrupts the wait for the next batch, after a release or a stop. */
+  #sleeping: AbortController | undefined;
+  #isStopped = false;
+  /** True until a streaming list has sent its initial events, during which it cannot expire. */
+  #isListing: boolean;
+  /** Carries out an expiry that was injected while the initial events were being sent. */
+  #afterListing: (() => void) | undefined;
+
+  constructor(
+    sink: WatchSink,
+    { request: { query }, record, context, onLateEvents }: LoggedRequest,
+  ) {
+    this.#onLateEvents = onLateEvents;
+    this.id = context.auditId;
+    this.record = record;
+    this.#sink = sink;
+    this.#isListing = ['sendInitialEvents', 'allowWatchBookmarks'].every((name) =>
+      readBoolean(query, name),
+    );
+  }
+
+  /** Whether events will arrive without a release. */
+  get hasLateEvents(): boolean {
+    return this.#queue.length > 0 && this.#lagMs < Infinity;
+  }
+
+  /** The longest delay of the faults. It is Infinity for a stall, which only a release ends. */
+  get #lagMs(): number {
+    const lags = [...this.#delays.keys()].map(({ action }) =>
+      action.type === 'watch-lag' ? action.ms : Infinity,
+    );
+    return Math.max(0, ...lags);
+  }
+
+  affect(fault: Fault): void {
+    const { type } = fault.action;
+    if (type === 'watch-close') this.#close([]);
+    else if (type === 'watch-expiry') this.#expire(fault.revision);
+    else {
+      const endHold = fault.onRelease(() => {
+        this.#delays.delete(fault);
+        this.#sleeping?.abort();
+      });
+      this.#delays.set(fault, endHold);
+    }
+  }
+
+  #expire(oldestRevision: number): void {
+    const revision = Number(this.record.resourceVersion ?? '') || oldestRevision;
+    const error = gone(
+      `too old resource version: ${revision} (${Math.max(revision, oldestRevision) + 1})`,
+    );
+    const bytes = Buffer.from(JSON.stringify(error.toStatus()));
+    const close = (): void => {
+      this.#close([createWatchEvent('ERROR', { bytes })]);
+    };
+    if (this.#isListing) this.#afterListing = close;
+    else close();
+  }
+
+  #close(lastEvents: readonly WatchFrameEvent[]): void {
+    if (this.#isStopped) return;
+    this.stop();
+    if (lastEvents.length > 0) this.#sink.send(lastEvents);
+    this.#sink.end();
+  }
+
+  /** Drops the undelivered events, which the client gets when it resumes. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#queue = [];
+    for (const endHold of this.#delays.values()) endHold();
+    this.#sleeping?.abort();
+  }
+
+  send(events: readonly WatchFrameEvent[]): boolean {
+    if (this.#isStopped) return false;
+    if (this.#delays.size === 0 && this.#delivering === undefined) return this.#forward(events);
+    this.#enqueue(events);
+    return this.#queue.length < maxQueuedBatches;
+  }
+
+  end(): void {
+    if (this.#delivering === undefined) this.#close([]);
+    else this.#enqueue(undefined);
+  }
+
+  async drained(): Promise<void> {
+    await (this.#delivering ?? this.#sink.drained?.());
+  }
+
+  #enqueue(events: Batch['events']): void {
+    this.#queue.push({ events, sentAtMs: systemClock.monotonic() });
+    this.#delivering ??= this.#deliver();
+  }
+
+  #forward(events: readonly WatchFrameEvent[]): boolean {
+    const hasCapacity = this.#sink.send(events);
+    if (this.#isListing && events.some(({ endsInitialEvents }) => endsInitialEvents)) {
+      this.#isListing = false;
+      // Large events are still being encoded if the sink has no capacity.
+      if (this.#afterListing) void this.#sink.drained?.().then(this.#afterListing);
+    }
+    return hasCapacity;
+  }
+
+  async #deliver(): Promise<void> {
+    // This await also lets `#enqueue` set `#delivering` before the last line can clear it.
+    await this.#sink.drained?.();
+    for (let [batch] = this.#queue; batch !== undefined; [batch] = this.#queue) {
+      const waitMs = batch.sentAtMs + this.#lagMs - systemClock.monotonic();
+      if (waitMs > 0) {
+        this.#sleeping = new AbortController();
+        await sleep(systemClock, waitMs, this.#sleeping.signal);
+        continue;
+      }
+      this.#queue.shift();
+      if (batch.events === undefined) this.#close([]);
+      else {
+        this.#onLateEvents(batch.events);
+        if (!this.#forward(batch.events)) await this.#sink.drained?.();
+      }
+    }
+    this.#delivering = undefined;
+  }
+}

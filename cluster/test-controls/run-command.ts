@@ -1,0 +1,68 @@
+// Runs a program, such as kubectl, against one cluster.
+import { execFile } from 'node:child_process';
+import { fieldsOf, InputError, isRecord, isString, string } from '../../runtime/fields.js';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
+import { ClusterError } from '../cluster-error.js';
+import { count } from './parse.js';
+import type {
+  CommandOptions,
+  CommandResult,
+} from '../../apiserver/apimachinery/test-control-types.js';
+
+const maxOutputBytes = 256 * 1024 * 1024;
+
+function checkInput(program: unknown, args: unknown, options: unknown): void {
+  try {
+    if (!isString(program) || !Array.isArray(args) || !args.every(isString))
+      throw new InputError(
+        "expected a program and its arguments, as in 'kubectl', ['get', 'pods']",
+      );
+    const field = fieldsOf(options, 'set of options', ['input', 'env', 'cwd', 'timeoutMs']);
+    field('input', string);
+    field('cwd', string);
+    field('timeoutMs', count(1));
+    field('env', ['an object', (value) => (isRecord(value) ? value : undefined)]);
+  } catch (error) {
+    throw error instanceof InputError ? new ClusterError(`exec(): ${error.message}`) : error;
+  }
+}
+
+/** The program is killed when `stopped` aborts. */
+export function runCommand(
+  program: string,
+  args: readonly string[],
+  options: CommandOptions,
+  { kubeconfigPath, stopped }: { readonly kubeconfigPath: string; readonly stopped: AbortSignal },
+): Promise<CommandResult> {
+  checkInput(program, args, options);
+  const { input, cwd, timeoutMs = 0 } = options;
+  const env = isolatedEnvironment(kubeconfigPath, { ...process.env, ...options.env });
+  const limits = { timeout: timeoutMs, maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, args, { env, cwd, ...limits }, (error, stdout, stderr) => {
+      stopped.removeEventListener('abort', kill);
+      if (error === null) {
+        resolve({ stdout, stderr });
+        return;
+      }
+      const { code, signal, killed } = error;
+      const exitCode = typeof code === 'number' ? code : undefined;
+      let outcome =
+        exitCode === undefined ? `ended with ${signal}` : `exited with code ${exitCode}`;
+      if (typeof code === 'string') outcome = `could not be run: ${error.message}`;
+      else if (stopped.aborted) outcome = 'was killed, because the cluster was stopped';
+      else if (killed === true) outcome = `was killed after ${timeoutMs / 1000} s`;
+      const message = `${[program, ...args].join(' ')} ${outcome}\n${stderr}`.trimEnd();
+      reject(Object.assign(new ClusterError(message), { exitCode, stdout, stderr }));
+    });
+    const kill = (): void => {
+      child.kill('SIGKILL');
+      // The children of a wrapper such as `sh` would keep the pipes open, and this process alive.
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+    };
+    stopped.addEventListener('abort', kill);
+    // A program may exit without reading its input.
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}

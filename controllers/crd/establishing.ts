@@ -1,0 +1,195 @@
+// Accepts the names of each CRD and marks it Established once all are accepted. The CRDs of a group
+// are reconciled sequentially, so each sees the names accepted before it. Runs only on the leader.
+import { equalJson } from '../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { formatTime } from '../../apiserver/apimachinery/time.js';
+import {
+  isEquivalentCondition,
+  removeCondition,
+  setCondition,
+} from '../../apiserver/crd/conditions.js';
+import {
+  establishedCondition,
+  mayBeNonStructural,
+  nonStructuralSchemaType,
+  nonStructuralSchemaCondition,
+} from '../../apiserver/crd/crd-conditions.js';
+import { approvalAnnotation, isProtectedGroup } from '../../apiserver/crd/crd-strategy.js';
+import {
+  findCrdCondition,
+  isConditionTrue,
+  parseCrd,
+  type ParsedCrd,
+  type CrdNames,
+} from '../../apiserver/crd/crd.js';
+import { getOrCreateObject, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { WritePrecondition } from '../../apiserver/storage/preconditions.js';
+import { crdNamesToJson, computeAcceptedNames } from './naming.js';
+import type { ControllerContext } from '../framework/types.js';
+import {
+  whileUnchanged,
+  loopbackClient,
+  objectRef,
+  ignoreNotFoundOrConflict,
+} from '../framework/client.js';
+import { WorkQueue } from '../framework/work-queue.js';
+import { noNewerCrds, type ObservedCrds } from './observed-crds.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+
+interface KnownCrd {
+  readonly group: string;
+  /** The accepted names, as last observed or last written by this controller. */
+  accepted: CrdNames;
+}
+
+export class CrdEstablisher {
+  readonly #api: ControllerApi;
+  readonly #observed: ObservedCrds;
+  readonly #client: LocalClient;
+  readonly #queue: WorkQueue<string>;
+  readonly #known = new Map<string, KnownCrd>();
+  readonly #dirty = new Set<string>();
+  /** The preconditions of the write in progress. */
+  #preconditions: readonly WritePrecondition[] = [];
+
+  constructor(context: ControllerContext, observed: ObservedCrds) {
+    const { api } = context;
+    this.#api = api;
+    this.#observed = observed;
+    this.#client = loopbackClient(api, 'crd-names', () => this.#preconditions);
+    const reconcile = async (group: string): Promise<void> => {
+      await observed.synced();
+      await this.#reconcileGroup(group);
+    };
+    // A single worker, because each write assumes that no other is in progress.
+    this.#queue = new WorkQueue(reconcile, context, 1);
+  }
+
+  /** Handles a CRD change. `object` is undefined if the CRD was deleted. */
+  onCrdChange(name: string, object: KubeObject | undefined): void {
+    if (object === undefined) {
+      this.#releaseNames(name);
+      return;
+    }
+    const crd = parseCrd(object);
+    const { group, acceptedNames } = crd;
+    this.#known.set(name, { group, accepted: acceptedNames });
+    if (isUpToDate(object, crd)) return;
+    this.#dirty.add(name);
+    this.#queue.add(group, group);
+  }
+
+  /** Frees the names of a deleted CRD and requeues the other CRDs of its group. */
+  #releaseNames(name: string): void {
+    const deleted = this.#known.get(name);
+    this.#known.delete(name);
+    this.#dirty.delete(name);
+    if (deleted === undefined) return;
+    for (const [other, { group }] of this.#known)
+      if (group === deleted.group) this.#dirty.add(other);
+    this.#queue.add(deleted.group, deleted.group);
+  }
+
+  async #reconcileGroup(group: string): Promise<void> {
+    for (const [name, known] of this.#known) {
+      if (known.group !== group || !this.#dirty.has(name)) continue;
+      this.#dirty.delete(name);
+      try {
+        await this.#reconcileCrd(name);
+      } catch (error) {
+        this.#dirty.add(name);
+        throw error;
+      }
+    }
+  }
+
+  async #reconcileCrd(name: string): Promise<void> {
+    const now = formatTime(this.#api.clock.now());
+    const change = (object: KubeObject): boolean => {
+      this.#preconditions = [this.#noNewerCrdPrecondition(name)];
+      const crd = parseCrd(object);
+      const others = [...this.#known]
+        .filter(([other, { group }]) => other !== name && group === crd.group)
+        .map(([, { accepted }]) => accepted);
+      const { accepted, condition } = computeAcceptedNames(crd.names, crd.acceptedNames, others);
+      const known = this.#known.get(name);
+      if (known !== undefined) known.accepted = accepted;
+      const namesChanged = !equalJson(crdNamesToJson(accepted), crdNamesToJson(crd.acceptedNames));
+      if (namesChanged)
+        getOrCreateObject(object, 'status')['acceptedNames'] = crdNamesToJson(accepted);
+      const namesConditionChanged = setCondition(object, now, condition);
+      const isAccepted = condition.status === 'True';
+      const established = establishedCondition(object, isAccepted);
+      const establishedChanged =
+        established !== undefined && setCondition(object, now, established);
+      const approvalChanged = updateApprovalCondition(object, now, crd.group);
+      const structuralChanged = updateStructuralCondition(object, now);
+      return (
+        namesChanged ||
+        namesConditionChanged ||
+        establishedChanged ||
+        approvalChanged ||
+        structuralChanged
+      );
+    };
+    const ref = objectRef(this.#observed.resource, undefined, name);
+    await ignoreNotFoundOrConflict(this.#client.change(ref, change, { subresource: 'status' }));
+  }
+
+  /**
+   * Requires that no CRD is newer than those observed, because a former leader may still be
+   * accepting names.
+   */
+  #noNewerCrdPrecondition(name: string): WritePrecondition {
+    return whileUnchanged(this.#observed.resource, name, noNewerCrds(this.#api, this.#observed));
+  }
+}
+
+/** Returns true if the CRD has its requested names and its conditions are up to date. */
+function isUpToDate(object: KubeObject, { names, acceptedNames }: ParsedCrd): boolean {
+  if (!equalJson(crdNamesToJson(names), crdNamesToJson(acceptedNames))) return false;
+  if (findCrdCondition(object, 'NamesAccepted') === undefined) return false;
+  const desired = establishedCondition(object, isConditionTrue(object, 'NamesAccepted'));
+  if (
+    desired !== undefined &&
+    getString(findCrdCondition(object, 'Established'), 'reason') !== desired.reason
+  )
+    return false;
+  return (
+    !mayBeNonStructural(object) ||
+    isEquivalentCondition(
+      findCrdCondition(object, nonStructuralSchemaType),
+      nonStructuralSchemaCondition(object),
+    )
+  );
+}
+
+/** Sets or removes the NonStructuralSchema condition. Returns true if it changed. */
+function updateStructuralCondition(object: KubeObject, now: string): boolean {
+  if (!mayBeNonStructural(object)) return false;
+  const condition = nonStructuralSchemaCondition(object);
+  if (condition !== undefined) return setCondition(object, now, condition);
+  return removeCondition(object, nonStructuralSchemaType);
+}
+
+/** Sets the API approval condition on CRDs in the k8s.io and kubernetes.io groups. */
+function updateApprovalCondition(object: KubeObject, now: string, group: string): boolean {
+  if (!isProtectedGroup(group)) return false;
+  const value = object.metadata.annotations?.[approvalAnnotation] ?? '';
+  const isBypassed = value.startsWith('unapproved');
+  return setCondition(object, now, {
+    type: 'KubernetesAPIApprovalPolicyConformant',
+    status: isBypassed || value === '' ? 'False' : 'True',
+    reason: isBypassed
+      ? 'UnapprovedAnnotation'
+      : value === ''
+        ? 'MissingAnnotation'
+        : 'ApprovedAnnotation',
+    message: isBypassed
+      ? `not approved: "${value}"`
+      : value === ''
+        ? `protected groups must have approval annotation "${approvalAnnotation}", see https://github.com/kubernetes/enhancements/pull/1111`
+        : `approved in ${value}`,
+  });
+}

@@ -1,0 +1,21 @@
+// The CRD state that the controllers have observed, on which their writes are conditional.
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { RangeCondition } from '../../apiserver/storage/preconditions.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+
+export interface ObservedCrds {
+  readonly resource: Resource;
+  /** Resolves once every existing CRD has been delivered. */
+  readonly synced: () => Promise<void>;
+  /**
+   * The revision of the newest delivered CRD. The cache's own revision can be ahead of it while the
+   * CRDs restored by a cluster reset are still being delivered.
+   */
+  readonly revision: () => number;
+}
+
+/** Returns the condition that no CRD has been written since the last one observed. */
+export const noNewerCrds = (
+  { storage }: ControllerApi,
+  { resource, revision }: ObservedCrds,
+): RangeCondition => ({ prefix: storage.layout.prefix(resource), revision: revision() });

@@ -1,0 +1,175 @@
+// The EndpointSlice controller. An endpoint stays in its slice, so one change rewrites one slice.
+import { semanticDeepEqual } from '../../apiserver/apimachinery/field-accessors.js';
+import type { ClusterView } from '../framework/reconcile/object-cache.js';
+import {
+  controllerReference,
+  isPodReady,
+  isTerminating,
+  keyOf,
+  type Objects,
+} from '../../apiserver/kinds/objects.js';
+import {
+  reconcilerFor,
+  warningEvent,
+  watchChanges,
+  type ReconcileContext,
+  type Result,
+} from '../framework/reconcile/reconciler.js';
+import { create, remove, update, type Write } from '../framework/reconcile/writes.js';
+import {
+  groupBackends,
+  hasSelector,
+  inheritedLabels,
+  isInTerminatingNamespace,
+  portsKey,
+  triggerTimeAnnotation,
+  watchBackends,
+  type Backend,
+  type BackendGroup,
+  type Service,
+} from './backends.js';
+
+type Slice = Objects['EndpointSlice'];
+type Endpoint = Slice['endpoints'][number];
+type Content = Pick<Slice, 'addressType' | 'ports' | 'endpoints'>;
+
+const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
+const manager = 'endpointslice-controller.k8s.io';
+const maxEndpointsPerSlice = 100;
+
+const zoneOf = (node: Objects['Node'] | undefined): string | undefined =>
+  node?.metadata.labels?.['topology.kubernetes.io/zone'];
+
+function buildEndpoint(
+  { pod, ip, isReady, fields }: Backend,
+  { spec }: Service,
+  cluster: ClusterView,
+): Endpoint {
+  const zone = zoneOf(cluster.get('Node', undefined, pod.spec.nodeName ?? ''));
+  const { trafficDistribution } = spec;
+  const hints = {
+    ...(zone !== undefined && { forZones: [{ name: zone }] }),
+    ...(trafficDistribution === 'PreferSameNode' &&
+      fields.nodeName !== undefined && { forNodes: [{ name: fields.nodeName }] }),
+  };
+  const hasHints = isReady && trafficDistribution !== undefined && Object.keys(hints).length > 0;
+  return {
+    addresses: [ip],
+    conditions: { ready: isReady, serving: isPodReady(pod), terminating: isTerminating(pod) },
+    ...fields,
+    ...(zone !== undefined && { zone }),
+    ...(hasHints && { hints }),
+  };
+}
+
+/** An empty list is stored as null. */
+const listOf = <T>(list: T[] | null | undefined): T[] => list ?? [];
+
+/**
+ * Distributes a group over the slices that have its ports, and then over new ones. In the result,
+ * a slice that does not exist yet is undefined.
+ */
+function distribute(
+  service: Service,
+  { ports, backends }: BackendGroup,
+  slices: readonly Slice[],
+  cluster: ClusterView,
+): [Slice | undefined, Endpoint[]][] {
+  const unplaced = new Map(
+    backends.map((backend) => [backend.pod.metadata.uid, buildEndpoint(backend, service, cluster)]),
+  );
+  const take = (uid = ''): Endpoint[] => {
+    const endpoint = unplaced.get(uid);
+    unplaced.delete(uid);
+    return endpoint ? [endpoint] : [];
+  };
+  const placed = slices
+    .filter((slice) => portsKey(listOf(slice.ports)) === portsKey(ports))
+    .map((slice): [Slice | undefined, Endpoint[]] => [
+      slice,
+      listOf(slice.endpoints).flatMap(({ targetRef }) => take(targetRef?.uid)),
+    ]);
+  const remaining = [...unplaced.values()];
+  for (const [, endpoints] of placed)
+    endpoints.push(...remaining.splice(0, maxEndpointsPerSlice - endpoints.length));
+  while (remaining.length > 0) placed.push([undefined, remaining.splice(0, maxEndpointsPerSlice)]);
+  return placed.filter(([, endpoints]) => endpoints.length > 0);
+}
+
+function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): Result {
+  if (isTerminating(service) || isInTerminatingNamespace(service, cluster)) return {};
+  const existing = cluster
+    .ownedBy('EndpointSlice', service)
+    .filter(({ metadata }) => metadata.labels?.[managedByLabel] === manager);
+  const unused = new Set(existing);
+  const wanted: [Slice | undefined, Content][] = [];
+  for (const addressType of service.spec.ipFamilies ?? ['IPv4']) {
+    const slices = existing.filter((slice) => slice.addressType === addressType);
+    const contents = groupBackends(service, addressType, cluster).flatMap((group) =>
+      distribute(service, group, slices, cluster).map(
+        ([slice, endpoints]): (typeof wanted)[number] => [
+          slice,
+          { addressType, ports: group.ports, endpoints },
+        ],
+      ),
+    );
+    // An empty slice tells clients that the Service has been processed and has no endpoints.
+    if (contents.length === 0) contents.push([undefined, { addressType, endpoints: [] }]);
+    for (const [slice] of contents) if (slice) unused.delete(slice);
+    wanted.push(...contents);
+  }
+  const writes = wanted.map(([slice, content]) => {
+    // An unused slice is rewritten rather than deleted while another is created.
+    const target = slice ?? [...unused].find((each) => each.addressType === content.addressType);
+    if (target) unused.delete(target);
+    return writeSlice(service, target, content, now);
+  });
+  return { writes: [...writes, ...[...unused].map((slice) => remove(slice))] };
+}
+
+function writeSlice(
+  service: Service,
+  old: Slice | undefined,
+  { addressType, ports = [], endpoints }: Content,
+  now: string,
+): Write | undefined {
+  const { namespace = '', name } = service.metadata;
+  const labels = {
+    ...inheritedLabels(service),
+    'kubernetes.io/service-name': name,
+    [managedByLabel]: manager,
+  };
+  const current = [old?.metadata.labels ?? {}, listOf(old?.ports), listOf(old?.endpoints)];
+  if (semanticDeepEqual(current, [labels, ports, endpoints])) return undefined;
+  const annotations = { ...old?.metadata.annotations, [triggerTimeAnnotation]: now };
+  const prefix = `Error updating Endpoint Slices for Service ${keyOf(service)}`;
+  const onFailure = ({ message }: Error) =>
+    warningEvent(service, 'FailedToUpdateEndpointSlices', `${prefix}: ${message}`);
+  if (old !== undefined) {
+    const metadata = { ...old.metadata, labels, annotations };
+    return update({ ...old, metadata, ports, endpoints }, { onFailure });
+  }
+  const ownerReferences = [controllerReference(service)];
+  const metadata = { namespace, generateName: `${name}-`, labels, annotations, ownerReferences };
+  const type = { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice' };
+  return create({ ...type, metadata, addressType, ports, endpoints }, { onFailure });
+}
+
+export const endpointSliceController = reconcilerFor({
+  kind: 'Service',
+  identity: 'endpointslice-controller',
+  component: 'endpoint-slice-controller',
+  filter: hasSelector,
+  owns: ['EndpointSlice'],
+  watches: [
+    watchBackends,
+    watchChanges('Node', (before, after, cluster) =>
+      after === undefined || zoneOf(before) === zoneOf(after)
+        ? []
+        : cluster
+            .podsOnNode(after.metadata.name)
+            .flatMap((pod) => cluster.selecting('Service', pod).map(keyOf)),
+    ),
+  ],
+  reconcile: reconcileSlices,
+});

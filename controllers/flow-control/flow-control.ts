@@ -1,0 +1,19 @@
+// Starts the API Priority and Fairness (APF) controllers. They start after a short delay to keep
+// them out of server startup, when bootstrap has just written the default configuration.
+import { sleep } from '../../runtime/clock.js';
+import type { ControllerContext } from '../framework/types.js';
+import { runFlowSchemaStatus } from './schema-status.js';
+import { ensureDefaultFlowControl } from './default-config-ensurer.js';
+
+const startDelayMs = 500;
+
+const delayed =
+  (start: (context: ControllerContext) => unknown) =>
+  (context: ControllerContext): void => {
+    void sleep(context.clock, startDelayMs, context.signal).then(() =>
+      context.signal.aborted ? undefined : start(context),
+    );
+  };
+
+export const startFlowControl = delayed(ensureDefaultFlowControl);
+export const startFlowSchemaStatus = delayed(runFlowSchemaStatus);

@@ -1,0 +1,24 @@
+// Maintains the Dangling condition of each FlowSchema. A FlowSchema whose
+// PriorityLevelConfiguration does not exist matches no requests.
+import { setCondition } from '../../apiserver/crd/conditions.js';
+import { danglingCondition } from '../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { loopbackIdentity } from '../framework/client.js';
+import { startReconciler } from '../framework/reconcile/start-reconciler.js';
+import { updateCopy } from '../framework/reconcile/writes.js';
+import type { ControllerContext } from '../framework/types.js';
+
+export const runFlowSchemaStatus = (context: ControllerContext): Promise<void> =>
+  startReconciler(context, {
+    kind: 'FlowSchema',
+    identity: loopbackIdentity('api-priority-and-fairness-config-consumer-v1'),
+    watches: { PriorityLevelConfiguration: ({ before, after }) => (before && after ? [] : 'all') },
+    reconcile: async (schema, { cluster, now }) => {
+      const level = getString(schema, 'spec', 'priorityLevelConfiguration', 'name');
+      const exists = (await cluster('PriorityLevelConfiguration').get(level)) !== undefined;
+      const condition = danglingCondition(level, exists);
+      return {
+        writes: [updateCopy(schema, 'status', (copy) => setCondition(copy, now, condition))],
+      };
+    },
+  });

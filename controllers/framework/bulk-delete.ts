@@ -1,0 +1,203 @@
+// Deletes all objects of the given resources concurrently, in one namespace or in all. Reports the
+// objects that remain because of finalizers, a grace period or a rejected deletion. Objects that
+// are already terminating are not deleted again.
+import {
+  ApiError,
+  staleObject,
+  type QualifiedResource,
+} from '../../apiserver/apimachinery/api-error.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
+import { mapStoreErrors } from '../../apiserver/storage/store-errors.js';
+import { decodeKey, encodeKey } from '../../apiserver/storage/keys.js';
+import { sleep } from '../../runtime/clock.js';
+import { prefixEnd, StoreError } from '../../store/index.js';
+import type { ControllerContext } from './types.js';
+import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
+import { inParallel } from '../../runtime/in-parallel.js';
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import type { ControllerApi } from './controller-api.js';
+import { keyFor } from '../../apiserver/kinds/objects.js';
+
+export interface RemainingObject {
+  readonly resource: QualifiedResource;
+  readonly finalizers: readonly string[];
+  /** The error that rejected the deletion, such as a denial or timeout in a webhook or policy. */
+  readonly deletionError?: ApiError;
+}
+
+const pageSize = 5_000;
+/**
+ * After this many rejections for one resource, its other objects are skipped until the next pass.
+ */
+const maxErrorsPerResource = 100;
+
+export async function bulkDelete(
+  api: ControllerApi,
+  client: LocalClient,
+  resources: readonly Resource[],
+  namespace?: string,
+): Promise<RemainingObject[]> {
+  const remaining: RemainingObject[] = [];
+  const errorCounts = new Map<Resource, number>();
+  await inParallel(listObjectRefs(api, resources, namespace), async (ref) => {
+    const entry = api.lister(ref.resource).getCached(keyFor(ref.namespace, ref.name));
+    await yieldBeforeItem(entry?.sizeBytes);
+    const { resource } = ref;
+    const finalizers = terminatingFinalizers(entry);
+    if (finalizers !== undefined) {
+      remaining.push({ resource, finalizers });
+      return;
+    }
+    if ((errorCounts.get(resource) ?? 0) >= maxErrorsPerResource) return;
+    const survivor = await deleteOne(api, client, ref);
+    if (survivor === undefined) return;
+    remaining.push(survivor);
+    if (survivor.deletionError) errorCounts.set(resource, (errorCounts.get(resource) ?? 0) + 1);
+  });
+  return remaining;
+}
+
+/** Up to this many remaining objects, the next pass is not delayed. */
+const maxUndelayedObjects = 100;
+const delayPerObjectMs = 0.5;
+const maxDelayMs = 10_000;
+
+/**
+ * Delays the next pass in proportion to the number of remaining objects, because each change to one
+ * of them triggers another pass over all.
+ */
+export async function delayNextPass(
+  { length }: readonly RemainingObject[],
+  { clock, signal }: Pick<ControllerContext, 'clock' | 'signal'>,
+): Promise<void> {
+  if (length > maxUndelayedObjects)
+    await sleep(clock, Math.min(length * delayPerObjectMs, maxDelayMs), signal);
+}
+
+/**
+ * Throws the first deletion error, so that the work queue retries. No event signals that a webhook
+ * or policy would now allow the deletion.
+ */
+export function throwFirstDeletionError(remaining: readonly RemainingObject[]): void {
+  for (const { deletionError } of remaining) if (deletionError !== undefined) throw deletionError;
+}
+
+const deletionMarker = Buffer.from('"deletionTimestamp"');
+
+/**
+ * Returns the finalizers of a terminating object, or undefined if it is not terminating or cannot
+ * be decoded.
+ */
+function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
+  try {
+    if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
+    const { deletionTimestamp, finalizers = [] } = entry.metadata;
+    return deletionTimestamp === undefined ? undefined : finalizers;
+  } catch {
+    return undefined;
+  }
+}
+
+const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
+  Buffer.from(buffer, byteOffset, length);
+
+/** Deletes one object. Returns undefined if it no longer exists. */
+async function deleteOne(
+  api: ControllerApi,
+  client: LocalClient,
+  ref: ObjectRef,
+): Promise<RemainingObject | undefined> {
+  const { resource } = ref;
+  try {
+    const terminating = await client.delete(ref, { propagationPolicy: 'Background' });
+    return terminating && { resource, finalizers: terminating.metadata.finalizers ?? [] };
+  } catch (error) {
+    const code = error instanceof ApiError ? error.code : 500;
+    if (error instanceof ApiError && isWebhookDenial(error))
+      return { resource, finalizers: [], deletionError: error };
+    if (code === 404) return undefined;
+    // An undecodable value has no finalizers, and its key would block the namespace forever.
+    if (code === 500 && (await removeUndecodable(api, ref))) return undefined;
+    if (error instanceof ApiError && !affectsAllDeletions(error))
+      return { resource, finalizers: [], deletionError: error };
+    throw error;
+  }
+}
+
+/**
+ * Returns true for an error that would affect every deletion: a failed precondition, or an
+ * overloaded store. The status code is not enough, because a webhook may deny with any code.
+ */
+const affectsAllDeletions = ({ code, cause, message }: ApiError): boolean =>
+  code === 409
+    ? message.endsWith(staleObject)
+    : overloadCodes.has(code) && cause instanceof StoreError;
+const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
+
+/**
+ * Deletes an undecodable value directly from the store. Returns false if it decodes, is absent or
+ * was just rewritten.
+ */
+async function removeUndecodable(
+  api: ControllerApi,
+  { resource, namespace, name }: ObjectRef,
+): Promise<boolean> {
+  const key = encodeKey(api.storage.layout.key(resource, namespace, name));
+  const [found] = (await mapStoreErrors(api.storage.store.range({ key }))).kvs;
+  if (found === undefined || api.storage.isDecodable(resource, found)) return false;
+  const { succeeded } = await mapStoreErrors(
+    api.storage.store.txn({
+      compare: [{ key, target: 'mod', result: 'equal', number: found.modRevision }],
+      success: [{ type: 'delete', key }],
+      failure: [],
+    }),
+  );
+  return succeeded;
+}
+
+async function* listObjectRefs(
+  api: ControllerApi,
+  resources: readonly Resource[],
+  namespace: string | undefined,
+): AsyncGenerator<ObjectRef> {
+  // Most resources have no objects here, so all first pages are fetched concurrently.
+  const firstPages = await Promise.all(
+    resources.map((resource) => {
+      const prefix = api.storage.layout.prefix(resource, namespace);
+      return fetchKeyPage(api, prefix, prefix);
+    }),
+  );
+  for (const [index, resource] of resources.entries()) {
+    const prefix = api.storage.layout.prefix(resource);
+    for (let page = firstPages[index]; page !== undefined;) {
+      for (const key of page.keys) yield refAt(resource, key.slice(prefix.length));
+      const { next } = page;
+      page =
+        next === undefined
+          ? undefined
+          : await fetchKeyPage(api, api.storage.layout.prefix(resource, namespace), next);
+    }
+  }
+}
+
+interface Page {
+  readonly keys: readonly string[];
+  /** The start key of the next page, if there is one. */
+  readonly next: string | undefined;
+}
+
+async function fetchKeyPage(api: ControllerApi, prefix: string, from: string): Promise<Page> {
+  const end = prefixEnd(encodeKey(prefix));
+  const query = { key: encodeKey(from), end, keysOnly: true, limit: pageSize };
+  const { kvs, more } = await mapStoreErrors(api.storage.store.range(query));
+  const keys = kvs.map(({ key }) => decodeKey(key));
+  return { keys, next: more ? `${keys.at(-1) ?? from}\0` : undefined };
+}
+
+function refAt(resource: Resource, path: string): ObjectRef {
+  if (resource.scope === 'Cluster') return objectRef(resource, undefined, path);
+  const slash = path.indexOf('/');
+  return objectRef(resource, path.slice(0, slash), path.slice(slash + 1));
+}

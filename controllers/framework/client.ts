@@ -1,0 +1,133 @@
+// In-process API clients for controllers. Requests take the normal request path, and each
+// controller has its own field manager.
+import { ApiError, conflict, staleObject } from '../../apiserver/apimachinery/api-error.js';
+import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type {
+  ChangeOptions,
+  LocalClient,
+} from '../../apiserver/apimachinery/local-client-types.js';
+import {
+  apiServer,
+  authenticatedGroup,
+  type UserInfo,
+} from '../../apiserver/apimachinery/user-info.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import {
+  requireUnchanged,
+  type Condition,
+  type WritePrecondition,
+} from '../../apiserver/storage/preconditions.js';
+import type { ClientOptions, ControllerApi } from './controller-api.js';
+import type { Identity } from './reconcile/reconciler.js';
+
+/**
+ * Returns a client for a kube-controller-manager controller. It authenticates as the ServiceAccount
+ * to which the default RBAC roles are bound.
+ */
+export const controllerClient = (
+  api: ControllerApi,
+  name: string,
+  preconditions?: ClientOptions['preconditions'],
+): LocalClient => api.client(controllerUser(name), { fieldManager: name, preconditions });
+
+export const controllerUser = (name: string): UserInfo => ({
+  name: `system:serviceaccount:kube-system:${name}`,
+  uid: '',
+  groups: ['system:serviceaccounts', 'system:serviceaccounts:kube-system', authenticatedGroup],
+  extra: {},
+});
+
+/** Returns a client with the API server's own identity, for its built-in controllers. */
+export const loopbackClient = (
+  api: ControllerApi,
+  name: string,
+  preconditions?: ClientOptions['preconditions'],
+): LocalClient => api.client(apiServer, { fieldManager: name, preconditions });
+
+/** Returns the identity of a reconciler whose field manager and Event source are `name`. */
+export const identityFor = (user: UserInfo, name: string): Identity => ({
+  user,
+  fieldManager: name,
+  source: { component: name },
+});
+
+/** The reconciler's counterpart of `controllerClient`. */
+export const controllerIdentity = (name: string): Identity =>
+  identityFor(controllerUser(name), name);
+
+/** The reconciler's counterpart of `loopbackClient`. */
+export const loopbackIdentity = (name: string): Identity => identityFor(apiServer, name);
+
+/** Identifies one object for a controller and its client. */
+export interface ObjectRef {
+  readonly resource: Resource;
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+export const objectRef = (
+  resource: Resource,
+  namespace: string | undefined,
+  name: string,
+): ObjectRef => ({
+  resource,
+  apiVersion: apiVersionOf(resource.group, resource.version),
+  kind: resource.kind,
+  namespace,
+  name,
+});
+
+/**
+ * Returns a precondition that makes writes to other objects fail with 409 Conflict once this object
+ * has changed. It fences late writes from a former leader, and writes after a cluster reset has
+ * restored the object. The change itself triggers another reconcile.
+ */
+export const whileUnchanged = (
+  resource: Resource,
+  name: string,
+  seen: Condition,
+): WritePrecondition => ({
+  ...requireUnchanged(seen),
+  onFailure: () => conflict(resource, name, staleObject),
+});
+
+/**
+ * Updates an object only if it still has `resourceVersion`, because a decision based on that
+ * version may not hold after a concurrent write or a cluster reset. The newer version triggers
+ * another reconcile.
+ * @returns the resulting resourceVersion, or undefined if the object was changed or deleted.
+ */
+export async function updateIfUnchanged(
+  client: LocalClient,
+  ref: ObjectRef,
+  resourceVersion: string | undefined,
+  change: (object: KubeObject) => boolean,
+  options?: ChangeOptions,
+): Promise<string | undefined> {
+  const changeIfUnchanged = (object: KubeObject): boolean => {
+    if (object.metadata.resourceVersion === resourceVersion) return change(object);
+    throw conflict(ref.resource, ref.name, staleObject);
+  };
+  return (await ignoreNotFoundOrConflict(client.change(ref, changeIfUnchanged, options)))?.metadata
+    .resourceVersion;
+}
+
+/** Recognizes a webhook denial by its message. A webhook may use any status code, including 404. */
+export const isWebhookDenial = ({ message }: ApiError): boolean =>
+  message.startsWith('admission webhook ');
+
+/** Returns true if the object was deleted, changed or replaced since the caller read it. */
+export const isNotFoundOrConflict = (error: ApiError): boolean =>
+  (error.code === 404 || error.code === 409) && !isWebhookDenial(error);
+
+/** Returns undefined instead of throwing an error for which `isNotFoundOrConflict` holds. */
+export async function ignoreNotFoundOrConflict<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof ApiError && isNotFoundOrConflict(error)) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,64 @@
+// Decides whether a Pod may run on a Node, by node affinity and by taints and tolerations.
+import type * as core from 'kubernetes-types/core/v1.js';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
+import type { Api, Node } from '../../../apiserver/kinds/objects.js';
+
+type PodSpec = Api<core.PodSpec>;
+type Taint = Api<core.Taint>;
+
+function meets(
+  { operator, values = [] }: Api<core.NodeSelectorRequirement>,
+  value?: string,
+): boolean {
+  if (value === undefined) return operator === 'NotIn' || operator === 'DoesNotExist';
+  switch (operator) {
+    case 'In':
+      return values.includes(value);
+    case 'NotIn':
+      return !values.includes(value);
+    case 'Gt':
+      return /^-?\d+$/.test(value) && Number(value) > Number(values[0]);
+    case 'Lt':
+      return /^-?\d+$/.test(value) && Number(value) < Number(values[0]);
+    default:
+      return operator === 'Exists';
+  }
+}
+
+/** An empty term matches no Node. The only field that a term can select is `metadata.name`. */
+export const matchesNodeSelectorTerm = (
+  { matchExpressions = [], matchFields = [] }: Api<core.NodeSelectorTerm>,
+  { metadata: { name, labels = {} } }: Node,
+): boolean =>
+  matchExpressions.length + matchFields.length > 0 &&
+  matchFields.every((requirement) => meets(requirement, name)) &&
+  matchExpressions.every((requirement) => meets(requirement, ownValue(labels, requirement.key)));
+
+export const matchesNodeSelector = (selector: Api<core.NodeSelector>, node: Node): boolean =>
+  selector.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));
+
+/** Checks `nodeSelector` and the required node affinity. */
+export function matchesNodeAffinity({ nodeSelector = {}, affinity }: PodSpec, node: Node): boolean {
+  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return (
+    Object.entries(nodeSelector).every(([key, value]) => node.metadata.labels?.[key] === value) &&
+    (required === undefined || matchesNodeSelector(required, node))
+  );
+}
+
+export const tolerates = (
+  { key = '', operator, value = '', effect = '' }: Api<core.Toleration>,
+  taint: Taint,
+): boolean =>
+  (effect === '' || effect === taint.effect) &&
+  (key === '' || key === taint.key) &&
+  (operator === 'Exists' || value === (taint.value ?? ''));
+
+export const isTolerated = (taint: Taint, { tolerations = [] }: PodSpec): boolean =>
+  tolerations.some((toleration) => tolerates(toleration, taint));
+
+/** Returns the first NoSchedule or NoExecute taint that the Pod does not tolerate. */
+export const findUntoleratedTaint = (spec: PodSpec, node: Node): Taint | undefined =>
+  node.spec.taints?.find(
+    (taint) => taint.effect !== 'PreferNoSchedule' && !isTolerated(taint, spec),
+  );

@@ -1,0 +1,148 @@
+// The contract of a reconciler: a function from the observed objects and the time to writes, Events
+// and a requeue time. runner.ts runs it.
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { UserInfo } from '../../../apiserver/apimachinery/user-info.js';
+import type { Event } from './events.js';
+import type { ClusterView } from './object-cache.js';
+import {
+  controllerOf,
+  keyFor,
+  keyOf,
+  type Kind,
+  type Objects,
+  type Observed,
+} from '../../../apiserver/kinds/objects.js';
+import type { Write } from './writes.js';
+
+export { normalEvent, warningEvent, type Event } from './events.js';
+
+export interface ReconcileContext<View = ClusterView> {
+  /** Includes the results of all earlier writes for the same key. */
+  readonly cluster: View;
+  /** In milliseconds since the Unix epoch. For simulated controllers, it is the simulated time. */
+  readonly nowMs: number;
+  /** `nowMs` as an API timestamp, which has whole seconds. */
+  readonly now: string;
+}
+
+export interface Result {
+  /**
+   * Adjacent writes with the same verb, kind and subresource run concurrently, in batches of 1, 2,
+   * 4 and so on. Others run in order. A failure skips the remaining writes, and the key is retried
+   * with backoff. Undefined items are ignored.
+   */
+  readonly writes?: readonly (Write | undefined)[] | undefined;
+  /** Recorded if all writes succeed. */
+  readonly events?: readonly Event[] | undefined;
+  /** The time at which to reconcile again. It replaces the key's earlier timer. */
+  readonly requeueAtMs?: number | undefined;
+  /** Continues after the writes, with the error that stopped them, if any. */
+  readonly andThen?: ((error: ApiError | undefined) => Result) | undefined;
+}
+
+/** The user, field manager and Event source of a reconciler's requests. */
+export interface Identity {
+  readonly user: UserInfo;
+  readonly fieldManager: string;
+  /** The `source` of Events. */
+  readonly source: { readonly component: string; readonly host?: string };
+}
+
+/** Maps a change to the keys that must be reconciled. At startup, each object counts as added. */
+export interface Watch {
+  readonly kind: Kind;
+  readonly keys: (
+    before: Observed | undefined,
+    after: Observed | undefined,
+    cluster: ClusterView,
+  ) => Iterable<string>;
+}
+
+/** The part of a reconciler that a Runner needs. `View` is its means of reading objects. */
+export interface KeyReconciler<View> {
+  /** A string names a ServiceAccount in kube-system, which is then also the source of Events. */
+  readonly identity: string | Identity | ((key: string, cluster: View) => Identity);
+  /** The source of Events, if it differs from the ServiceAccount's name. */
+  readonly component?: string;
+  readonly reconcile: (key: string, context: ReconcileContext<View>) => Result | Promise<Result>;
+  /** The number of keys that are reconciled concurrently. Default: 32. */
+  readonly concurrency?: number;
+  /** Queued keys with a higher priority are reconciled first. Default: 0. */
+  readonly priority?: (key: string, cluster: View) => number;
+  /** Reconciles a key again at once, even after a pass that read many objects. */
+  readonly isUnthrottled?: boolean;
+}
+
+/** A simulated controller. It reads parsed objects from memory, and is a pure function. */
+export interface Reconciler extends KeyReconciler<ClusterView> {
+  readonly watches: readonly Watch[];
+  readonly reconcile: (key: string, context: ReconcileContext) => Result;
+  /** Marks periodic upkeep. Its timers ignore advances of the clock and do not count as work. */
+  readonly isHeartbeat?: boolean;
+}
+
+export function watchChanges<K extends Kind>(
+  kind: K,
+  keys: (
+    before: Objects[K] | undefined,
+    after: Objects[K] | undefined,
+    cluster: ClusterView,
+  ) => Iterable<string>,
+): Watch {
+  // Safe because the runner passes only objects of this kind.
+  return { kind, keys: keys as Watch['keys'] };
+}
+
+/** Reconciles the keys that `keys` returns for the old state and for the new state of an object. */
+export const watch = <K extends Kind>(
+  kind: K,
+  keys: (object: Objects[K], cluster: ClusterView) => Iterable<string>,
+): Watch =>
+  watchChanges(kind, (before, after, cluster) => [
+    ...(before === undefined ? [] : keys(before, cluster)),
+    ...(after === undefined ? [] : keys(after, cluster)),
+  ]);
+
+export interface ObjectReconciler<K extends Kind> extends Omit<
+  Reconciler,
+  'watches' | 'reconcile'
+> {
+  readonly kind: K;
+  /** A change to an object of these kinds reconciles its controller. */
+  readonly owns?: readonly Kind[];
+  /** Further triggers. Their keys are `keyOf(object)` for objects of `kind`. */
+  readonly watches?: readonly Watch[];
+  /** Objects for which this returns false are not reconciled. */
+  readonly filter?: (object: Objects[K]) => boolean;
+  readonly reconcile: (object: Objects[K], context: ReconcileContext) => Result;
+  /** Runs in place of `reconcile` if the object does not exist. */
+  readonly reconcileMissing?: (
+    ref: { readonly namespace: string | undefined; readonly name: string },
+    context: ReconcileContext,
+  ) => Result;
+}
+
+/** Defines a reconciler whose keys are the objects of one kind. */
+export function reconcilerFor<K extends Kind>(options: ObjectReconciler<K>): Reconciler {
+  const { kind, owns = [], watches = [], filter = () => true, reconcileMissing } = options;
+  const ownerKeys = (object: Observed): string[] => {
+    const owner = controllerOf(object);
+    return owner?.kind === kind ? [keyFor(object.metadata.namespace, owner.name)] : [];
+  };
+  return {
+    ...options,
+    watches: [
+      watch(kind, (object) => (filter(object) ? [keyOf(object)] : [])),
+      ...owns.map((owned) => watch(owned, ownerKeys)),
+      ...watches,
+    ],
+    reconcile: (key, context) => {
+      const slash = key.indexOf('/');
+      const namespace = slash < 0 ? undefined : key.slice(0, slash);
+      const name = key.slice(slash + 1);
+      const object = context.cluster.get(kind, namespace, name);
+      if (object === undefined) return reconcileMissing?.({ namespace, name }, context) ?? {};
+      return filter(object) ? options.reconcile(object, context) : {};
+    },
+  };
+}

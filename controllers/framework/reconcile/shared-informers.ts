@@ -1,0 +1,53 @@
+// Fills an ObjectCache from the informers, parsing each version of an object once.
+import { parseTrustedJson } from '../../../apiserver/apimachinery/json/json.js';
+import { textWithoutManagedFields } from '../../../apiserver/apimachinery/json/metadata-offsets.js';
+import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
+import type { ObjectCache } from './object-cache.js';
+import { apiVersions, isKind, type Kind, type Observed } from '../../../apiserver/kinds/objects.js';
+import type { ControllerApi } from '../controller-api.js';
+
+export interface SharedInformersOptions {
+  readonly api: ControllerApi;
+  readonly cache: ObjectCache;
+  readonly signal: AbortSignal;
+  readonly onChange: (kind: Kind, before?: Observed, after?: Observed) => void;
+  /** Called when a watch cache was reset, after which `cache` may lack recent writes. */
+  readonly onStale: () => void;
+}
+
+export const observedKinds: readonly Kind[] = Object.keys(apiVersions).filter(isKind);
+
+/** Resolves when the cache holds everything that was written before the call. */
+export async function startSharedInformers(options: SharedInformersOptions): Promise<void> {
+  const { api, cache, signal, onChange, onStale } = options;
+  const informers = observedKinds.map((kind) => {
+    const { group, version } = parseApiVersion(apiVersions[kind]);
+    const resource = api.resources.findKind(group, version, kind);
+    return api.watchResource(() => resource, {
+      signal,
+      onReset: onStale,
+      onChange: ({ path, after: entry }) => {
+        const after = entry && parse(kind, entry);
+        onChange(kind, cache.set(kind, path, after), after);
+      },
+    });
+  });
+  await Promise.all(informers.map(({ synced }) => synced));
+  await api.catchUp();
+}
+
+function parse(kind: Kind, entry: StoredEntry): Observed {
+  // Safe because the bytes are a stored object.
+  const object = parseTrustedJson(textWithoutManagedFields(entry.bytes)) as JsonObject & Observed;
+  // An assignment keeps the object's hidden class, which `delete` would not.
+  Object.assign(object.metadata, { managedFields: undefined });
+  // Long values are dropped to save memory. The simulation reads the values of ConfigMaps and
+  // Secrets only to expand $(NAME) references.
+  if (kind === 'ConfigMap' || kind === 'Secret')
+    for (const data of [getObject(object, 'data') ?? {}, getObject(object, 'binaryData') ?? {}])
+      for (const [key, value] of Object.entries(data))
+        if (typeof value === 'string' && value.length > 256) data[key] = '';
+  return object;
+}

@@ -1,0 +1,100 @@
+// Starts a reconciler that runs by default. It reads through listers, and its watches see unparsed
+// entries, so the objects that it does not reconcile cost neither CPU time nor memory.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { StoredEntry } from '../../../apiserver/storage/cache/entry.js';
+import type { InformerEvent } from '../../../apiserver/storage/informer.js';
+import { anyVersion, type Lister } from '../controller-api.js';
+import { stopOnAbort } from '../leader-election.js';
+import { listerFor, type ListedKind } from '../listed-kinds.js';
+import type { ControllerContext } from '../types.js';
+import type { Observed } from '../../../apiserver/kinds/objects.js';
+import type { Identity, ReconcileContext, Result } from './reconciler.js';
+import { Runner } from './runner.js';
+
+export type Listers = (kind: ListedKind) => Lister;
+
+/** The current state of an object. It is shared, so it must not be mutated. */
+export type Listed = KubeObject & Observed;
+
+// Safe because a stored object has a name, a UID, a resourceVersion and a creationTimestamp.
+export const readListed = (entry: StoredEntry): Listed => entry.read() as Listed;
+
+export interface ListerReconciler {
+  /** Each object of this kind is reconciled at startup and whenever it changes. */
+  readonly kind: ListedKind;
+  readonly identity: Identity;
+  /** Selects the objects to reconcile. It runs for each write, so it should parse little. */
+  readonly filter?: (entry: StoredEntry) => boolean;
+  /** Maps a change of any kind to further keys that must be reconciled, or to `all` of them. */
+  readonly watches?: Partial<
+    Record<ListedKind, (change: InformerEvent) => readonly string[] | 'all'>
+  >;
+  /** Subscribes to an input that is not an object. Returns a function that unsubscribes. */
+  readonly subscribe?: (enqueueAll: () => void) => () => void;
+  readonly reconcile: (
+    object: Listed,
+    context: ReconcileContext<Listers>,
+  ) => Result | Promise<Result>;
+  /** The number of objects that are reconciled concurrently. Default: 1. */
+  readonly concurrency?: number;
+}
+
+/** Resolves once every existing object has been queued. */
+export async function startReconciler(
+  context: ControllerContext,
+  reconciler: ListerReconciler,
+): Promise<void> {
+  const { api, signal } = context;
+  const { kind, filter = () => true, watches = {}, subscribe } = reconciler;
+  const runner = createRunner(context, reconciler);
+  /** The keys of the objects that pass the filter. */
+  const selected = new Set<string>();
+  const enqueue = (keys: readonly string[] | 'all'): void => {
+    for (const key of keys === 'all' ? selected : keys) if (selected.has(key)) runner.enqueue(key);
+  };
+  const onOwnChange = ({ path: key, after }: InformerEvent): void => {
+    const wasSelected = selected.delete(key);
+    if (after !== undefined && filter(after)) selected.add(key);
+    // One more pass cancels the timer of an object that is no longer selected.
+    if (wasSelected || selected.has(key)) runner.enqueue(key);
+  };
+  const enqueueAll = (): void => {
+    enqueue('all');
+  };
+  if (subscribe) stopOnAbort(signal, subscribe(enqueueAll));
+  // Safe because `watches` has no other keys.
+  const kinds = new Set([kind, ...(Object.keys(watches) as ListedKind[])]);
+  const informers = [...kinds].map((watched) => {
+    const keysFor = watches[watched];
+    const onChange = (change: InformerEvent): void => {
+      if (watched === kind) onOwnChange(change);
+      if (keysFor && selected.size > 0) enqueue(keysFor(change));
+    };
+    return listerFor(api, watched).watch({ signal, onChange });
+  });
+  await Promise.all(informers.map(({ synced }) => synced));
+}
+
+function createRunner(
+  { api, clock, signal, report }: ControllerContext,
+  { kind, identity, filter = () => true, reconcile, concurrency = 1 }: ListerReconciler,
+): Runner<Listers> {
+  const reconcileKey = async (key: string, context: ReconcileContext<Listers>): Promise<Result> => {
+    // The cache may lag behind the store, but each later change queues the key again.
+    const entry = await context.cluster(kind).get(key, anyVersion);
+    return entry !== undefined && filter(entry) ? reconcile(readListed(entry), context) : {};
+  };
+  return new Runner(
+    { identity, concurrency, reconcile: reconcileKey },
+    {
+      api,
+      cluster: (listed) => listerFor(api, listed),
+      clock: {
+        now: () => clock.now(),
+        at: (atMs, _reason, task) => clock.after(Math.max(0, atMs - clock.now()), task),
+      },
+      signal,
+      report,
+    },
+  );
+}

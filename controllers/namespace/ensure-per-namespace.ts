@@ -1,0 +1,48 @@
+// Starts a reconciler that maintains one object with a fixed name in every namespace. It reconciles
+// whenever a namespace or that object changes.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { namespaceOf, type StoredEntry } from '../../apiserver/storage/cache/entry.js';
+import type { InformerEvent } from '../../apiserver/storage/informer.js';
+import {
+  readListed,
+  startReconciler,
+  type Listed,
+  type ListerReconciler,
+} from '../framework/reconcile/start-reconciler.js';
+import { create, type Write } from '../framework/reconcile/writes.js';
+import type { ControllerContext } from '../framework/types.js';
+import { anyVersion } from '../framework/controller-api.js';
+
+export interface PerNamespaceObject extends Pick<
+  ListerReconciler,
+  'kind' | 'identity' | 'subscribe'
+> {
+  readonly name: string;
+  /** Limits the object to one namespace. */
+  readonly onlyIn?: string;
+  /** Returns the object to create if it is missing. */
+  readonly build: (namespace: string) => KubeObject;
+  /** Returns the write that corrects an existing object, if it needs one. */
+  readonly correct?: (found: Listed) => Promise<Write | undefined> | Write | undefined;
+}
+
+export function ensurePerNamespace(
+  context: ControllerContext,
+  { kind, name, onlyIn, build, correct, ...options }: PerNamespaceObject,
+): Promise<void> {
+  const suffix = `/${name}`;
+  const isActive = (entry: StoredEntry): boolean => entry.fields['status.phase'] !== 'Terminating';
+  return startReconciler(context, {
+    ...options,
+    kind: 'Namespace',
+    concurrency: 8,
+    filter: (entry) => (onlyIn === undefined || entry.name === onlyIn) && isActive(entry),
+    watches: {
+      [kind]: ({ path }: InformerEvent) => (path.endsWith(suffix) ? [namespaceOf(path)] : []),
+    },
+    reconcile: async ({ metadata: { name: namespace } }, { cluster }) => {
+      const found = await cluster(kind).get(namespace + suffix, anyVersion);
+      return { writes: [found ? await correct?.(readListed(found)) : create(build(namespace))] };
+    },
+  });
+}

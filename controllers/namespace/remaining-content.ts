@@ -1,0 +1,119 @@
+// Lists the namespaced resources, and summarizes a terminating namespace's remaining objects and
+// finalizers as status conditions.
+import type { QualifiedResource } from '../../apiserver/apimachinery/api-error.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { RemainingObject } from '../framework/bulk-delete.js';
+import type { ControllerApi } from '../framework/controller-api.js';
+import { listerFor } from '../framework/listed-kinds.js';
+
+/** Returns the deletable namespaced resources, with one version of each. */
+export async function listNamespacedResources(api: ControllerApi): Promise<Resource[]> {
+  // Another server may already have served a new CRD and stored its objects, so sync CRDs first.
+  await listerFor(api, 'CustomResourceDefinition').sync();
+  const byStoragePath = new Map<string, Resource>();
+  for (const resource of api.resources.all()) {
+    if (resource.scope !== 'Namespaced' || resource.virtual || !resource.verbs.includes('delete'))
+      continue;
+    const path = api.storage.layout.path(resource);
+    if (!byStoragePath.has(path)) byStoragePath.set(path, resource);
+  }
+  return [...byStoragePath.values()];
+}
+
+/** The condition reason when a deletion is rejected. */
+export const contentDeletionFailedReason = 'ContentDeletionFailed';
+
+/** Returns the five conditions of a terminating namespace. `unavailable` lists group versions. */
+export function deletionConditions(
+  remaining: readonly RemainingObject[],
+  unavailable: readonly string[],
+  now: string,
+): JsonObject[] {
+  const kinds = tally(remaining.map(({ resource }) => nameOf(resource)));
+  const finalizers = tally(remaining.flatMap((content) => content.finalizers));
+  const condition = (
+    type: string,
+    status: 'True' | 'False',
+    reason: string,
+    message: string,
+  ): JsonObject => ({ type, status, lastTransitionTime: now, reason, message });
+  return [
+    condition('NamespaceDeletionDiscoveryFailure', ...discoveryFailure(unavailable)),
+    condition(
+      'NamespaceDeletionGroupVersionParsingFailure',
+      'False',
+      'ParsedGroupVersions',
+      'All legacy kube types successfully parsed',
+    ),
+    condition('NamespaceDeletionContentFailure', ...contentFailure(remaining)),
+    kinds.length === 0
+      ? condition(
+          'NamespaceContentRemaining',
+          'False',
+          'ContentRemoved',
+          'All content successfully removed',
+        )
+      : condition(
+          'NamespaceContentRemaining',
+          'True',
+          'SomeResourcesRemain',
+          `Some resources are remaining: ${kinds.map(([kind, count]) => `${kind} has ${count} resource instances`).join(', ')}`,
+        ),
+    finalizers.length === 0
+      ? condition(
+          'NamespaceFinalizersRemaining',
+          'False',
+          'ContentHasNoFinalizers',
+          'All content-preserving finalizers finished',
+        )
+      : condition(
+          'NamespaceFinalizersRemaining',
+          'True',
+          'SomeFinalizersRemain',
+          `Some content in the namespace has finalizers remaining: ${finalizers.map(([name, count]) => `${name} in ${count} resource instances`).join(', ')}`,
+        ),
+  ];
+}
+
+function discoveryFailure(
+  unavailable: readonly string[],
+): [status: 'True' | 'False', reason: string, message: string] {
+  if (unavailable.length === 0)
+    return ['False', 'ResourcesDiscovered', 'All resources successfully discovered'];
+  const causes = unavailable.map((name) => `${name}: stale GroupVersion discovery: ${name}`);
+  const message = `Discovery failed for some groups, ${causes.length} failing: unable to retrieve the complete list of server APIs: ${causes.join(', ')}`;
+  return ['True', 'DiscoveryFailed', message];
+}
+
+const maxReportedErrors = 5;
+const maxErrorLength = 1_000;
+
+/** Builds kube-controller-manager's failure message, which counts resource types. */
+function contentFailure(
+  remaining: readonly RemainingObject[],
+): [status: 'True' | 'False', reason: string, message: string] {
+  const kinds = new Set<QualifiedResource>();
+  const messages: string[] = [];
+  for (const { resource, deletionError } of remaining) {
+    if (deletionError === undefined) continue;
+    kinds.add(resource);
+    messages.push(deletionError.message.slice(0, maxErrorLength));
+  }
+  if (messages.length === 0) {
+    const message = 'All content successfully deleted, may be waiting on finalization';
+    return ['False', 'ContentDeleted', message];
+  }
+  const [first = '', ...others] = [...new Set(messages)].sort().slice(0, maxReportedErrors);
+  const summary = others.length === 0 ? first : `[${[first, ...others].join(', ')}]`;
+  const message = `Failed to delete all resource types, ${kinds.size} remaining: ${summary}`;
+  return ['True', contentDeletionFailedReason, message];
+}
+
+const nameOf = ({ plural, group }: QualifiedResource): string => `${plural}.${group}`;
+
+function tally(names: readonly string[]): [string, number][] {
+  const counts = new Map<string, number>();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts].sort(([a], [b]) => (a < b ? -1 : 1));
+}

@@ -1,0 +1,81 @@
+// Removes the protection finalizer from a terminating PersistentVolumeClaim, PersistentVolume or
+// VolumeAttributesClass once it is unused. A PVC is in use while a scheduled Pod mounts it, a PV
+// while it is bound, and a class while a PVC or PV names it. Equivalent to
+// kube-controller-manager's three protection controllers.
+import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { storageProtectionFinalizers } from '../apiserver/kinds/storage/protection-finalizers.js';
+import { getObject, getObjects, getString } from '../apiserver/apimachinery/field-accessors.js';
+import type { InformerEvent } from '../apiserver/storage/informer.js';
+import { controllerIdentity } from './framework/client.js';
+import { resourceFor, type ListedKind } from './framework/listed-kinds.js';
+import { startReconciler } from './framework/reconcile/start-reconciler.js';
+import { removeFinalizer } from './framework/reconcile/writes.js';
+import type { Controller, ControllerContext } from './framework/types.js';
+
+interface Protection {
+  readonly name: string;
+  readonly kind: ListedKind;
+  /** The kinds whose objects can keep a protected object in use. */
+  readonly userKinds: readonly ListedKind[];
+  /** Returns true if `user` references the named object. Both are in the same namespace, if any. */
+  readonly uses: (user: KubeObject, name: string) => boolean;
+}
+
+const protections: readonly Protection[] = [
+  {
+    name: 'pvc-protection-controller',
+    kind: 'PersistentVolumeClaim',
+    userKinds: ['Pod'],
+    uses: (pod, name) =>
+      getString(pod, 'spec', 'nodeName') !== '' &&
+      getObjects(pod, 'spec', 'volumes').some(
+        (volume) =>
+          getString(volume, 'persistentVolumeClaim', 'claimName') === name ||
+          (getObject(volume, 'ephemeral') !== undefined &&
+            `${pod.metadata.name ?? ''}-${getString(volume, 'name')}` === name),
+      ),
+  },
+  { name: 'pv-protection-controller', kind: 'PersistentVolume', userKinds: [], uses: () => false },
+  {
+    name: 'volumeattributesclass-protection-controller',
+    kind: 'VolumeAttributesClass',
+    userKinds: ['PersistentVolumeClaim', 'PersistentVolume'],
+    uses: (user, name) =>
+      getString(user, 'spec', 'volumeAttributesClassName') === name ||
+      getString(user, 'status', 'currentVolumeAttributesClassName') === name,
+  },
+];
+
+export const protectionControllers: readonly Controller[] = protections.map((protection) => ({
+  name: protection.name,
+  start: (context) => startProtection(context, protection),
+}));
+
+/** A new object cannot end a use, but an update or a deletion can. */
+const afterUpdateOrDeletion = ({ before }: InformerEvent) => (before === undefined ? [] : 'all');
+
+function startProtection(
+  context: ControllerContext,
+  { name, kind, userKinds, uses }: Protection,
+): Promise<void> {
+  const finalizer = storageProtectionFinalizers[resourceFor(context.api, kind).plural] ?? '';
+  return startReconciler(context, {
+    kind,
+    identity: controllerIdentity(name),
+    filter: ({ metadata: { deletionTimestamp, finalizers = [] } }) =>
+      deletionTimestamp !== undefined && finalizers.includes(finalizer),
+    watches: Object.fromEntries(userKinds.map((userKind) => [userKind, afterUpdateOrDeletion])),
+    reconcile: async (object, { cluster }) => {
+      const { metadata } = object;
+      if (kind === 'PersistentVolume' && getString(object, 'status', 'phase') === 'Bound')
+        return {};
+      for (const userKind of userKinds)
+        for (const entry of await cluster(userKind).list(metadata.namespace)) {
+          await yieldBeforeItem(entry.sizeBytes);
+          if (uses(entry.read(), metadata.name)) return {};
+        }
+      return { writes: [removeFinalizer(object, finalizer)] };
+    },
+  });
+}

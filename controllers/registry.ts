@@ -1,0 +1,144 @@
+// The controllers that run by default, and the function that starts them. README.md describes how
+// to add one.
+import { setMaxListeners } from 'node:events';
+import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.js';
+import { asSeedTemplate } from '../apiserver/bootstrap/seed.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { tokenControllerName, startTokenController } from './service-account/token-controller.js';
+import {
+  buildAuthenticationConfigMap,
+  startClusterAuthenticationTrust,
+} from './cluster-authentication-trust.js';
+import { csrApproverName, startCsrApprover } from './certificates/csr-approver.js';
+import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.js';
+import { csrSignerName, startCsrSigner } from './certificates/csr-signer.js';
+import { startCompactor } from './compactor.js';
+import type { Controller, ControllerSettings } from './framework/types.js';
+import { startCrdControllers } from './crd/crd-controllers.js';
+import { eventCleanerName, startEventCleaner } from './event-ttl.js';
+import { startFlowControl, startFlowSchemaStatus } from './flow-control/flow-control.js';
+import { startGarbageCollector } from './garbage-collector/garbage-collector.js';
+import { alwaysLeading, runWhileLeader, type Leadership } from './framework/leader-election.js';
+import {
+  defaultServiceAccount,
+  startDefaultServiceAccounts,
+} from './service-account/default-service-account.js';
+import { startNamespaceDeletion } from './namespace/namespace-deletion.js';
+import { buildRootCaConfigMap, startRootCaPublisher } from './namespace/root-ca-publisher.js';
+import {
+  legacyTokenCleanerName,
+  startLegacyTokenCleaner,
+} from './service-account/legacy-token-cleaner.js';
+import { startAdmissionPolicyStatus } from './admission-policy-status.js';
+import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.js';
+import { roleAggregationControllerName, startRoleAggregation } from './cluster-role-aggregation.js';
+import { serviceCidrControllerName, startServiceCidrs } from './service-cidrs.js';
+import { startServiceAllocationRepair } from './service-allocations.js';
+import { protectionControllers } from './pvc-pv-protection.js';
+import { startRbacReconciler } from './rbac-reconciler.js';
+import { startKubernetesService, startSystemNamespaces } from './system-objects.js';
+import { startBootstrapTokenCleaner } from './bootstrap-token-cleaner.js';
+import {
+  storageVersionMigratorName,
+  startStorageMigrations,
+} from './storage-version-migration/storage-migration.js';
+import type { ControllerApi } from './framework/controller-api.js';
+
+const inSystemNamespaces = (build: (namespace: string) => KubeObject): KubeObject[] =>
+  systemNamespaces.map(({ metadata }) => build(metadata.name ?? ''));
+
+const systemServiceAccounts = inSystemNamespaces(defaultServiceAccount).map(asSeedTemplate);
+
+const controllers: readonly Controller[] = [
+  { name: 'definitions', start: startCrdControllers, isCore: true },
+  { name: 'kubernetes-service', start: startKubernetesService, isCore: true },
+  { name: 'system-namespaces', start: startSystemNamespaces, isCore: true },
+  { name: 'rbac-defaults', start: startRbacReconciler, isCore: true },
+  {
+    name: 'authentication-info',
+    start: startClusterAuthenticationTrust,
+    isCore: true,
+    seeds: ({ rootCa }) =>
+      rootCa === undefined ? [] : [buildAuthenticationConfigMap(rootCa.authenticationInfo)],
+  },
+  { name: 'flow-control', start: startFlowControl, isCore: true },
+  { name: 'service-claims', start: startServiceAllocationRepair, isCore: true },
+  { name: 'namespace', start: startNamespaceDeletion },
+  { name: 'garbage-collector', start: startGarbageCollector },
+  {
+    name: 'serviceaccount-controller',
+    start: startDefaultServiceAccounts,
+    seeds: () => systemServiceAccounts,
+  },
+  {
+    name: 'root-ca-certificate-publisher-controller',
+    start: startRootCaPublisher,
+    seeds: ({ rootCa }) =>
+      rootCa === undefined
+        ? []
+        : inSystemNamespaces((name) => buildRootCaConfigMap(name, rootCa.bundle)),
+  },
+  { name: tokenControllerName, start: startTokenController },
+  { name: 'token-cleaner-controller', start: startBootstrapTokenCleaner },
+  { name: legacyTokenCleanerName, start: startLegacyTokenCleaner },
+  { name: 'validatingadmissionpolicy-status-controller', start: startAdmissionPolicyStatus },
+  { name: 'flowschema-status-controller', start: startFlowSchemaStatus },
+  { name: roleAggregationControllerName, start: startRoleAggregation },
+  { name: csrSignerName, start: startCsrSigner },
+  { name: csrApproverName, start: startCsrApprover },
+  { name: csrCleanerName, start: startCsrCleaner },
+  { name: serviceCidrControllerName, start: startServiceCidrs },
+  ...protectionControllers,
+  { name: quotaControllerName, start: startResourceQuotas },
+  { name: storageVersionMigratorName, start: startStorageMigrations },
+  { name: eventCleanerName, start: startEventCleaner },
+  {
+    name: 'compactor',
+    start: ({ api, clock, signal, compactEveryMs }) => {
+      startCompactor(api.storage.store, clock, signal, compactEveryMs);
+    },
+  },
+];
+
+export const coreControllers = controllers.filter(({ isCore }) => isCore === true);
+/** The controllers that --controllers can enable or disable. */
+export const optionalControllers = controllers.filter(({ isCore }) => isCore !== true);
+
+export interface ControllersOptions extends ControllerSettings {
+  readonly api: ControllerApi;
+  readonly signal: AbortSignal;
+  readonly leadership?: Leadership;
+  /**
+   * Called when a controller fails to start, which is retried, or when its work fails repeatedly.
+   */
+  readonly report?: (controller: string, error: unknown, about?: string) => void;
+}
+
+/**
+ * Runs the controllers while this server leads. If it leads now, resolves once all have started.
+ */
+export async function startControllers(
+  options: ControllersOptions,
+  selected: readonly Controller[] = optionalControllers,
+): Promise<void> {
+  const { api, signal, leadership = alwaysLeading } = options;
+  const { clock } = api;
+  // Each controller adds a listener.
+  setMaxListeners(0, signal);
+  const starting = selected.map(({ name, start }) => {
+    const report = (error: unknown, about?: string): void => {
+      // Errors caused by shutdown are not reported.
+      if (!signal.aborted) options.report?.(name, error, about);
+    };
+    const begin = async (term: AbortSignal): Promise<void> =>
+      start({
+        ...options,
+        api: api.fencedBy(leadership.fence()),
+        clock,
+        signal: term,
+        report,
+      });
+    return runWhileLeader({ leadership, clock, signal, start: begin, onError: report });
+  });
+  await Promise.all(starting);
+}

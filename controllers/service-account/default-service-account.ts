@@ -1,0 +1,22 @@
+// Creates the `default` ServiceAccount in each namespace. Pods use it unless they name another.
+// Equivalent to kube-controller-manager's serviceaccount-controller.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { controllerIdentity } from '../framework/client.js';
+import type { ControllerContext } from '../framework/types.js';
+import { ensurePerNamespace } from '../namespace/ensure-per-namespace.js';
+
+const name = 'default';
+
+export const defaultServiceAccount = (namespace: string): KubeObject => ({
+  kind: 'ServiceAccount',
+  apiVersion: 'v1',
+  metadata: { name, namespace },
+});
+
+export const startDefaultServiceAccounts = (context: ControllerContext): Promise<void> =>
+  ensurePerNamespace(context, {
+    kind: 'ServiceAccount',
+    name,
+    identity: controllerIdentity('service-account-controller'),
+    build: defaultServiceAccount,
+  });

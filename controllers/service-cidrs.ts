@@ -1,0 +1,96 @@
+// Marks each ServiceCIDR Ready, and holds its finalizer until every IPAddress in it is deleted or
+// covered by another ServiceCIDR (KEP-1880). Equivalent to kube-controller-manager's
+// service-cidr-controller.
+import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
+import { parseCidr } from '../apiserver/apimachinery/ip.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { setCondition, type Condition } from '../apiserver/crd/conditions.js';
+import { AddressRange } from '../apiserver/kinds/core/service/allocator-ranges.js';
+import { ipAllocatorName } from '../apiserver/kinds/core/service/cidrs.js';
+import { serviceCidrFinalizer } from '../apiserver/kinds/networking/service-cidr.js';
+import { getStrings } from '../apiserver/apimachinery/field-accessors.js';
+import type { StoredEntry } from '../apiserver/storage/cache/entry.js';
+import { controllerIdentity, whileUnchanged } from './framework/client.js';
+import { listerFor, resourceFor } from './framework/listed-kinds.js';
+import { startReconciler } from './framework/reconcile/start-reconciler.js';
+import { removeFinalizer, update, updateCopy } from './framework/reconcile/writes.js';
+import type { ControllerContext } from './framework/types.js';
+
+export const serviceCidrControllerName = 'service-cidr-controller';
+
+const ready: Condition = {
+  type: 'Ready',
+  status: 'True',
+  reason: '',
+  message: 'Kubernetes Service CIDR is ready',
+};
+const inUse: Condition = {
+  type: 'Ready',
+  status: 'False',
+  reason: 'Terminating',
+  message:
+    'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
+};
+
+export function startServiceCidrs(context: ControllerContext): Promise<void> {
+  const resource = resourceFor(context.api, 'ServiceCIDR');
+  const serviceCidrs = listerFor(context.api, 'ServiceCIDR');
+  const terminatingNames = (): string[] =>
+    serviceCidrs.listCached().flatMap((entry) => (isTerminating(entry) ? entry.name : []));
+  return startReconciler(context, {
+    kind: 'ServiceCIDR',
+    identity: controllerIdentity('service-cidrs-controller'),
+    watches: {
+      // A new ServiceCIDR may cover the addresses of a terminating one.
+      ServiceCIDR: terminatingNames,
+      IPAddress: ({ after }) => (after === undefined ? terminatingNames() : []),
+    },
+    reconcile: async (cidr, { cluster, now }) => {
+      const { name, deletionTimestamp, finalizers = [] } = cidr.metadata;
+      const hasFinalizer = finalizers.includes(serviceCidrFinalizer);
+      const withCondition = (condition: Condition) => ({
+        writes: [updateCopy(cidr, 'status', (copy) => setCondition(copy, now, condition))],
+      });
+      if (deletionTimestamp === undefined) {
+        if (hasFinalizer) return withCondition(ready);
+        const metadata = { ...cidr.metadata, finalizers: [...finalizers, serviceCidrFinalizer] };
+        return { writes: [update({ ...cidr, metadata })] };
+      }
+      const others = serviceCidrs
+        .listCached()
+        .filter((entry) => entry.name !== name && !isTerminating(entry));
+      if (await isNeeded(cidr, others, await cluster('IPAddress').list()))
+        return withCondition(inUse);
+      if (!hasFinalizer) return {};
+      const preconditions = () =>
+        others.map((entry) => whileUnchanged(resource, entry.name, entry));
+      return { writes: [{ ...removeFinalizer(cidr, serviceCidrFinalizer), preconditions }] };
+    },
+  });
+}
+
+const isTerminating = (entry: StoredEntry): boolean =>
+  entry.read().metadata.deletionTimestamp !== undefined;
+
+/** Returns true if a Service's IP address is in this ServiceCIDR and in none of the others. */
+async function isNeeded(
+  cidr: KubeObject,
+  others: readonly StoredEntry[],
+  addresses: readonly StoredEntry[],
+): Promise<boolean> {
+  const ownRanges = rangesOf(cidr);
+  const otherRanges = others.flatMap((entry) => rangesOf(entry.read()));
+  for (const address of addresses) {
+    await yieldBeforeItem();
+    if (address.labels['ipaddress.kubernetes.io/managed-by'] !== ipAllocatorName) continue;
+    const covers = (range: AddressRange): boolean => range.covers(address.name);
+    if (ownRanges.some(covers) && !otherRanges.some(covers)) return true;
+  }
+  return false;
+}
+
+/** Skips invalid CIDRs, which may have been written directly to the store. */
+const rangesOf = (object: KubeObject): readonly AddressRange[] =>
+  getStrings(object, 'spec', 'cidrs')
+    .filter((cidr) => parseCidr(cidr) !== undefined)
+    .map((cidr) => new AddressRange(cidr));

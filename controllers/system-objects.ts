@@ -1,0 +1,27 @@
+// Recreates the `kubernetes` Service, its endpoints and the system namespaces if they are deleted,
+// at the same intervals as kube-apiserver.
+import { systemNamespaces } from '../apiserver/bootstrap/bootstrap.js';
+import type { ControllerContext } from './framework/types.js';
+import { runPeriodically } from './framework/periodic.js';
+
+const serviceIntervalMs = 10_000;
+const namespacesIntervalMs = 60_000;
+
+/** A failure means that the store is unavailable, which is logged elsewhere. */
+const retryAtNextInterval = (): void => undefined;
+
+/** Resolves when the address is published. */
+export async function startKubernetesService(context: ControllerContext): Promise<void> {
+  const { api, address } = context;
+  if (address === undefined) return;
+  const publish = (): Promise<void> => api.storage.publishAddress(address);
+  await publish();
+  runPeriodically(context, serviceIntervalMs, () => publish().catch(retryAtNextInterval));
+}
+
+/** Starts with a delay, because bootstrap has just created the namespaces. */
+export function startSystemNamespaces(context: ControllerContext): void {
+  runPeriodically(context, namespacesIntervalMs, () =>
+    context.api.storage.seedMissing(systemNamespaces).catch(retryAtNextInterval),
+  );
+}

@@ -1,0 +1,51 @@
+// The times and outcomes that the kubelet follows for one container. plan.ts computes them.
+import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
+import type { Api } from '../../apiserver/kinds/objects.js';
+import type { LogLine } from './command.js';
+import type { Behavior } from './parse.js';
+
+export type Container = Api<ApiContainer>;
+export type Role = 'init' | 'sidecar' | 'main' | 'ephemeral';
+
+export interface RunEvent {
+  readonly afterMs: number;
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** One run of a container. Times count from its start, and Infinity means never. */
+export interface Run {
+  /** The time until the startup probe succeeds. */
+  readonly startedAfterMs?: number;
+  readonly readyAfterMs: number;
+  readonly exitAfterMs: number;
+  readonly exitCode: number;
+  readonly reason?: string;
+  readonly events?: readonly RunEvent[];
+}
+
+export interface ContainerPlan {
+  readonly container: Container;
+  readonly role: Role;
+  readonly behavior: Behavior;
+  /** The time from the Pod's start until the image is pulled and the container is created. */
+  readonly createAfterMs: number;
+  readonly pullFailures: number;
+  /** The messages of `InvalidImageName`, `CreateContainerConfigError` and `StartError`. */
+  readonly imageError?: string | undefined;
+  readonly configError?: string | undefined;
+  readonly startError?: string | undefined;
+  readonly postStartMs: number;
+  /** The first `failures` attempts are `failedRun`, and the others are `run`. */
+  readonly failures: number;
+  readonly failedRun: Run;
+  readonly run: Run;
+  readonly preStopMs: number;
+  readonly failsPreStop?: boolean;
+  /** The time that the container takes to stop after SIGTERM, and its exit code then. */
+  readonly stopAfterMs: number;
+  readonly stopExitCode: number;
+  /** Undefined if the container's output is unknown. */
+  readonly logs: readonly LogLine[] | undefined;
+}

@@ -1,0 +1,17 @@
+// The settings that simulated controllers receive.
+import type { Pod } from '../apiserver/kinds/objects.js';
+import type { BehaviorSources } from './behaviors/plan.js';
+import type { PodMemory } from './kubelet/sync-context.js';
+import type { ContainerUsage } from './kubelet/usage.js';
+
+export interface SimulationSettings {
+  readonly nodeCount: number;
+  /** Whether work that no container does, such as creating a Secret, blocks as in a cluster. */
+  readonly isStrict: boolean;
+  readonly timing: 'instant' | 'realistic';
+  readonly behaviors: BehaviorSources;
+  /** The kubelet's memory of each Pod, by UID. */
+  readonly podMemories: Map<string, PodMemory>;
+  /** Returns the CPU and memory use of each running container. */
+  readonly podUsage: (pod: Pod) => ContainerUsage[];
+}

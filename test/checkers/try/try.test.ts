@@ -1,0 +1,165 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { ruleNames } from '../../../checkers/try/rules.js';
+import { readPage } from '../../docs/pages.js';
+import { pod } from '../../support/reconcile.js';
+import { until } from '../../support/until.js';
+import { deployment, podTemplate } from '../../support/workloads.js';
+import { input, runCli } from '../../cli/in-process.js';
+
+const directory = mkdtempSync(join(tmpdir(), 'frontdesk-try-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function write(...objects) {
+  const path = join(directory, 'app.yaml');
+  writeFileSync(path, objects.map((object) => JSON.stringify(object)).join('\n---\n'));
+  return path;
+}
+
+const withTemplate = (name, options) => deployment(name, { template: podTemplate(name, options) });
+const container = (fields) => ({ containers: [{ name: 'app', image: 'nginx', ...fields }] });
+
+describe('frontdesk try', () => {
+  it('passes when the workloads become ready, skipping ahead in time', async () => {
+    const file = write(
+      deployment('web', { replicas: 2, minReadySeconds: 120 }),
+      pod('shell', container({ envFrom: [{ secretRef: { name: 'db' } }] })),
+    );
+    const args = ['try', '-f', file, '-f', input('widget-crd.yaml'), '-n', 'shop'];
+    const { code, stdout } = await runCli(args);
+    expect(stdout).toMatch(/^Created 4 objects:\n {2}CustomResourceDefinition {2}widgets/);
+    expect(stdout).toContain('  ok    Deployment shop/web  2/2 ready\n');
+    expect(stdout).toContain('warning: secret "db" not found');
+    expect(stdout).toContain('Passed: 2 workloads ready. No container ran');
+    expect(code).toBe(0);
+  });
+
+  it('explains each workload that is not ready, and each rejected manifest', async () => {
+    const file = write(
+      withTemplate('crash', { behavior: 'crash-loop' }),
+      withTemplate('huge', container({ resources: { requests: { cpu: '100' } } })),
+      withTemplate('account', { serviceAccountName: 'missing' }),
+      withTemplate('unready', { behavior: 'never-ready' }),
+      {
+        apiVersion: 'batch/v1',
+        kind: 'Job',
+        metadata: { name: 'migrate' },
+        spec: {
+          ttlSecondsAfterFinished: 0,
+          template: podTemplate('migrate', { behavior: 'fail', restartPolicy: 'Never' }),
+        },
+      },
+      { ...pod('typo'), specc: {} },
+    );
+    const { code, stdout } = await runCli(['try', '-f', file, '-o', 'json']);
+    const { ok, workloads, errors } = JSON.parse(stdout);
+    expect(workloads.map(({ name, status, reasons }) => [name, status, ...reasons])).toEqual([
+      ['crash', '0/1 ready', 'container app: CrashLoopBackOff: exit code 1 (Error)'],
+      ['huge', '0/1 ready', 'Unschedulable: 0/3 nodes are available: 3 Insufficient cpu.'],
+      ['account', '0/1 ready', expect.stringContaining('serviceaccount "missing" not found')],
+      ['unready', '0/1 ready', 'container app: running, but not ready'],
+      [
+        'migrate',
+        'failed',
+        expect.stringContaining('BackoffLimitExceeded'),
+        'container app: exit code 1 (Error)',
+      ],
+    ]);
+    expect(errors).toEqual([expect.stringMatching(/document 6.*unknown field "specc"/)]);
+    expect({ ok, code }).toEqual({ ok: false, code: 1 });
+  });
+
+  const secretUser = (name) => pod(name, container({ envFrom: [{ secretRef: { name: 'db' } }] }));
+
+  it('fails on the warnings that --ignore does not accept, and says so in JUnit', async () => {
+    const file = write(secretUser('a'), secretUser('b'));
+    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', 'missing-secret:pod/a'];
+    const { code, stdout } = await runCli([...args, '-o', 'junit']);
+    expect(stdout).toContain(
+      '<testsuites name="frontdesk try" tests="5" failures="1" errors="0" skipped="1"',
+    );
+    expect(stdout).toMatch(/name="Pod default\/b: missing-secret".*\n *<failure message="secret /);
+    expect(code).toBe(1);
+  });
+
+  it('lists accepted findings in JSON, and mentions a pattern that matches none', async () => {
+    const file = write(secretUser('a'), withTemplate('crash', { behavior: 'crash-loop' }));
+    const patterns = 'missing-secret:Secret/default/d*,workload-not-ready,missing-role';
+    const args = ['try', '-f', file, '--fail-on-warning', '--ignore', patterns, '-o', 'json'];
+    const { code, stdout, stderr } = await runCli(args);
+    expect(JSON.parse(stdout).findings).toEqual([
+      expect.objectContaining({ rule: 'workload-not-ready', severity: 'error', ignored: true }),
+      {
+        rule: 'missing-secret',
+        severity: 'warning',
+        object: { apiVersion: 'v1', kind: 'Pod', namespace: 'default', name: 'a' },
+        target: { kind: 'Secret', namespace: 'default', name: 'db' },
+        message: 'secret "db" not found (environment of container app)',
+        ignored: true,
+      },
+    ]);
+    expect(stderr).toBe('frontdesk: --ignore missing-role matches no finding\n');
+    expect(code).toBe(0);
+  });
+
+  it('accepts the short and plural names of kinds in --ignore', async () => {
+    const configured = pod('c', container({ envFrom: [{ configMapRef: { name: 'conf' } }] }));
+    const file = write(
+      withTemplate('crash', { behavior: 'crash-loop' }),
+      configured,
+      secretUser('a'),
+      secretUser('b'),
+    );
+    const patterns =
+      'workload-not-ready:deploy/crash,missing-configmap:cm/conf,missing-secret:pods/a,missing-secret:deploy/b';
+    const { stdout } = await runCli(['try', '-f', file, '--ignore', patterns, '-o', 'json']);
+    expect(
+      JSON.parse(stdout).findings.map(({ object, ignored }) => [object.name, ignored]),
+    ).toEqual([
+      ['crash', true],
+      ['c', true],
+      ['a', true],
+      ['b', false],
+    ]);
+  });
+
+  it('has each rule in the table of its manual page', () => {
+    const rows = readPage('docs/try.md').matchAll(/^\| `([a-z-]+)` +\| (?:Error|Warning)/gm);
+    expect([...rows].map(([, name]) => name)).toEqual(ruleNames);
+  });
+
+  it('gives the command a kubeconfig and its own flags, and fails if it fails', async () => {
+    const copy = join(directory, 'copy');
+    const script = `fs.copyFileSync(process.env.KUBECONFIG, process.argv[1]); process.exit(3)`;
+    const command = [process.execPath, '-e', script, copy, '--help'];
+    const { code, stdout } = await runCli(['try', '--', ...command]);
+    expect(readFileSync(copy, 'utf8')).toContain('server: https://127.0.0.1:');
+    expect(stdout).toContain('exited with code 3');
+    expect(code).toBe(1);
+  });
+
+  it('stops the command and removes the kubeconfig on a signal', async () => {
+    const note = join(directory, 'path');
+    const script = `fs.writeFileSync(process.argv[1], process.env.KUBECONFIG); setTimeout(() => {}, 60_000)`;
+    const before = process.listeners('SIGINT');
+    const running = runCli(['try', '--', process.execPath, '-e', script, note]);
+    await until(() => existsSync(note) && readFileSync(note).length > 0);
+    process.listeners('SIGINT').find((listener) => !before.includes(listener))('SIGINT');
+    expect(await running).toMatchObject({ code: 130, stdout: '' });
+    expect(existsSync(readFileSync(note, 'utf8'))).toBe(false);
+  });
+
+  it.each([
+    [[], 2, 'nothing to try'],
+    [['helm', 'install', '--wait'], 2, 'unexpected argument "helm"'],
+    [['--ignore', 'missing-secrets', '-f', 'a'], 2, 'did you mean missing-secret?'],
+    [['--ignore', 'missing-secret:web', '-f', 'a'], 2, 'expected RULE, RULE:KIND/NAME or'],
+    [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
+    [['--', 'helm install'], 1, 'cannot run "helm install": command not found; for a shell'],
+  ])('rejects %j', async (args, code, message) => {
+    const result = await runCli(['try', ...args]);
+    expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+  });
+});

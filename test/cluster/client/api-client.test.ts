@@ -1,0 +1,248 @@
+// The expected requests are the ones that kubectl 1.34.3 sends for the same kubeconfigs.
+import { once } from 'node:events';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer as createHttpServer } from 'node:http';
+import { createServer } from 'node:https';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { ApiClient } from '../../../cluster/client/api-client.js';
+import { readClientConfig } from '../../../cluster/client/kubeconfig-loader.js';
+import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
+import { atRevision } from '../../../cli/history/at.js';
+import { clientOf, root, serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+
+const utf8 = (header) => Buffer.from(header, 'latin1').toString();
+
+function echo(request, response) {
+  const headers = Object.entries(request.headersDistinct)
+    .filter(([name]) => /^(authorization|impersonate)/.test(name))
+    .map(([name, values]) => [name, values.map(utf8)]);
+  const commonName = request.socket.getPeerCertificate?.().subject?.CN;
+  response.setHeader('Warning', Buffer.from('299 - "\\"größe\\""').toString('latin1'));
+  response.end(Buffer.from(JSON.stringify({ ...Object.fromEntries(headers), commonName })));
+}
+
+const { chain: cert, key } = serverOf(team, ['kubernetes']);
+const secure = createServer({ cert, key, requestCert: true, rejectUnauthorized: false }, echo);
+const plain = createHttpServer(echo);
+const bob = clientOf(root);
+let dir;
+
+// The plugin logs its input, and prints its argument as the status.
+const plugin = `
+const { env, argv } = process;
+require('node:fs').appendFileSync(env.LOG, env.KUBERNETES_EXEC_INFO + '\\n');
+const { apiVersion, kind } = JSON.parse(env.KUBERNETES_EXEC_INFO);
+console.log(JSON.stringify({ apiVersion, kind, status: JSON.parse(argv[1]) }));
+`;
+const apiVersion = 'client.authentication.k8s.io/v1';
+const exec = (status, others = {}) => ({
+  apiVersion,
+  interactiveMode: 'Never',
+  command: process.execPath,
+  args: ['-e', plugin, JSON.stringify(status)],
+  env: [{ name: 'LOG', value: join(dir, 'log') }],
+  ...others,
+});
+
+beforeAll(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'frontdesk-client-'));
+  await writeFile(join(dir, 'ca.crt'), team.certificate);
+  await writeFile(join(dir, 'sibling.crt'), sibling.certificate);
+  await writeFile(join(dir, 'token'), 'from-file\r\n');
+  await writeFile(join(dir, 'bob.pem'), bob.cert + bob.key);
+  for (const server of [secure, plain]) await once(server.listen(0, '127.0.0.1'), 'listening');
+});
+afterAll(async () => {
+  secure.close();
+  plain.close();
+  await rm(dir, { recursive: true });
+});
+
+async function write(user, cluster = {}, encode = (text) => text) {
+  const path = join(dir, 'kubeconfig');
+  const defaults = {
+    server: `https://127.0.0.1:${secure.address().port}`,
+    'certificate-authority': 'ca.crt',
+    'tls-server-name': 'kubernetes',
+  };
+  const text = `current-context: a
+contexts: [{ name: a, context: { cluster: a, user: a, namespace: '' } }]
+clusters: [{ name: a, cluster: ${JSON.stringify({ ...defaults, ...cluster })} }]
+users: [{ name: a, user: ${JSON.stringify(user)} }]
+`;
+  await writeFile(path, encode(text));
+  await writeFile(join(dir, 'log'), '');
+  return path;
+}
+
+async function send(...config) {
+  const client = await ApiClient.open(await write(...config));
+  try {
+    return await client.json({ method: 'POST', path: '/api', body: '{}' });
+  } finally {
+    client.close();
+  }
+}
+
+const pluginInputs = async () =>
+  (await readFile(join(dir, 'log'), 'utf8'))
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line));
+
+describe('ApiClient', () => {
+  it.each([
+    [{ tokenFile: 'token', token: 't' }, { authorization: ['Bearer from-file'] }],
+    [{ tokenFile: 'missing', token: 't' }, { authorization: ['Bearer t'] }],
+    [{ username: 'u', password: 'p' }, { authorization: ['Basic dTpw'] }],
+    [{ 'client-certificate': 'bob.pem', 'client-key': 'bob.pem' }, { commonName: 'bob' }],
+    [
+      { token: 't', tokenFile: '', 'client-certificate': '', exec: null, as: '' },
+      { authorization: ['Bearer t'] },
+    ],
+    [
+      {
+        as: 'jürgen',
+        'as-uid': 'u',
+        'as-groups': ['a', 'b'],
+        'as-user-extra': { 'a.io/B%c d': ['x', 'z'] },
+      },
+      {
+        'impersonate-user': ['jürgen'],
+        'impersonate-uid': ['u'],
+        'impersonate-group': ['a', 'b'],
+        'impersonate-extra-a.io%2fb%25c%20d': ['x', 'z'],
+      },
+    ],
+  ])('authenticates as %j', async (user, expected) => {
+    expect(await send(user)).toEqual(expected);
+  });
+
+  it.each([
+    [{ 'as-groups': ['a'] }, {}, 'need a user to impersonate'],
+    [{ 'auth-provider': { name: 'oidc' } }, {}, 'auth-provider is not supported'],
+    [{}, { 'proxy-url': 'http://127.0.0.1:1' }, 'proxy-url is not supported'],
+    [{ token: 123 }, {}, 'users[0].user.token must be a string'],
+    [{ token: 't', username: 'u' }, {}, 'a token or a username'],
+    [{ 'client-certificate': 'bob.pem' }, {}, 'needs client-key'],
+    [{}, { 'certificate-authority-data': '!!' }, 'certificate-authority-data must be base64'],
+    [{}, { 'certificate-authority': 'token' }, 'token is not PEM'],
+    [{}, { 'certificate-authority': 'sibling.crt' }, 'self-signed certificate in'],
+    [{}, { 'tls-server-name': 'other' }, 'does not match'],
+    [{}, { 'tls-server-name': '' }, 'does not match'],
+    [{}, { server: '' }, 'cluster "a" has no server'],
+  ])('rejects the user %j with the cluster %j', async (user, cluster, message) => {
+    await expect(send(user, cluster)).rejects.toThrow(message);
+  });
+
+  it.each(['http://', ''])('sends no credentials to a server at "%s127.0.0.1"', async (scheme) => {
+    const server = `${scheme}127.0.0.1:${plain.address().port}`;
+    expect(await send({ token: 't', as: 'b' }, { server })).toEqual({ 'impersonate-user': ['b'] });
+  });
+
+  it('reads a kubeconfig in UTF-16 with CRLF, as PowerShell writes it', async () => {
+    const encode = (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
+    expect(await send({ token: 't' }, {}, encode)).toEqual({ authorization: ['Bearer t'] });
+  });
+
+  it('decodes warnings as UTF-8, and treats an empty namespace as default', async () => {
+    const client = await ApiClient.open(await write({}));
+    expect((await client.send({ path: '/api' })).warnings).toEqual(['"größe"']);
+    expect(client.namespace).toBe('default');
+    client.close();
+  });
+});
+
+describe('an exec plugin', () => {
+  it('supplies a token or a client certificate', async () => {
+    expect(await send({ exec: exec({ token: 'x' }) })).toEqual({ authorization: ['Bearer x'] });
+    const status = { clientCertificateData: bob.cert, clientKeyData: bob.key };
+    expect(await send({ exec: exec(status) })).toEqual({ commonName: 'bob' });
+    expect(await pluginInputs()).toEqual([
+      { apiVersion, kind: 'ExecCredential', spec: { interactive: false } },
+    ]);
+  });
+
+  it('is rejected in ./frontdesk-data/kubeconfig unless that file is named', async () => {
+    const path = join('frontdesk-data', 'kubeconfig');
+    await mkdir(join(dir, 'frontdesk-data'));
+    await writeFile(join(dir, path), await readFile(await write({ exec: exec({ token: 'x' }) })));
+    const [cwd, env] = [process.cwd(), process.env];
+    process.chdir(dir);
+    process.env = { ...env, KUBECONFIG: '' };
+    try {
+      await expect(readClientConfig(undefined)).rejects.toThrow('name this file with --kubeconfig');
+      expect((await readClientConfig(path)).user.exec.command).toBe(process.execPath);
+    } finally {
+      process.chdir(cwd);
+      process.env = env;
+    }
+  });
+
+  it('does not run if the user has a token', async () => {
+    const user = { token: 't', exec: exec({ token: 'x' }) };
+    expect(await send(user)).toEqual({ authorization: ['Bearer t'] });
+    expect(await pluginInputs()).toEqual([]);
+  });
+
+  it('runs again after the credential has expired', async () => {
+    await send({ exec: exec({ token: 'x', expirationTimestamp: '2020-01-01T00:00:00Z' }) });
+    expect(await pluginInputs()).toHaveLength(2);
+  });
+
+  it('receives the cluster information from the kubeconfig of `frontdesk at`', async () => {
+    const extensions = [{ name: 'client.authentication.k8s.io/exec', extension: { a: 'no' } }];
+    const user = { exec: exec({ token: 'x' }, { provideClusterInfo: true }) };
+    const path = await write(user, { extensions });
+    const past = atRevision(await readClientConfig(path), 7, { back: '' });
+    await writeFile(path, formatKubeconfig(past, 'past'));
+    (await ApiClient.open(path)).close();
+    expect((await pluginInputs())[0].spec.cluster).toEqual({
+      server: past.cluster.server,
+      'tls-server-name': 'kubernetes',
+      'certificate-authority-data': Buffer.from(team.certificate).toString('base64'),
+      config: { a: 'no' },
+    });
+  });
+
+  it.each([
+    [{ command: './missing', installHint: 'Install it.' }, 'missing not found\nInstall it.'],
+    [{ args: ['-e', 'process.exit(3)'] }, 'failed with exit code 3'],
+    [{ args: ['-p', '"secret"'] }, 'the output is not an ExecCredential'],
+    [{ apiVersion: `${apiVersion}alpha1` }, 'invalid apiVersion'],
+    [{ interactiveMode: '' }, 'interactiveMode must be'],
+    [{}, 'neither a token nor a client certificate'],
+  ])('fails with %j', async (others, message) => {
+    await expect(send({ exec: exec({}, others) })).rejects.toThrow(message);
+  });
+});
+
+describe('readClientConfig', () => {
+  it('merges $KUBECONFIG, with paths relative to the file that has them', async () => {
+    const first = join(dir, 'first', 'kubeconfig');
+    await mkdir(join(dir, 'first'));
+    await writeFile(first, 'current-context: ""\nusers: [{ name: a, user: { tokenFile: t } }]');
+    const before = process.env.KUBECONFIG;
+    const paths = [join(dir, 'missing'), '', first, await write({ as: 'ignored' })];
+    process.env.KUBECONFIG = paths.join(delimiter);
+    try {
+      const { user, cluster } = await readClientConfig(undefined);
+      expect(user).toEqual({ tokenFile: join(dir, 'first', 't') });
+      expect(cluster['certificate-authority']).toBe(join(dir, 'ca.crt'));
+    } finally {
+      process.env.KUBECONFIG = before ?? '';
+    }
+  });
+
+  it.each([
+    ['users: [', 'users: [{ name: a }, ', 'duplicate name "a" in users'],
+    ['users:', 'kind: Pod\nusers:', 'the kind of a kubeconfig is Config, not "Pod"'],
+    ['user: a,', 'user: b,', 'user "b" was not found'],
+    ['current-context: a', 'current-context: b', 'context "b" was not found'],
+  ])('rejects a kubeconfig in which %j is %j', async (from, to, message) => {
+    const path = await write({}, {}, (text) => text.replace(from, to));
+    await expect(readClientConfig(path)).rejects.toThrow(`${path}: ${message}`);
+  });
+});

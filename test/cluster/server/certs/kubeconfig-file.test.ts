@@ -1,0 +1,75 @@
+// Tests that the admin kubeconfig exists once the server is healthy, and never overwrites that of
+// another server.
+import { existsSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { request } from 'node:https';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { writePrivate } from '../../../../apiserver/pki/pki.js';
+import { parseFlags } from '../../../../cluster/flags/config.js';
+import { startServer, type RunningServer } from '../../../../cluster/server/server.js';
+import { freePorts } from '../../../support/free-ports.js';
+
+let tempDir: string;
+const running: RunningServer[] = [];
+
+beforeAll(async () => {
+  tempDir = await mkdtemp(join(tmpdir(), 'frontdesk-kubeconfig-'));
+});
+afterAll(async () => {
+  for (const server of running) await server.stop();
+  await rm(tempDir, { recursive: true });
+});
+
+async function start(...flags: string[]): Promise<RunningServer> {
+  const server = await startServer(parseFlags(['--secure-port=0', ...flags]));
+  running.push(server);
+  return server;
+}
+
+const statusOf = (port: number, path: string): Promise<number> =>
+  new Promise((resolve) => {
+    const options = { port, path, host: '127.0.0.1', rejectUnauthorized: false, agent: false };
+    const sent = request(options, (response) => {
+      response.resume();
+      resolve(response.statusCode ?? 0);
+    });
+    sent.on('error', () => {
+      resolve(0);
+    });
+    sent.end();
+  });
+
+it.each(['/healthz', '/readyz'])('exists once %s returns 200', async (path) => {
+  const dataDir = join(tempDir, path);
+  const [port = 0] = await freePorts(1);
+  const starting = start(`--data-dir=${dataDir}`, '--in-memory', `--secure-port=${port}`);
+  while ((await statusOf(port, path)) !== 200);
+  expect(existsSync(join(dataDir, 'kubeconfig'))).toBe(true);
+  await starting;
+});
+
+it('is not overwritten by an in-memory server in the same data directory', async () => {
+  const flag = `--data-dir=${join(tempDir, 'shared')}`;
+  const durable = await start(flag);
+  const before = await readFile(durable.kubeconfigPath ?? '', 'utf8');
+  const other = await start(flag, '--in-memory');
+  expect(await readFile(durable.kubeconfigPath ?? '', 'utf8')).toBe(before);
+  expect(await readFile(other.kubeconfigPath ?? '', 'utf8')).toContain(`server: ${other.url}\n`);
+});
+
+it('keeps its path when an in-memory server restarts on the same port', async () => {
+  const [port = 0] = await freePorts(1);
+  const flags = [`--data-dir=${join(tempDir, 'again')}`, '--in-memory', `--secure-port=${port}`];
+  const before = await start(...flags);
+  await before.stop();
+  expect((await start(...flags)).kubeconfigPath).toBe(before.kubeconfigPath);
+});
+
+it('can be written concurrently', async () => {
+  const path = join(tempDir, 'contested');
+  await Promise.all(Array.from({ length: 20 }, (_, i) => writePrivate(path, `text ${i}`)));
+  expect(await readFile(path, 'utf8')).toMatch(/^text \d+$/);
+  expect((await readdir(tempDir)).filter((name) => name.endsWith('.new'))).toEqual([]);
+});

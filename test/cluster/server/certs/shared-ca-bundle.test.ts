@@ -1,0 +1,161 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
+import {
+  createCa,
+  createClientCertificate,
+  type KeyPair,
+} from '../../../../apiserver/pki/certificates.js';
+import { publishAndWatch } from '../../../../cluster/server/certs/shared-ca-bundle.js';
+import type { RangeResult } from '../../../../store/index.js';
+import { openInMemoryStore } from '../../../support/in-memory-store.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+const nowMs = Date.UTC(2026, 0, 1);
+const dayMs = 24 * 3600 * 1000;
+const clock = new SteppedClock(nowMs);
+const createTestCa = (name: string, days = 10): KeyPair =>
+  createCa(name, { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + days * dayMs });
+
+const tempDir = mkdtempSync(join(tmpdir(), 'frontdesk-trust-'));
+let serial = 0;
+afterAll(() => {
+  rmSync(tempDir, { recursive: true });
+});
+
+let lifetime = new AbortController();
+afterEach(() => {
+  lifetime.abort();
+  lifetime = new AbortController();
+});
+
+const store = () => openInMemoryStore(clock);
+const share = (
+  shared: ReturnType<typeof store>,
+  own: KeyPair,
+  onChange: (all: readonly string[]) => void = () => undefined,
+  root = '/registry',
+  more: { readonly dataDir?: string | undefined; readonly signal?: AbortSignal } = {},
+) =>
+  publishAndWatch({
+    store: shared,
+    clock,
+    signal: lifetime.signal,
+    root,
+    getOwnPem: () => own.certificate,
+    onChange,
+    dataDir: join(tempDir, `${serial++}`),
+    log: () => undefined,
+    ...more,
+  });
+
+const leasesOf = ({ kvs }: RangeResult): bigint[] => kvs.map(({ lease }) => lease);
+
+describe('servers that share a store', () => {
+  it("trust each other's CAs, list their own first, and are notified of new ones", async () => {
+    const shared = store();
+    const [first, second] = [createTestCa('first'), createTestCa('second')];
+    let onChange: (all: readonly string[]) => void = () => undefined;
+    const news = new Promise<readonly string[]>((resolve) => {
+      onChange = resolve;
+    });
+    expect(await share(shared, first, onChange)).toEqual([first.certificate]);
+    expect(await share(shared, second)).toEqual([second.certificate, first.certificate]);
+    expect(await news).toEqual([first.certificate, second.certificate]);
+    const { revision } = await shared.status();
+    await share(shared, first);
+    expect((await shared.status()).revision).toBe(revision);
+  });
+
+  it('without a data directory publish their CA only while they run', async () => {
+    const shared = store();
+    const [living, next] = [createTestCa('living'), createTestCa('next')];
+    await share(shared, living, undefined, undefined, { dataDir: undefined });
+    // Simulate a lease that expired during a long partition from the store.
+    const [lost] = await shared
+      .range({ key: Uint8Array.of(0), end: Uint8Array.of(0) })
+      .then(leasesOf);
+    await shared.revokeLease(lost ?? 0n);
+    for (let start = 0; start < 70; start++) {
+      const end = new AbortController();
+      const own = createTestCa(`start ${start}`);
+      await share(shared, own, undefined, undefined, { dataDir: undefined, signal: end.signal });
+      end.abort();
+    }
+    for (let tens = 0; tens < 30; tens++) {
+      clock.advance(10_000);
+      for (let turns = 0; turns < 5; turns++) await nextTurn();
+    }
+    const known = await share(shared, next);
+    const names = known.map((pem) => new X509Certificate(pem).subject);
+    expect(names).toEqual(['CN=next', 'CN=living']);
+  });
+
+  it('withdraw their old CA when they restart with a new one, and notify the others', async () => {
+    const shared = store();
+    const [stolen, next, other] = [
+      createTestCa('stolen'),
+      createTestCa('next'),
+      createTestCa('other'),
+    ];
+    const [dataDir, end] = [join(tempDir, 'robbed'), new AbortController()];
+    await share(shared, stolen, undefined, undefined, { dataDir, signal: end.signal });
+    let known = await share(shared, other, (all) => (known = all));
+    expect(known).toContain(stolen.certificate);
+    end.abort();
+    const own = await share(shared, next, undefined, undefined, { dataDir });
+    expect(own).toEqual([next.certificate, other.certificate]);
+    while (!known.includes(next.certificate)) await nextTurn();
+    expect(known).toEqual([other.certificate, next.certificate]);
+  });
+
+  it('republish their CA if another server with the same CA withdraws it', async () => {
+    const shared = store();
+    const [same, next] = [createTestCa('same'), createTestCa('next')];
+    const [dataDir, end] = [join(tempDir, 'first'), new AbortController()];
+    await share(shared, same, undefined, undefined, { dataDir, signal: end.signal });
+    await share(shared, same);
+    end.abort();
+    let known: readonly string[] = [];
+    await share(shared, next, (all) => (known = all), undefined, { dataDir });
+    // This notification arrives after all earlier ones.
+    await share(shared, createTestCa('last'));
+    while (known.length < 3) await nextTurn();
+    expect(known).toContain(same.certificate);
+  });
+
+  it('never publish private keys', async () => {
+    const shared = store();
+    await share(shared, createTestCa('own'));
+    const all = await shared.range({ key: Uint8Array.of(0), end: Uint8Array.of(0) });
+    const texts = all.kvs.map(({ value }) => new TextDecoder().decode(value)).join('');
+    expect(texts).toContain('BEGIN CERTIFICATE');
+    expect(texts).not.toContain('PRIVATE KEY');
+  });
+
+  it('ignore leaf, expired and malformed certificates, and CAs under another key prefix', async () => {
+    const shared = store();
+    const own = createTestCa('own');
+    const leaf = createClientCertificate(
+      own,
+      'own',
+      { commonName: 'x' },
+      { notBeforeMs: nowMs, notAfterMs: nowMs + dayMs },
+    );
+    const expired = createTestCa('past', -0.5);
+    for (const [name, text] of Object.entries({
+      a: leaf.certificate,
+      b: expired.certificate,
+      c: 'x',
+    })) {
+      const key = new TextEncoder().encode(`/registry/.authorities/${name}`);
+      const value = new TextEncoder().encode(text);
+      await shared.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+    }
+    await share(shared, createTestCa('elsewhere'), undefined, '/other');
+    expect(await share(shared, own)).toEqual([own.certificate]);
+  });
+});

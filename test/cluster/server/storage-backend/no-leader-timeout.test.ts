@@ -1,0 +1,77 @@
+import { describe, expect, it } from '@jest/globals';
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
+import { NoLeaderTimeout } from '../../../../cluster/server/storage-backend/no-leader-timeout.js';
+import { toApiError } from '../../../../apiserver/storage/store-errors.js';
+import type { MemberInfo } from '../../../../store/index.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+/** A fake cluster whose leadership the test controls. */
+class FakeElections {
+  hasLeader = true;
+  unreachable: readonly MemberInfo[] = [];
+  #listener: (leader: bigint) => void = () => undefined;
+
+  onLeaderChange(listener: (leader: bigint) => void): () => void {
+    this.#listener = listener;
+    return () => undefined;
+  }
+
+  change(hasLeader: boolean): void {
+    this.hasLeader = hasLeader;
+    this.#listener(hasLeader ? 1n : 0n);
+  }
+}
+
+const b: MemberInfo = {
+  id: 2n,
+  name: 'b',
+  peerUrls: ['http://b:1'],
+  clientUrls: [],
+  isLearner: false,
+};
+
+/** Converts a failure to the API error that a client would receive. */
+const toClientResult = (answer: Promise<unknown>): Promise<unknown> =>
+  answer.catch((error: unknown) => {
+    const apiError = toApiError(error);
+    if (!(apiError instanceof ApiError)) throw error;
+    return { code: apiError.code, message: apiError.message, details: apiError.details };
+  });
+
+describe('a cluster without a leader', () => {
+  const noLeaderError = {
+    code: 503,
+    message: 'the store has no leader: cannot reach b (http://b:1)',
+    details: undefined,
+  };
+
+  it('lets requests wait through a short election', async () => {
+    const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+    const leaderTimeout = new NoLeaderTimeout(elections, clock);
+    elections.change(false);
+    let answer: (text: string) => void = () => undefined;
+    const pending = leaderTimeout.run(() => new Promise<string>((resolve) => (answer = resolve)));
+    clock.advance(2_900);
+    elections.change(true);
+    clock.advance(10_000);
+    answer('done');
+    expect(await pending).toBe('done');
+  });
+
+  it('fails pending and new requests after three seconds, without a retry hint', async () => {
+    const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+    const leaderTimeout = new NoLeaderTimeout(elections, clock);
+    elections.unreachable = [b];
+    const waiting = toClientResult(leaderTimeout.run(() => new Promise(() => undefined)));
+    elections.change(false);
+    clock.advance(1_000);
+    elections.change(false); // Another election fails.
+    clock.advance(2_000);
+    expect(await waiting).toEqual(noLeaderError);
+    const later = (): Promise<unknown> =>
+      toClientResult(leaderTimeout.run(() => Promise.resolve('answered')));
+    expect(await later()).toEqual(noLeaderError);
+    elections.change(true);
+    expect(await later()).toBe('answered');
+  });
+});

@@ -1,0 +1,19 @@
+import { expect, it } from '@jest/globals';
+import { parseRulesFile } from '../../../cluster/test-controls/rules-file.js';
+
+it('parseRulesFile reads the rules of each document', () => {
+  const text = 'faults: [{action: {type: watch-close}}]\n---\nexec: [{exitCode: 2}]\n';
+  expect(parseRulesFile(text, 'rules.yaml')).toEqual({
+    faults: [{ action: { type: 'watch-close' } }],
+    exec: [{ stdout: '', stderr: '', exitCode: 2 }],
+  });
+});
+
+it.each([
+  ['', 'the file has no rules'],
+  ['- action: {type: watch-close}', 'expected a rules file'],
+  ['rules: []', 'unknown field "rules"; a rules file has faults, exec'],
+  ['exec: [{}, {match: {image: x}}]', 'exec[1]: unknown field "match.image"'],
+])('parseRulesFile rejects %j', (text, message) => {
+  expect(() => parseRulesFile(text, 'rules.yaml')).toThrow(message);
+});

@@ -1,0 +1,109 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, it } from '@jest/globals';
+import { startCluster } from '../../../cluster/index.js';
+import { testCluster } from '../../../cluster/testing/index.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { start } from '../../support/cluster-in-process.js';
+import { pod, simulatedCluster } from '../../support/reconcile.js';
+import { deployment, podTemplate, replicaSet } from '../../support/workloads.js';
+
+const configMap = (name) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
+
+/** Calls `write` with increasing numbers until the test ends. */
+function keepWriting(write) {
+  let isRunning = true;
+  const loop = (async () => {
+    for (let i = 0; isRunning; i++) await Promise.all([write(i), sleep(1)]);
+  })();
+  onTestFinished(() => ((isRunning = false), loop));
+}
+
+describe('settled() without simulated nodes', () => {
+  const cluster = testCluster();
+
+  it('waits for the built-in controllers', async () => {
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', name: await cluster.newNamespace() };
+    await cluster.client().delete(namespace);
+    await cluster.settled();
+    await expect(cluster.client().get(namespace)).rejects.toMatchObject({ code: 404 });
+  });
+
+  it('reports who keeps changing what, and omits writes that change nothing', async () => {
+    const client = cluster.client('looper', ['system:masters']);
+    const [counter, same] = [configMap('counter'), configMap('same')];
+    await Promise.all([client.create(counter), client.create(same)]);
+    keepWriting(async (i) => {
+      await client.patch(counter, { data: { i: String(i) } }, { fieldManager: 'my-operator' });
+      await client.patch(same, {}, { fieldManager: 'my-operator' });
+    });
+    await expect(cluster.settled({ timeoutMs: 200 })).rejects.toThrow(
+      /^the cluster did not settle within 0.2 s\n {2}\d+ x patch ConfigMap by looper \(my-operator\): default\/counter$/m,
+    );
+  });
+
+  it('ignores Lease renewals', async () => {
+    const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'a' } };
+    await cluster.client().create(lease);
+    keepWriting((i) => cluster.client().patch(lease, { spec: { leaseTransitions: i } }));
+    await expect(cluster.settled({ quietMs: 50 })).resolves.toBeUndefined();
+  });
+
+  it.each([
+    [500, 'settled() expects an options object, not 500'],
+    [{ quietMs: -1 }, 'quietMs must be milliseconds, not -1'],
+  ])('rejects the options %j', async (options, message) => {
+    await expect(cluster.settled(options)).rejects.toThrow(message);
+  });
+
+  it('rejects when the cluster stops', async () => {
+    const own = await startCluster();
+    const settled = expect(own.settled()).rejects.toThrow('the cluster is stopped');
+    await own.stop();
+    await settled;
+  });
+});
+
+describe('settled() with simulated nodes', () => {
+  const cluster = simulatedCluster();
+
+  it('waits for a rollout', async () => {
+    const web = await cluster.client().create(deployment('web', { replicas: 5 }));
+    await cluster.settled();
+    expect((await cluster.client().get(web)).status.readyReplicas).toBe(5);
+  });
+
+  it('waits only for the timers that are due within the quiet period', async () => {
+    const annotations = { 'frontdesk.test/behavior': 'crash-loop' };
+    await cluster.client().create(pod('broken', {}, { annotations }));
+    await cluster.settled({ quietMs: 50 });
+    await expect(cluster.settled({ quietMs: 11_000, timeoutMs: 0 })).rejects.toThrow(
+      'due: kubelet default/broken',
+    );
+  });
+});
+
+describe('advanceTime() while two controllers undo each other', () => {
+  /** The ReplicaSet replaces each Pod that the taint evicts. */
+  async function startLoop() {
+    const cluster = await start({ simulatedNodes: 1 });
+    const node = { apiVersion: 'v1', kind: 'Node', name: 'node-1' };
+    await cluster.client().patch(node, { spec: { taints: [{ key: 'a', effect: 'NoExecute' }] } });
+    const template = podTemplate('web', { nodeName: 'node-1' });
+    await cluster.client().create(replicaSet('web', { template }));
+    return cluster;
+  }
+
+  it('times out, and names the writers', async () => {
+    const cluster = await startLoop();
+    await expect(cluster.advanceTime(1000, { timeoutMs: 50 })).rejects.toThrow(
+      /^the simulated controllers were still busy after 0.05 s\n[^]* x create Pod by .*replicaset-controller/,
+    );
+  });
+
+  it('rejects when the cluster stops', async () => {
+    const cluster = await startLoop();
+    const advancing = expect(cluster.advanceTime(1000)).rejects.toThrow('the cluster is stopped');
+    await cluster.stop();
+    await advancing;
+  });
+});

@@ -1,0 +1,216 @@
+// Tests frontdesk/testing as its users run it, with jest's global hooks.
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { testCluster, type Framework } from '../../../cluster/testing/index.js';
+import { ApiClient } from '../../support/api-client.js';
+import { configMap, pod } from '../../support/objects.js';
+
+describe('testCluster', () => {
+  const cluster = testCluster({ objects: [configMap('from-the-start')] });
+  const names = async (): Promise<string[]> => {
+    const { items } = await cluster
+      .client()
+      .list({ apiVersion: 'v1', kind: 'ConfigMap', namespace: 'default' });
+    return items.map(({ metadata }) => metadata.name).filter((name) => name !== 'kube-root-ca.crt');
+  };
+
+  it('holds the objects that a test creates', async () => {
+    await cluster.client().create(configMap('mine'));
+    expect(await names()).toEqual(['from-the-start', 'mine']);
+  });
+
+  it('is reset before the next test', async () => {
+    expect(await names()).toEqual(['from-the-start']);
+  });
+
+  it('creates a unique namespace on request', async () => {
+    const [one, other] = await Promise.all([cluster.newNamespace(), cluster.newNamespace()]);
+    expect(one).toMatch(/^test-/);
+    expect(other).not.toBe(one);
+  });
+
+  it('waits for a condition on an object, and for its deletion', async () => {
+    const client = cluster.client();
+    const object = configMap('awaited');
+    const done = cluster.until<typeof object>(object, ({ data }) => data['done'] === 'yes');
+    await client.create(object);
+    await client.patch(object, { data: { done: 'yes' } });
+    expect((await done).metadata.name).toBe('awaited');
+    const deleted = cluster.untilGone(object);
+    await client.delete(object);
+    await deleted;
+  });
+
+  it('keeps working under fake timers', async () => {
+    jest.useFakeTimers();
+    try {
+      const name = await cluster.newNamespace();
+      const namespace = { apiVersion: 'v1', kind: 'Namespace', name };
+      await cluster.client().delete(namespace);
+      await cluster.untilGone(namespace);
+    } finally {
+      jest.useRealTimers();
+    }
+  });
+
+  it('reports the current object and its writers when a wait times out', async () => {
+    const stuck = await cluster
+      .client('bob', ['system:masters'])
+      .create(configMap('stuck', { step: '1' }));
+    const waiting = cluster.until<typeof stuck>(stuck, ({ data }) => data['step'] === '2', 50);
+    await expect(waiting).rejects.toThrow(
+      /^ConfigMap stuck is not as expected after 0\.05 s\n[^]*step: '1'[^]*\nwritten by\n.* bob\n/,
+    );
+    await expect(cluster.untilGone(stuck, 50)).rejects.toThrow('ConfigMap stuck is still there');
+    const misspelt = cluster.until(configMap('stcuk'), undefined, 50);
+    await expect(misspelt).rejects.toThrow('Existing ConfigMap objects: default/from-the');
+  });
+});
+
+describe('testCluster with resetBetweenTests: false', () => {
+  const cluster = testCluster({ resetBetweenTests: false });
+
+  it('accepts an object in one test', async () => {
+    await cluster.client().create(configMap('kept'));
+  });
+
+  it('still has the object in the next test', async () => {
+    await cluster.until(configMap('kept'));
+  });
+});
+
+describe('testCluster warnings', () => {
+  const warn = jest.spyOn(console, 'warn').mockReturnValue();
+  afterEach(() => {
+    warn.mockClear();
+  });
+  /** The registered hooks, which the tests call as a framework would. */
+  const hooks: [name: string, run: () => Promise<void> | void][] = [];
+  const names = ['beforeAll', 'beforeEach', 'afterEach', 'afterAll'];
+  const framework: Framework = Object.fromEntries(
+    names.map((name) => [name, (run: () => Promise<void> | void) => hooks.push([name, run])]),
+  );
+  const call = async (hookName: string): Promise<void> => {
+    for (const [name, run] of hooks) if (name === hookName) await run();
+  };
+  const cluster = testCluster({}, framework);
+  beforeAll(() => call('beforeAll'));
+  afterAll(() => call('afterAll'));
+
+  it('report a wait that outlives its test', async () => {
+    await call('beforeEach');
+    const waiting = cluster.until(configMap('late'));
+    await call('afterEach');
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('during a wait: ConfigMap late')]]);
+    await cluster.client().create(configMap('late'));
+    await waiting;
+  });
+
+  it('fail a test whose rule never matched', async () => {
+    await call('beforeEach');
+    cluster.inject({ action: { type: 'watch-close' } });
+    await expect(call('afterEach')).rejects.toThrow(/never matched[^]*"watch-close"/);
+    await cluster.reset();
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('rule never matched')]]);
+  });
+
+  it("are printed when concurrent tests would reset each other's objects", async () => {
+    for (const name of ['beforeEach', 'afterEach', 'beforeEach']) await call(name);
+    expect(warn).not.toHaveBeenCalled();
+    await Promise.all([call('beforeEach'), call('beforeEach')]);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('resetBetweenTests: false')]]);
+  });
+
+  it('are printed once for each API warning', async () => {
+    const kind = { apiVersion: 'v1', kind: 'ConfigMap', colour: 'red' };
+    for (const name of ['one', 'other'])
+      await cluster.client().create({ ...kind, metadata: { name } });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('unknown field "colour"')]]);
+  });
+});
+
+describe('the waits of testCluster', () => {
+  const cluster = testCluster({ simulatedNodes: 1 });
+
+  it('eventually() passes when the assertions do, where until() explains undefined', async () => {
+    const object = await cluster.client().create(configMap('a', { step: '1' }));
+    const assertion = ({ data }) => {
+      expect(data.step).toBe('2');
+    };
+    await expect(cluster.eventually(object, assertion, 30)).rejects.toThrow(/Received: .*"1"/);
+    await expect(cluster.eventually(() => false, 30)).rejects.toThrow('returned false');
+    let calls = 0;
+    await cluster.eventually(() => expect(++calls).toBe(3));
+    await cluster.client().patch(object, { data: { step: '2' } });
+    expect((await cluster.eventually(object, assertion)).data.step).toBe('2');
+    await expect(cluster.until(object, (c) => void c.data.step, 30)).rejects.toThrow(
+      'use eventually',
+    );
+  });
+
+  it('reject an options object in place of a timeout', async () => {
+    const options = { timeoutMs: 30 } as never;
+    const message = 'the timeout must be a number of milliseconds, not { timeoutMs: 30 }';
+    await expect(cluster.until(configMap('a'), undefined, options)).rejects.toThrow(message);
+    await expect(cluster.untilGone(configMap('a'), options)).rejects.toThrow(message);
+    await expect(cluster.eventually(() => true, options)).rejects.toThrow(message);
+  });
+
+  it.each(['HTTPS', 'an in-process client'])(
+    'name a write over %s that keeps being denied',
+    async (via) => {
+      const api = new ApiClient(cluster.url, await cluster.addUser({ name: 'operator' }));
+      const write = () =>
+        via === 'HTTPS'
+          ? api.post('/api/v1/namespaces/default/configmaps', configMap('a'))
+          : cluster.client('operator').create(configMap('a')).catch(String);
+      let isRunning = true;
+      await write();
+      const retrying = (async () => {
+        while (isRunning) await write().then(() => delay(5));
+      })();
+      const line = /\n {2}\d+ x create ConfigMap by operator: 403 configmaps is forbidden/;
+      try {
+        await expect(cluster.settled({ quietMs: 2000, timeoutMs: 50 })).rejects.toThrow(line);
+        await expect(cluster.until(configMap('a'), undefined, 30)).rejects.toThrow(line);
+      } finally {
+        isRunning = false;
+        await retrying;
+        api.close();
+      }
+    },
+  );
+
+  it('name the crashing Pod of a Deployment first, and shorten the spec', async () => {
+    const labels = { app: 'web' };
+    const metadata = { labels, annotations: { 'frontdesk.test/behavior': 'crash-loop' } };
+    const deployment = await cluster.client().create({
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name: 'web' },
+      spec: { selector: { matchLabels: labels }, template: { metadata, spec: pod('web').spec } },
+    });
+    await cluster.advanceTime(15_000);
+    await expect(cluster.until(deployment, () => false, 30)).rejects.toThrow(
+      /^.*\n {2}Pod default\/web-\S+ is not ready: .*CrashLoopBackOff[^]*template: \[Object\]/,
+    );
+  });
+});
+
+describe('misuse of testCluster', () => {
+  const tooEarly = testCluster();
+  let message = '';
+  try {
+    message = tooEarly.kubeconfig;
+  } catch (error) {
+    message = String(error);
+  }
+
+  it('throws if the cluster is accessed outside a test', () => {
+    expect(message).toContain('the cluster starts before the first test');
+  });
+
+  it('throws if there is no test framework', () => {
+    expect(() => testCluster({}, {})).toThrow('testCluster finds no test framework');
+  });
+});

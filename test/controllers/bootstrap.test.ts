@@ -1,0 +1,49 @@
+// Tests the objects that a new cluster starts with.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
+import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import { startControllers } from '../../controllers/registry.js';
+import { RestFixture } from '../support/rest-fixture.js';
+import { createControllerApi } from '../../cluster/server/create-controller-api.js';
+
+let fixture: RestFixture;
+beforeEach(async () => {
+  fixture = new RestFixture();
+  await fixture.deps.caches.start(fixture.signal);
+  await bootstrap(fixture.deps);
+  await startControllers({ api: createControllerApi(fixture.deps), signal: fixture.signal });
+});
+afterEach(() => fixture.close());
+
+describe('bootstrap', () => {
+  it('creates the system namespaces, PriorityClasses and default roles', async () => {
+    expect((await fixture.list({ resource: 'namespaces' })).names).toEqual([
+      'default',
+      'kube-node-lease',
+      'kube-public',
+      'kube-system',
+    ]);
+    const classes = await fixture.list({ resource: 'priorityclasses', group: 'scheduling.k8s.io' });
+    expect(classes.names).toEqual(['system-cluster-critical', 'system-node-critical']);
+    const rbac = { group: 'rbac.authorization.k8s.io' };
+    const roles = await fixture.list({ resource: 'clusterroles', ...rbac });
+    expect(roles.names).toEqual(expect.arrayContaining(['admin', 'cluster-admin', 'edit', 'view']));
+    const admin = roles.items.find((role) => role.metadata.name === 'admin')!;
+    expect(JSON.stringify(admin['rules'])).toContain('poddisruptionbudgets');
+  });
+
+  it('changes nothing when it runs again', async () => {
+    const { revision } = await fixture.store.status();
+    await bootstrap(fixture.deps);
+    expect((await fixture.store.status()).revision).toBe(revision);
+  });
+
+  it('updates the kubernetes Endpoints with the server address at each start', async () => {
+    const service = { resource: 'services', name: 'kubernetes' };
+    const endpoints = { resource: 'endpoints', name: 'kubernetes' };
+    await publishAddress(fixture.deps, { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 });
+    expect((await fixture.get(service))['spec']).toMatchObject({ clusterIP: '10.0.0.1' });
+    await publishAddress(fixture.deps, { serviceIp: '10.0.0.1', ip: '127.0.0.1', port: 6443 });
+    expect(JSON.stringify(await fixture.get(endpoints))).toContain('"127.0.0.1"');
+  });
+});

@@ -1,0 +1,113 @@
+// Tests requests for custom resources that race with the deletion of their CRD.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { coreControllers, startControllers } from '../../../controllers/registry.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { prefixEnd } from '../../../store/index.js';
+import { itSlow } from '../../support/slow.js';
+import { withStoreLatency } from '../../support/store-latency.js';
+import { conditionOf, CrdFixture, crd, crdResource, isTrue, specOf } from '../crd-fixture.js';
+import { createControllerApi } from '../../../cluster/server/create-controller-api.js';
+
+let fixture: CrdFixture;
+beforeEach(async () => {
+  fixture = await new CrdFixture(undefined, withStoreLatency).open();
+});
+afterEach(() => fixture.close());
+
+const size = specOf({ size: { type: 'integer', minimum: 1 } });
+
+describe('deleting a CRD', () => {
+  it('leaves no concurrently created custom resources behind', async () => {
+    for (let round = 0; round < 4; round++) {
+      await fixture.createCrd(crd([{ schema: size }]));
+      const writing = [1, 2, 3, 4].map(async (writer) => {
+        for (let count = 0; ; count++) {
+          try {
+            await fixture.create(fixture.widget(`w${writer}-${count}`, { size: 1 }));
+          } catch (error) {
+            return error;
+          }
+        }
+      });
+      await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
+      for (const rejection of await Promise.all(writing))
+        expect(rejection).toBeInstanceOf(ApiError);
+      await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
+      const key = Buffer.from('/registry/example.com/');
+      const left = await fixture.store.range({ key, end: prefixEnd(key), countOnly: true });
+      expect(left.count).toBe(0);
+    }
+  });
+
+  it('returns 404 for requests whose body arrives afterwards', async () => {
+    await fixture.createCrd(crd([{ schema: size }]));
+    const late = [
+      fixture.call('create', fixture.widget('a', { size: 1 })),
+      fixture.call('patch', {
+        ...fixture.widget('a', { size: 1 }),
+        contentType: 'application/apply-patch+yaml',
+      }),
+    ];
+    await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
+    await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
+    for (const request of late) {
+      await expect(fixture.handler.handle(request)).rejects.toMatchObject({
+        code: 404,
+        message: 'the server could not find the requested resource',
+      });
+    }
+  });
+});
+
+describe('the APIService of a group version', () => {
+  const services = { group: 'apiregistration.k8s.io', resource: 'apiservices' };
+  const listed = async (): Promise<string[]> => (await fixture.list(services)).names;
+
+  it('is created with the first CRD and deleted with the last', async () => {
+    await fixture.createCrd(crd([{}, { name: 'v2' }, { name: 'v3', served: false }]));
+    await fixture.createCrd(crd([{}], { plural: 'gears', kind: 'Gear' }));
+    await fixture.until(async () => (await listed()).join() === 'v1.example.com,v2.example.com');
+    const made = await fixture.get({ ...services, name: 'v1.example.com' });
+    expect(made).toMatchObject({
+      metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } },
+      spec: {
+        group: 'example.com',
+        version: 'v1',
+        groupPriorityMinimum: 1000,
+        versionPriority: 100,
+      },
+      status: { conditions: [{ type: 'Available', status: 'True', reason: 'Local' }] },
+    });
+    await fixture.request('delete', { ...crdResource, name: 'widgets.example.com' });
+    await fixture.until(async () => (await listed()).join() === 'v1.example.com');
+    await fixture.request('delete', { ...services, name: 'v1.example.com' });
+    await fixture.until(async () => (await listed()).join() === 'v1.example.com');
+    await fixture.request('delete', { ...crdResource, name: 'gears.example.com' });
+    await fixture.until(async () => (await listed()).length === 0);
+  });
+});
+
+describe('two overlapping leaders', () => {
+  itSlow('never accept the same name for two CRDs', async () => {
+    const body = (plural: string) => crd([{}], { plural, kind: 'Widget' });
+    for (let round = 0; round < 18; round++) {
+      const names = ['wardens.example.com', 'widgets.example.com'];
+      const create = (plural: string) => fixture.create({ ...crdResource, body: body(plural) });
+      await Promise.all([create('widgets'), create('wardens')]);
+      // This leader sees the CRDs in name order; the other one sees them in creation order.
+      const term = new AbortController();
+      await startControllers(
+        { api: createControllerApi(fixture.deps), signal: term.signal },
+        coreControllers,
+      );
+      const states = () => Promise.all(names.map((name) => fixture.crd(name)));
+      await fixture.until(async () =>
+        (await states()).every((state) => conditionOf(state, 'Established') !== undefined),
+      );
+      expect((await states()).filter((state) => isTrue(state, 'Established'))).toHaveLength(1);
+      term.abort();
+      for (const name of names) await fixture.request('delete', { ...crdResource, name });
+      await fixture.until(async () => (await fixture.list(crdResource)).names.length === 0);
+    }
+  });
+});
