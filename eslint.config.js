@@ -1,5 +1,5 @@
 // Lint rules and import boundaries. `sourceDirectories` gives the order of the layers that
-// docs/architecture.md shows, and the `mayImport` table restricts the imports within that order.
+// docs/internals/architecture.md shows, and the `mayImport` table restricts the imports within that order.
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import tseslint from 'typescript-eslint';

@@ -1,4 +1,4 @@
-// Generates docs/cli.md and docs/metrics.md from the built program, so that they cannot drift from
+// Generates docs/reference/cli.md and docs/reference/metrics.md from the built program, so that they cannot drift from
 // it. With --check, it writes nothing and exits with code 1 if a page is out of date.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -64,7 +64,7 @@ async function differencesFromServe(text) {
     codeBlock(usage),
     'The flags and defaults are those of [serve](#frontdesk-serve), with the differences below. ' +
       'As in kube-apiserver, a boolean flag is written `--flag` or `--flag=false`. ' +
-      'Only [some flags](etcd.md#use-an-external-etcd) can be set in the environment.',
+      'Only [some flags](../guides/work-with-etcd.md#use-an-external-etcd) can be set in the environment.',
     `These flags do not exist: ${missing.map((name) => `\`${name}\``).join(', ')}.`,
     codeBlock([`Added or changed:\n${changed.join('').trimEnd()}`, ...nameLists].join('\n\n')),
   ];
@@ -214,7 +214,7 @@ async function metricsPage() {
   return [
     '# Metrics reference',
     notice,
-    'See [Monitoring](monitoring.md#metrics) for how to scrape these metrics and what to alert on.',
+    'See [Monitoring](../guides/monitor-a-server.md#metrics) for how to scrape these metrics and what to alert on.',
     '## API server',
     'These metrics are served at `/metrics` on the Kubernetes API port, together with the standard ' +
       '`process_*` and `nodejs_*` metrics. Metrics about authorization webhooks and configuration ' +
@@ -227,7 +227,7 @@ async function metricsPage() {
   ].join('\n\n');
 }
 
-const pages = { 'docs/cli.md': cliPage, 'docs/metrics.md': metricsPage };
+const pages = { 'docs/reference/cli.md': cliPage, 'docs/reference/metrics.md': metricsPage };
 for (const [name, generate] of Object.entries(pages)) {
   const path = fromRoot(name);
   const options = { ...(await resolveConfig(path)), parser: 'markdown' };

@@ -74,7 +74,7 @@ export interface RequestQuery extends RequestMatch {
   readonly afterId?: number | undefined;
 }
 
-/** The effect of a rule on a request. docs/faults.md describes each action. */
+/** The effect of a rule on a request. docs/guides/inject-faults.md describes each action. */
 export type FaultAction =
   | {
       readonly type: 'error';

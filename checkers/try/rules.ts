@@ -1,5 +1,5 @@
 // The rules that findings belong to, and the patterns of --ignore. The names are a public interface,
-// and docs/try.md describes each one.
+// and docs/guides/check-a-chart.md describes each one.
 import { didYouMean } from '../../runtime/suggest.js';
 
 export const ruleNames = [

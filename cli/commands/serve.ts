@@ -118,7 +118,7 @@ const readyText = {
       ? '\n'
       : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellQuote(kubeconfigPath)}\n`) +
     (consoleUrl === undefined ? '' : `  console: ${consoleUrl}\n`),
-  /** Test harnesses parse this line (docs/test-controls.md). Fields may be added but never removed. */
+  /** Test harnesses parse this line (docs/guides/test-in-any-language.md). Fields may be added but never removed. */
   json: ({ url, kubeconfigPath }: RunningServer, consoleUrl?: string) =>
     `${JSON.stringify({ url, kubeconfig: kubeconfigPath, pid: process.pid, console: consoleUrl })}\n`,
 };

@@ -14,7 +14,7 @@ export const admissionFlags = {
     value: 'LIST',
     isRepeated: true,
     default: undefined,
-    help: 'Admission plugins to enable in addition to the defaults. See docs/compatibility.md for the list.',
+    help: 'Admission plugins to enable in addition to the defaults. See docs/reference/compatibility.md for the list.',
     parse: admissionPlugins,
   },
   'disable-admission-plugins': {

@@ -4,7 +4,7 @@
 import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.js';
 
-/** Every log message and its level. docs/monitoring.md tells operators how to respond. */
+/** Every log message and its level. docs/guides/monitor-a-server.md tells operators how to respond. */
 export const logMessages = {
   'admission plugin is not implemented': 'warn',
   'audit policy has errors': 'warn',

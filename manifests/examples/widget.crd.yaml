@@ -1,4 +1,4 @@
-# A CRD with two versions, for docs/crd-versions.md.
+# A CRD with two versions, for docs/guides/migrate-a-crd.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: widgets.example.com }

@@ -1,7 +1,7 @@
 // The public types that describe what a simulated Pod does.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 
-/** The named behaviors. docs/simulated-workloads.md describes each one. */
+/** The named behaviors. docs/reference/simulated-workloads.md describes each one. */
 export type PodBehaviorName =
   | 'ready'
   | 'never-ready'

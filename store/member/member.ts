@@ -1,5 +1,5 @@
 // A running member of the store's cluster. It combines the KV, Cluster, Maintenance and Auth APIs
-// with the leader's duties. Create one with openMember(). See docs/architecture.md for its
+// with the leader's duties. Create one with openMember(). See docs/internals/architecture.md for its
 // durability guarantees.
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';

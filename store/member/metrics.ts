@@ -1,4 +1,4 @@
-// A member's Prometheus metrics, under etcd's names. docs/etcd.md lists the ones that are missing.
+// A member's Prometheus metrics, under etcd's names. docs/guides/work-with-etcd.md lists the ones that are missing.
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
 import type { BaseMemberDeps } from './member-deps.js';
 

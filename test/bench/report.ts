@@ -1,4 +1,4 @@
-// Formats the results as Markdown for docs/performance.md.
+// Formats the results as Markdown for docs/reference/performance.md.
 import { cpus, availableParallelism, totalmem, type } from 'node:os';
 import { median, type Measurement } from './case.js';
 import { sum, type Target } from './server.js';

@@ -35,16 +35,19 @@ it('each flag that a page mentions exists', () => {
     'short',
     'show-labels',
   ];
-  const known = [...matches(readPage('docs/cli.md'), /--([\w-]+)/g), ...flagsOfOtherPrograms];
+  const known = [
+    ...matches(readPage('docs/reference/cli.md'), /--([\w-]+)/g),
+    ...flagsOfOtherPrograms,
+  ];
   expect(mentions(/`--(\w[\w-]*)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
 });
 
 it('each metric that a page mentions exists', () => {
   const pattern = /`((?:apiserver|etcd|frontdesk)_\w+)`/g;
-  const known = matches(readPage('docs/metrics.md'), pattern);
+  const known = matches(readPage('docs/reference/metrics.md'), pattern);
   // The names of the pytest plugin also start with `frontdesk_`.
   const mentioned = handwrittenPages
-    .filter((page) => page !== 'docs/python.md')
+    .filter((page) => page !== 'docs/guides/test-in-python.md')
     .flatMap((page) => matches(readPage(page), pattern));
   expect(mentioned.filter((metric) => !known.includes(metric))).toEqual([]);
 });
@@ -75,7 +78,7 @@ it('each error and log message that the manual quotes is in the source', () => {
         .map((path) => readPage(join(directory, path))),
     )
     .join('');
-  const fragments = ['docs/troubleshooting.md', 'docs/monitoring.md']
+  const fragments = ['docs/guides/troubleshoot.md', 'docs/guides/monitor-a-server.md']
     .flatMap((page) => matches(readPage(page), /^\| (`[^|]*)/gm))
     .flatMap((cell) => matches(cell, /`([^`]+)`/g))
     .filter((text) => text.includes(' ') && !kubectlErrors.test(text))
@@ -85,7 +88,7 @@ it('each error and log message that the manual quotes is in the source', () => {
 });
 
 it('the deployment guide lists each controller', () => {
-  const listed = rowsOf('docs/deployment.md').flatMap(([name = '']) => {
+  const listed = rowsOf('docs/guides/run-a-server.md').flatMap(([name = '']) => {
     const [braces = '', variants = ''] = /\{(.*)\}/.exec(name) ?? [];
     return variants.split(',').map((variant) => name.replace(braces, variant));
   });
@@ -93,7 +96,7 @@ it('the deployment guide lists each controller', () => {
 });
 
 it('the storage format lists each key path that differs in a real cluster', () => {
-  const listed = rowsOf('docs/storage-format.md').filter(([, path]) =>
+  const listed = rowsOf('docs/internals/storage-format.md').filter(([, path]) =>
     /^\/registry\/[^<]+$/.test(path ?? ''),
   );
   const actual = builtInResources(kinds)
@@ -103,11 +106,15 @@ it('the storage format lists each key path that differs in a real cluster', () =
 });
 
 it('the storage format gives the size of a WAL segment', () => {
-  expect(readPage('docs/storage-format.md')).toContain(`of ${defaultSegmentBytes >> 20} MiB`);
+  expect(readPage('docs/internals/storage-format.md')).toContain(
+    `of ${defaultSegmentBytes >> 20} MiB`,
+  );
 });
 
 it('the monitoring guide lists the checks of each health endpoint', async () => {
-  const rows = rowsOf('docs/monitoring.md').filter(([path = '']) => /^\/\w+z$/.test(path));
+  const rows = rowsOf('docs/guides/monitor-a-server.md').filter(([path = '']) =>
+    /^\/\w+z$/.test(path),
+  );
   expect(rows).toHaveLength(3);
   const server = await TestServer.start();
   try {

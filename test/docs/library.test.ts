@@ -53,7 +53,7 @@ console.log(cluster.url, store.url);`;
 }, 120_000);
 
 it('the library reference names each flag without an option, and each different default', () => {
-  const page = readPage('docs/library.md');
+  const page = readPage('docs/reference/library.md');
   const options = [...optionRows];
   for (const [name, flag] of Object.entries(flags)) {
     const [option, row] = options.find(([, candidate]) => candidate.flag === name) ?? [];

@@ -1,4 +1,4 @@
-// A script for `runIsolated`. It joins a real kubelet as docs/real-nodes.md describes, runs kubectl
+// A script for `runIsolated`. It joins a real kubelet as docs/guides/join-a-real-node.md describes, runs kubectl
 // against a Pod, and prints the results. Its argument is a Python interpreter that has the package
 // `kubernetes`, if there is one.
 import { execFile, spawn } from 'node:child_process';

@@ -19,7 +19,7 @@ export const hasOmittedDefaults = (object: JsonObject): boolean => withOmittedDe
 
 /**
  * Mutates `object` and returns whether it changed. Memory is budgeted by `storedBytes`,
- * so defaults that would make the object much larger than that are omitted (docs/limits.md).
+ * so defaults that would make the object much larger than that are omitted (docs/reference/limits.md).
  */
 export function coerceStored(
   object: JsonObject,

@@ -1,4 +1,4 @@
-// Gives each Database a password and a server. It has a bug, which docs/test-controller.md finds.
+// Gives each Database a password and a server. It has a bug, which docs/guides/find-controller-bugs.md finds.
 import { randomUUID } from 'node:crypto';
 import { KubeConfig, KubernetesObjectApi, makeInformer } from '@kubernetes/client-node';
 

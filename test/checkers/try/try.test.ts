@@ -126,7 +126,9 @@ describe('frontdesk try', () => {
   });
 
   it('has each rule in the table of its manual page', () => {
-    const rows = readPage('docs/try.md').matchAll(/^\| `([a-z-]+)` +\| (?:Error|Warning)/gm);
+    const rows = readPage('docs/guides/check-a-chart.md').matchAll(
+      /^\| `([a-z-]+)` +\| (?:Error|Warning)/gm,
+    );
     expect([...rows].map(([, name]) => name)).toEqual(ruleNames);
   });
 

@@ -74,7 +74,7 @@ describe('a full disk', () => {
   });
 });
 
-// Tests the contract for starting a server from other languages (docs/test-controls.md): how it reports
+// Tests the contract for starting a server from other languages (docs/guides/test-in-any-language.md): how it reports
 // its address and when it exits.
 describe('a supervised process', () => {
   let dir = '';
