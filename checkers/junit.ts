@@ -40,7 +40,8 @@ const attributes = (values: Record<string, string | number>): string =>
 
 const seconds = (ms = 0): string => (ms / 1000).toFixed(3);
 
-function totals(name: string, cases: readonly JUnitCase[]): string {
+/** Jenkins' schema allows `skipped` on `<testsuite>`, but not on `<testsuites>`. */
+function totals(name: string, cases: readonly JUnitCase[], hasSkipped = true): string {
   const count = (type: string): number =>
     cases.filter((testCase) => testCase.outcome?.type === type).length;
   return attributes({
@@ -48,7 +49,7 @@ function totals(name: string, cases: readonly JUnitCase[]): string {
     tests: cases.length,
     failures: count('failure'),
     errors: count('error'),
-    skipped: count('skipped'),
+    ...(hasSkipped && { skipped: count('skipped') }),
     time: seconds(cases.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0)),
   });
 }
@@ -63,15 +64,25 @@ function formatCase(classname: string, { name, outcome, output, durationMs }: JU
   return [...lines, '    </testcase>'];
 }
 
+/** CI systems identify a case by its name, and show only one of several with the same name. */
+function withUniqueNames(cases: readonly JUnitCase[]): JUnitCase[] {
+  const counts = new Map<string, number>();
+  return cases.map((testCase) => {
+    const count = (counts.get(testCase.name) ?? 0) + 1;
+    counts.set(testCase.name, count);
+    return count === 1 ? testCase : { ...testCase, name: `${testCase.name} (${count})` };
+  });
+}
+
 /** Returns a complete XML document. Any text is safe to pass. */
 export function formatJUnit(name: string, suites: readonly JUnitSuite[]): string {
   const allCases = suites.flatMap(({ cases }) => cases);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites${totals(name, allCases)}>`,
+    `<testsuites${totals(name, allCases, false)}>`,
     ...suites.flatMap((suite) => [
       `  <testsuite${totals(suite.name, suite.cases)}>`,
-      ...suite.cases.flatMap((each) => formatCase(suite.name, each)),
+      ...withUniqueNames(suite.cases).flatMap((each) => formatCase(suite.name, each)),
       '  </testsuite>',
     ]),
     '</testsuites>\n',

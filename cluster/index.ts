@@ -1,5 +1,5 @@
-// The entry point of the `frontdesk` package: runs a cluster inside the calling process, mainly for
-// testing operators and controllers.
+// Runs a cluster inside the calling process, mainly for testing operators and controllers. The
+// `frontdesk` package exports everything here.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
 import {

@@ -21,7 +21,7 @@ export const sourceDirectories = [
 
 /** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
 export const entryPoints = {
-  index: 'cluster/index.ts',
+  index: 'checkers/index.ts',
   store: 'store/start-store.ts',
   testing: 'cluster/testing/index.ts',
 };

@@ -9,7 +9,7 @@ import {
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { inNamespace, type Environment } from './environment.js';
-import { ProcessGroup } from './process-group.js';
+import { Command } from '../command.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
 
@@ -71,10 +71,10 @@ async function runCommand(
   const onLine = (line: string): void => {
     if (output.push(line) > maxOutputLines) output.shift();
   };
-  const group = new ProcessGroup(command, { env: environment.stepEnv, cwd: directory, onLine });
-  signal.addEventListener('abort', () => void group.kill());
-  const result = await group.ended;
-  if (result !== 'exited with code 0') throw new InconclusiveError(`the command ${result}`, output);
+  const options = { env: environment.stepEnv, cwd: directory, signal };
+  const end = await new Command(command, { ...options, output: { type: 'lines', onLine } }).ended;
+  if (end.type === 'not-started' || end.exitCode !== 0)
+    throw new InconclusiveError(`the command ${end.description}`, output);
 }
 
 /** Returns a description of each condition that does not hold. */

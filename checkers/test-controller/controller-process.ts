@@ -1,5 +1,5 @@
 // The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
-import { ProcessGroup } from './process-group.js';
+import { Command } from '../command.js';
 
 export interface ControllerDeps {
   readonly command: readonly string[];
@@ -18,7 +18,7 @@ export class ControllerProcess {
   /** Describes each exit that was not a kill. */
   readonly exits: string[] = [];
   readonly #deps: ControllerDeps;
-  #group: ProcessGroup | undefined;
+  #group: Command | undefined;
   /** The monotonic time at which a controller that has exited is due to restart. */
   #restartAtMs = Infinity;
 
@@ -38,9 +38,9 @@ export class ControllerProcess {
     const { command, env, prepare } = this.#deps;
     this.#restartAtMs = Infinity;
     await prepare();
-    const group = new ProcessGroup(command, { env, onLine: this.#append });
+    const group = new Command(command, { env, output: { type: 'lines', onLine: this.#append } });
     this.#group = group;
-    void group.ended.then((description) => {
+    void group.ended.then(({ description }) => {
       if (this.#group !== group) return;
       this.#group = undefined;
       this.#append(`(the controller ${description})`);

@@ -15,7 +15,7 @@ import type { Resource } from '../../apiserver/kinds/resource.js';
 import { getObjects, isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.js';
 import type { RunningServer } from '../../cluster/server/server.js';
-import { append } from './append.js';
+import { append } from '../append.js';
 import type { ObjectName } from './rules.js';
 
 export type AnyObject = Observed & JsonObject;

@@ -9,7 +9,7 @@ import {
   type Pod,
 } from '../../apiserver/kinds/objects.js';
 import { getBool } from '../../apiserver/apimachinery/field-accessors.js';
-import { append } from './append.js';
+import { append } from '../append.js';
 import type { Entry, History } from './history.js';
 
 export interface Readiness {

@@ -13,13 +13,12 @@ import {
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { printable } from '../../runtime/sanitize.js';
-import { exitCodeFor } from '../../checkers/try/run-command.js';
+import { exitCodeFor } from '../../checkers/command.js';
 import { testControllerFlags } from './flags.js';
 import {
   hasPortPlaceholder,
   webhookPortPlaceholder,
 } from '../../checkers/test-controller/placeholders.js';
-import { killAllProcessGroups } from '../../checkers/test-controller/process-group.js';
 import { formatters } from '../../checkers/test-controller/report.js';
 import { seconds } from '../../checkers/test-controller/run.js';
 import {
@@ -80,7 +79,6 @@ async function run(argv: readonly string[]): Promise<number> {
   const budget = startTimeBudget(flags['time-budget'], shutdown);
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
   const cleanUp = (): void => {
-    killAllProcessGroups();
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
   process.on('exit', cleanUp);

@@ -4,7 +4,7 @@ import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { colorize } from '../output/colors.js';
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
-import { append } from '../../checkers/try/append.js';
+import { append } from '../../checkers/append.js';
 import type { Readiness } from '../../checkers/try/readiness.js';
 import type { ObjectName, Problem } from '../../checkers/try/rules.js';
 import type { AwaitedObject } from '../../checkers/try/waiting-for.js';

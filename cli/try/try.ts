@@ -47,7 +47,9 @@ import {
   type Report,
 } from './report.js';
 import type { IgnorePattern, Problem } from '../../checkers/try/rules.js';
-import { exitCodeFor, runCommand } from '../../checkers/try/run-command.js';
+import { Command } from '../../checkers/command.js';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
+import { runInterruptibly } from '../process/interruption.js';
 import { findAwaitedObjects } from '../../checkers/try/waiting-for.js';
 
 interface TryContext {
@@ -63,12 +65,14 @@ interface TryContext {
 const admin = { name: 'frontdesk', uid: '', groups: [mastersGroup, authenticatedGroup], extra: {} };
 /** The history does not count this user's requests as those of the command. */
 const inspector = { ...admin, name: 'system:apiserver' };
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const quietMs = 200;
 /** This covers a Deployment's default progress deadline and a Job's default retries. */
 const maxSimulatedMs = 15 * 60_000;
 
-export async function tryWorkloads(argv: readonly string[]): Promise<number> {
+export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
+  runInterruptibly((interrupted) => tryUntil(argv, interrupted));
+
+async function tryUntil(argv: readonly string[], interrupted: AbortSignal): Promise<number> {
   const { flags, command } = parseCommandLine(argv);
   const keepMs = readKeepOnFailureMs();
   const manifests =
@@ -85,14 +89,6 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
     ),
   );
   const file = new KubeconfigFile(() => server.kubeconfigs.forAdmin(flags.namespace));
-  const interruption = new AbortController();
-  const interrupted = interruption.signal;
-  const onSignal = (signal: NodeJS.Signals): void => {
-    // A second signal ends the wait for a command that ignores the first.
-    if (interrupted.aborted) process.exit(exitCodeFor(signal));
-    interruption.abort(signal);
-  };
-  for (const signal of signals) process.on(signal, onSignal);
   try {
     const kubeconfigPath = file.path;
     if (keepMs > 0) await server.openConsole(debuggingConsole);
@@ -114,14 +110,9 @@ export async function tryWorkloads(argv: readonly string[]): Promise<number> {
       { subject: 'the run', keepMs, signal: interrupted },
     );
     return 1;
-  } catch (error) {
-    // Safe because `onSignal` aborts with a signal name.
-    if (interrupted.aborted) return exitCodeFor(interrupted.reason as NodeJS.Signals);
-    throw error;
   } finally {
     await server.stop();
     file.remove();
-    for (const signal of signals) process.off(signal, onSignal);
   }
 }
 
@@ -200,12 +191,18 @@ async function runUserCommand(context: TryContext, problems: Problem[]): Promise
   const { requestCount } = history;
   const startMs = performance.now();
   history.waitTimesMs.push(startMs);
-  const exitCode = await runCommand(args, {
-    kubeconfigPath,
-    interrupted,
-    hasNamespace: flags.namespace !== undefined,
-    redirectsOutput: (flags.output ?? 'text') !== 'text',
-  });
+  const env = isolatedEnvironment(kubeconfigPath);
+  // Helm prefers this variable to the kubeconfig's namespace.
+  if (flags.namespace !== undefined) delete env['HELM_NAMESPACE'];
+  const output = { type: 'terminal', stdout: (flags.output ?? 'text') === 'text' ? 1 : 2 } as const;
+  const end = await new Command(args, { env, output, signal: interrupted }).ended;
+  if (end.type === 'not-started') {
+    const [program = ''] = args;
+    const hint = /\s/.test(program) ? '; for a shell command, use -- sh -c "..."' : '';
+    const reason = end.isMissing ? `command not found${hint}` : end.description;
+    throw new Error(`cannot run ${JSON.stringify(program)}: ${reason}`);
+  }
+  const { exitCode } = end;
   if (exitCode !== 0) {
     // Work that the controllers finish at once cannot have kept the command waiting.
     await reportTimeout(server.idle(waitOptionsOf(context)));

@@ -14,7 +14,7 @@ describe('formatJUnit', () => {
       },
     ]);
     expect(xml).toBe(`<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="run" tests="3" failures="1" errors="0" skipped="1" time="1.520">
+<testsuites name="run" tests="3" failures="1" errors="0" time="1.520">
   <testsuite name="a" tests="1" failures="0" errors="0" skipped="0" time="1.500">
     <testcase classname="a" name="passes" time="1.500">
       <system-out>log</system-out>

@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../cluster/server/initial-objects/apply-order.js';
-import { append } from '../append.js';
+import { append } from '../../append.js';
 import { nameOf, type AnyObject, type Entry, type History } from '../history.js';
 import { Workloads, type Readiness } from '../readiness.js';
 import type { Problem } from '../rules.js';

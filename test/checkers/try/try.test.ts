@@ -77,9 +77,7 @@ describe('frontdesk try', () => {
     const file = write(secretUser('a'), secretUser('b'));
     const args = ['try', '-f', file, '--fail-on-warning', '--ignore', 'missing-secret:pod/a'];
     const { code, stdout } = await runCli([...args, '-o', 'junit']);
-    expect(stdout).toContain(
-      '<testsuites name="frontdesk try" tests="5" failures="1" errors="0" skipped="1"',
-    );
+    expect(stdout).toContain('<testsuites name="frontdesk try" tests="5" failures="1" errors="0"');
     expect(stdout).toMatch(/name="Pod default\/b: missing-secret".*\n *<failure message="secret /);
     expect(code).toBe(1);
   });

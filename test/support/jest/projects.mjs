@@ -13,7 +13,7 @@ import { fromRoot } from '../../../scripts/project.mjs';
 
 const processModules = /^node:child_process$|^playwright-core$/;
 const serverModules =
-  /^node:(net|tls|https?|http2)$|^@grpc\/|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
+  /^node:(net|tls|https?|http2)$|^@grpc\/|^checkers\/(index|checked-cluster)\.ts$|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
 
 /** Returns the transpiled test files of each project, relative to the repository root. */
 export function groupTestFiles() {

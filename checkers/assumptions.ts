@@ -1,0 +1,40 @@
+// A check never drops a finding because it might be a false alarm. A table of named assumptions may
+// turn the finding into a note instead, which the report prints.
+
+export interface Assumption<Finding, Context> {
+  /** A public name, which the manual explains. */
+  readonly name: string;
+  /**
+   * If the assumption excuses the finding, returns the words that follow "assuming that", such as
+   * `the operator of Postgres shop creates it`. It reads only its arguments.
+   */
+  readonly explain: (finding: Finding, context: Context) => string | undefined;
+}
+
+export interface Excused<Finding> {
+  readonly finding: Finding;
+  readonly assumption: string;
+  /** A clause such as `assuming that a Job creates it`, to append to the finding's message. */
+  readonly explanation: string;
+}
+
+/** Splits findings into those that stand and those that an assumption excuses. The first one wins. */
+export function applyAssumptions<Finding, Context>(
+  findings: readonly Finding[],
+  assumptions: readonly Assumption<Finding, Context>[],
+  context: Context,
+): { standing: Finding[]; excused: Excused<Finding>[] } {
+  const excuse = (finding: Finding): Excused<Finding> | undefined => {
+    for (const { name, explain } of assumptions) {
+      const reason = explain(finding, context);
+      if (reason !== undefined)
+        return { finding, assumption: name, explanation: `assuming that ${reason}` };
+    }
+    return undefined;
+  };
+  const results = findings.map(excuse);
+  return {
+    standing: findings.filter((_, index) => results[index] === undefined),
+    excused: results.filter((result) => result !== undefined),
+  };
+}

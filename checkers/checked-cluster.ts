@@ -1,0 +1,44 @@
+// The temporary cluster of a check. The engines reach the server only through this interface.
+import type { LocalClient } from '../apiserver/apimachinery/local-client-types.js';
+import { authenticatedGroup, mastersGroup } from '../apiserver/apimachinery/user-info.js';
+import { configFromOptions, type FlagOptions } from '../cluster/flags/library-options.js';
+import { keepProcessAlive } from '../cluster/keep-process-alive.js';
+import { startServer, type RunningServer } from '../cluster/server/server.js';
+import type { ServerDeps } from '../cluster/server/server-context.js';
+import { Recorder } from './recorder.js';
+
+export interface CheckedCluster extends Pick<
+  RunningServer,
+  | 'url'
+  | 'kubeconfigs'
+  | 'resources'
+  | 'simulation'
+  | 'settled'
+  | 'idle'
+  | 'testControls'
+  | 'startRequestLog'
+  | 'openConsole'
+  | 'consoleLink'
+  | 'stop'
+> {
+  readonly recorder: Recorder;
+  /** Returns an in-process client with all permissions. The name tells its requests apart. */
+  adminClient(name: string): LocalClient;
+}
+
+/** @throws UsageError if an option is invalid. */
+export async function startCheckedCluster(
+  options: FlagOptions,
+  deps: Partial<ServerDeps> = {},
+): Promise<CheckedCluster> {
+  // No real Node can join, so the address of a Pod is made up or belongs to another cluster.
+  const server = await keepProcessAlive(
+    startServer(configFromOptions(options), undefined, { ...deps, neverProxies: true }),
+  );
+  const groups = [mastersGroup, authenticatedGroup];
+  return {
+    ...server,
+    recorder: new Recorder(server),
+    adminClient: (name) => server.client({ name, uid: '', groups, extra: {} }),
+  };
+}

@@ -1,0 +1,250 @@
+// Records each request and each object of a run, for the checks of both commands. Unlike the request
+// log, it keeps the objects' contents, has no size limit, and also sees the built-in controllers.
+// Times are those of `performance.now()`.
+import { ApiError } from '../apiserver/apimachinery/api-error.js';
+import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
+import {
+  apiVersionOf,
+  type JsonObject,
+  type KubeObject,
+} from '../apiserver/apimachinery/kube-object.js';
+import type { KindRef, LocalClient } from '../apiserver/apimachinery/local-client-types.js';
+import type { Observed } from '../apiserver/kinds/objects.js';
+import type { Resource, Verb } from '../apiserver/kinds/resource.js';
+import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.js';
+import type { RunningServer } from '../cluster/server/server.js';
+import { decodeUtf8 } from '../runtime/utf8.js';
+import { append } from './append.js';
+
+export type RecordedObject = Observed & KubeObject & JsonObject;
+
+/** A kind's name alone does not identify it: a custom resource may be named Service or Lease. */
+export interface GroupKind {
+  /** The core group is `''`. */
+  readonly group: string;
+  readonly kind: string;
+}
+
+/** A request that was authorized, and has been answered. */
+export interface RecordedRequest {
+  readonly startedAtMs: number;
+  readonly endedAtMs: number;
+  readonly user: string;
+  /** The first token of the User-Agent header. */
+  readonly userAgent: string;
+  readonly verb: Verb;
+  readonly resource: Resource;
+  readonly subresource: string | undefined;
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+  readonly query: URLSearchParams;
+  /** Defined if the request was rejected. */
+  readonly error: ApiError | undefined;
+}
+
+/** The effect of an accepted request on one object. */
+export interface RecordedWrite {
+  readonly request: RecordedRequest;
+  /**
+   * `unchanged` is a write without effect. `indirect` is a binding, an eviction or a scale, whose
+   * response does not show the object.
+   */
+  readonly effect: 'created' | 'changed' | 'unchanged' | 'deleted' | 'indirect';
+  /** The object after the write. For `indirect`, and for some deletions, the last known state. */
+  readonly object: RecordedObject;
+}
+
+/** The life of one UID. An object that is deleted and created again has two records. */
+export interface ObjectRecord extends GroupKind {
+  readonly uid: string;
+  /** Oldest first. Empty for an object that the cluster started with and that was never written. */
+  readonly writes: readonly RecordedWrite[];
+  /** The newest state that a response or `refresh` has shown. */
+  readonly latest: RecordedObject;
+  /** Whether the last `refresh` of its kind no longer listed the object. */
+  readonly isGone: boolean;
+}
+
+interface MutableRecord extends ObjectRecord {
+  readonly writes: RecordedWrite[];
+  latest: RecordedObject;
+  isGone: boolean;
+}
+
+type WriteListener = (record: ObjectRecord, write: RecordedWrite) => void;
+
+/** A group, a kind and a namespace cannot contain a slash. These keys are never parsed. */
+const keyOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
+  [group, kind, ...rest].join('/');
+
+export const groupKindOf = ({ apiVersion, kind }: KindRef): GroupKind => ({
+  group: apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '',
+  kind,
+});
+
+export const isKind = (a: GroupKind, b: GroupKind): boolean =>
+  a.kind === b.kind && a.group === b.group;
+
+export class Recorder {
+  /** All reads and writes, in the order of their responses. A watch is answered when it starts. */
+  readonly requests: RecordedRequest[] = [];
+  readonly #byUid = new Map<string, MutableRecord>();
+  /** The records of each kind, of each of its namespaces and of each name, oldest first. */
+  readonly #index = new Map<string, MutableRecord[]>();
+  readonly #writtenKinds = new Map<string, KindRef>();
+  readonly #listeners: WriteListener[] = [];
+
+  constructor(server: Pick<RunningServer, 'observeReads' | 'observeWrites'>) {
+    server.observeReads((request, pending) => {
+      this.#follow(request, pending);
+    });
+    server.observeWrites((request, pending) => {
+      const { resource, query } = request;
+      const isEvent = resource.kind === 'Event' && resource.isCustom !== true;
+      const isRecorded = !resource.virtual && !isEvent && !query.has('dryRun');
+      this.#follow(request, pending, isRecorded ? this.#recordReply : undefined);
+    });
+  }
+
+  /** All records, in the order in which their objects were first seen. */
+  get records(): ObjectRecord[] {
+    return [...this.#byUid.values()];
+  }
+
+  /** The kinds that were written, apart from Events, each in its storage version. */
+  get writtenKinds(): KindRef[] {
+    return [...this.#writtenKinds.values()];
+  }
+
+  get(uid: string): ObjectRecord | undefined {
+    return this.#byUid.get(uid);
+  }
+
+  /** Returns the records of a kind in one namespace, or in all of them. */
+  list(kind: GroupKind, namespace?: string): readonly ObjectRecord[] {
+    return this.#index.get(namespace === undefined ? keyOf(kind) : keyOf(kind, namespace)) ?? [];
+  }
+
+  /** Returns one record for each time that an object with this name was created. */
+  named(kind: GroupKind, namespace: string | undefined, name: string): readonly ObjectRecord[] {
+    return this.#index.get(keyOf(kind, namespace ?? '', name)) ?? [];
+  }
+
+  /** Calls `listener` after each write has been recorded, which is before its response is sent. */
+  onWrite(listener: WriteListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Reads the current objects of the kinds, and marks the records of all others as gone. */
+  async refresh(client: LocalClient, kinds: Iterable<KindRef> = this.writtenKinds): Promise<void> {
+    for (const { apiVersion, kind } of kinds) {
+      const groupKind = groupKindOf({ apiVersion, kind });
+      const known = [...(this.#index.get(keyOf(groupKind)) ?? [])];
+      let items: readonly RecordedObject[] = [];
+      try {
+        ({ items } = await client.list<RecordedObject>({ apiVersion, kind }));
+      } catch (error) {
+        // A 404 means that the CRD was deleted. After another error, such as that of a conversion
+        // webhook, the recorded state stands.
+        if (!(error instanceof ApiError) || error.code !== 404) continue;
+      }
+      for (const record of known) record.isGone = true;
+      for (const item of items)
+        this.#update(groupKind, { ...item, apiVersion, kind }).isGone = false;
+    }
+  }
+
+  #follow(
+    request: RestRequest,
+    pending: Promise<RestReply>,
+    onReply?: (request: RecordedRequest, reply: RestReply) => void,
+  ): void {
+    const startedAtMs = performance.now();
+    const add = (error: ApiError | undefined): RecordedRequest => {
+      const { verb, resource, subresource, name, query, userAgent } = request;
+      const recorded: RecordedRequest = {
+        startedAtMs,
+        endedAtMs: performance.now(),
+        user: request.user.name,
+        userAgent,
+        verb,
+        resource,
+        subresource,
+        namespace: resource.scope === 'Namespaced' ? request.namespace : undefined,
+        name,
+        query,
+        error,
+      };
+      this.requests.push(recorded);
+      return recorded;
+    };
+    pending.then(
+      (reply) => {
+        const recorded = add(undefined);
+        onReply?.(recorded, reply);
+      },
+      (error: unknown) => {
+        if (error instanceof ApiError) add(error);
+      },
+    );
+  }
+
+  readonly #recordReply = (request: RecordedRequest, reply: RestReply): void => {
+    const { resource, subresource, namespace, name, verb } = request;
+    // Listing the storage version works while a conversion webhook is down.
+    const { group, version } = resource.converter?.stored ?? resource;
+    const { kind } = resource;
+    this.#writtenKinds.set(keyOf(resource), { apiVersion: apiVersionOf(group, version), kind });
+    const isDeletion = verb === 'delete' || verb === 'deletecollection';
+    const objects = objectsOf(reply).filter((object) => object.kind === kind);
+    for (const object of objects) {
+      const previous = this.#byUid.get(object.metadata.uid)?.latest;
+      let effect: RecordedWrite['effect'] = isNewer(object, previous) ? 'changed' : 'unchanged';
+      if (isDeletion) effect = 'deleted';
+      if (reply.type === 'object' && reply.code === 201) effect = 'created';
+      this.#add(this.#update(resource, object), { request, effect, object });
+    }
+    if (objects.length > 0 || name === undefined) return;
+    if (!isDeletion && !indirectWrites.includes(subresource ?? '')) return;
+    const record = this.#index.get(keyOf(resource, namespace ?? '', name))?.at(-1);
+    if (record === undefined) return;
+    this.#add(record, {
+      request,
+      effect: isDeletion ? 'deleted' : 'indirect',
+      object: record.latest,
+    });
+  };
+
+  #add(record: MutableRecord, write: RecordedWrite): void {
+    record.writes.push(write);
+    for (const listener of this.#listeners) listener(record, write);
+  }
+
+  /** Returns the object's record, which it creates or brings up to date. */
+  #update({ group, kind }: GroupKind, object: RecordedObject): MutableRecord {
+    const { uid, namespace = '', name } = object.metadata;
+    const known = this.#byUid.get(uid);
+    if (known !== undefined) {
+      // The responses to concurrent writes can arrive in another order than their revisions.
+      if (!isNewer(known.latest, object)) known.latest = object;
+      return known;
+    }
+    const record: MutableRecord = { group, kind, uid, writes: [], latest: object, isGone: false };
+    this.#byUid.set(uid, record);
+    for (const scope of [[], [namespace], [namespace, name]])
+      append(this.#index, keyOf(record, ...scope), record);
+    return record;
+  }
+}
+
+const indirectWrites = ['binding', 'eviction', 'scale'];
+
+const isNewer = (object: RecordedObject, other: RecordedObject | undefined): boolean =>
+  Number(object.metadata.resourceVersion) > Number(other?.metadata.resourceVersion ?? 0);
+
+function objectsOf(reply: RestReply): RecordedObject[] {
+  if (reply.type !== 'object' && reply.type !== 'list') return [];
+  const entries = reply.type === 'object' ? [reply.entry] : reply.page.entries;
+  // Safe because each entry is a stored API object.
+  return entries.map(({ bytes }) => parseTrustedJson(decodeUtf8(bytes)) as RecordedObject);
+}

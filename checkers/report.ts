@@ -1,0 +1,59 @@
+// The parts that the reports of `try` and `test-controller` share. These types are public, and are
+// also the shape of the JSON output.
+
+/**
+ * An error would fail. A warning would be accepted, but is almost certainly broken. A note depends
+ * on something that frontdesk cannot see, or names something that was not checked.
+ */
+export type Severity = 'error' | 'warning' | 'note';
+
+export interface ObjectName {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+/** Something that the verdict rests on, and that the user may want to verify. */
+export interface Note {
+  /** The name under which notes are grouped, such as `operator-creates-object`. */
+  readonly assumption: string;
+  readonly message: string;
+  /** Undefined if the note concerns the whole run. */
+  readonly object?: ObjectName | undefined;
+  /** Whether the user has accepted it. */
+  readonly ignored?: boolean | undefined;
+}
+
+/** What a verdict is worth. Each entry is a phrase, such as `the contents of images`. */
+export interface Coverage {
+  readonly checked: readonly string[];
+  readonly notChecked: readonly string[];
+}
+
+/** The fields that both reports have. */
+export interface CheckerReport {
+  readonly notes: readonly Note[];
+  readonly coverage: Coverage;
+}
+
+export interface FailOptions {
+  /** Whether a warning fails the check. Default: false. */
+  readonly failOnWarning?: boolean | undefined;
+  /** Whether a note fails the check. A warning then fails it too. Default: false. */
+  readonly failOnNote?: boolean | undefined;
+}
+
+export function causesFailure(severity: Severity, options: FailOptions): boolean {
+  if (severity === 'error' || options.failOnNote === true) return true;
+  return severity === 'warning' && options.failOnWarning === true;
+}
+
+export const pathOf = ({ namespace, name }: ObjectName): string =>
+  namespace === undefined ? name : `${namespace}/${name}`;
+
+export const describeObject = (object: ObjectName | undefined): string =>
+  object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
+
+export const pluralize = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;

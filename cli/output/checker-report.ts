@@ -1,0 +1,43 @@
+// The text of the sections that the reports of `try` and `test-controller` share.
+import { append } from '../../checkers/append.js';
+import { describeObject, type Coverage, type Note, type Severity } from '../../checkers/report.js';
+import { printable } from '../../runtime/sanitize.js';
+import { colorize } from './colors.js';
+
+/** A large chart can have hundreds of notes of one assumption. The JSON output has them all. */
+const maxNotesPerAssumption = 5;
+const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;
+
+export const formatSeverity = (severity: Severity): string => colorize(colors[severity], severity);
+
+export function formatNotes(notes: readonly Note[]): string[] {
+  const groups = new Map<string, string[]>();
+  for (const { assumption, object, message, ignored } of notes) {
+    if (ignored === true) continue;
+    const subject = object === undefined ? '' : `${describeObject(object)}: `;
+    const text = printable(`${subject}${message} [${assumption}]`);
+    append(groups, assumption, `  ${formatSeverity('note')}: ${text}`);
+  }
+  const lines = [...groups].flatMap(([assumption, group]) => {
+    const omitted = group.length - maxNotesPerAssumption;
+    if (omitted <= 1) return group;
+    const rest = `  ... and ${omitted} more, which -o json lists [${assumption}]`;
+    return [...group.slice(0, maxNotesPerAssumption), rest];
+  });
+  return lines.length === 0 ? [] : ['Notes:', ...lines];
+}
+
+export function formatCoverage({ checked, notChecked }: Coverage): string[] {
+  const section = (title: string, entries: readonly string[]): string[] =>
+    entries.length === 0 ? [] : [title, ...entries.map((entry) => `  ${printable(entry)}`)];
+  return [...section('Checked:', checked), ...section('Not checked:', notChecked)];
+}
+
+/** Joins the sections that are not empty, with an empty line between them. */
+export const joinSections = (sections: readonly (readonly string[])[]): string =>
+  `${sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n')}\n`;
+
+export const formatJson = (report: object): string => `${JSON.stringify(report, null, 2)}\n`;
