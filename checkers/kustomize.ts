@@ -1,0 +1,57 @@
+// Renders a kustomization with the user's kubectl or kustomize.
+import { existsSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { readManifests, type SourceManifest } from '../apiserver/apimachinery/manifest-reader.js';
+import { isolatedEnvironment } from '../apiserver/kubeconfig/isolated-environment.js';
+import { inApplyOrder } from '../cluster/server/initial-objects/apply-order.js';
+import { UsageError } from '../runtime/flag-parser.js';
+import { Command } from './command.js';
+
+const fileNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+
+/** Neither program runs plugins or Helm unless a flag enables them. */
+const renderers = [
+  ['kubectl', 'kustomize'],
+  ['kustomize', 'build'],
+];
+
+/** Returns the directory of the kustomization that `path` names, which may be its file. */
+export function findKustomization(path: string): string | undefined {
+  const directory = fileNames.includes(basename(path)) ? dirname(path) : path;
+  return fileNames.some((name) => existsSync(join(directory, name))) ? directory : undefined;
+}
+
+/**
+ * Returns the objects in the order in which to apply them.
+ * @throws UsageError if there is no kustomization, no program to render it, or an error in it.
+ */
+export async function renderKustomization(
+  path: string,
+  signal?: AbortSignal,
+): Promise<SourceManifest[]> {
+  const directory = findKustomization(path);
+  if (directory === undefined)
+    throw new UsageError(
+      `${path} ${existsSync(path) ? 'has no kustomization.yaml' : 'does not exist'}`,
+    );
+  // A kuberc file can give kubectl default flags, including those that enable plugins.
+  const env = { ...isolatedEnvironment(devNull), KUBERC: 'off' };
+  for (const renderer of renderers) {
+    const options = { env, signal, output: { type: 'capture' } } as const;
+    const end = await new Command([...renderer, resolve(directory)], options).ended;
+    signal?.throwIfAborted();
+    if (end.type === 'not-started') continue;
+    if (end.exitCode !== 0) {
+      const lines = end.stderr.split('\n').filter((line) => !line.startsWith('# Warning'));
+      const reason = lines.join(' ').trim() || end.description;
+      throw new UsageError(`${renderer.join(' ')} ${directory} failed: ${reason}`);
+    }
+    // The line numbers of the rendered text would not help the user.
+    const manifests = readManifests(Buffer.from(end.stdout), directory);
+    return inApplyOrder(manifests.map(({ object }) => ({ object, source: directory })));
+  }
+  throw new UsageError(
+    `rendering ${directory} needs kubectl or kustomize on PATH; see https://kubernetes.io/docs/tasks/tools/`,
+  );
+}

@@ -1,0 +1,83 @@
+// The user's cluster has CRDs that a project does not ship, such as those of cert-manager. Each such
+// kind gets a CRD without a schema, so that a check can go on.
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { getString } from '../apiserver/apimachinery/field-accessors.js';
+import { isCrd } from '../cluster/server/initial-objects/apply-order.js';
+import { closestTo } from '../runtime/suggest.js';
+import { groupKindOf, type GroupKind } from './recorder.js';
+
+export interface UnknownKind extends GroupKind {
+  readonly versions: readonly string[];
+}
+
+/** Marks the CRDs that frontdesk has made up. */
+export const standInAnnotation = 'frontdesk.test/stand-in';
+
+/**
+ * Returns the kinds whose group is neither served nor defined by a CRD among the objects. An unknown
+ * kind in a known group and a misspelled built-in group are mistakes, and are left out.
+ */
+export function findUnknownKinds(
+  objects: readonly KubeObject[],
+  served: readonly GroupKind[],
+): UnknownKind[] {
+  const knownGroups = new Set([
+    ...served.map(({ group }) => group),
+    ...objects.filter(isCrd).map((crd) => getString(crd, 'spec', 'group')),
+  ]);
+  const found = new Map<string, UnknownKind>();
+  for (const object of objects) {
+    const { group, kind } = groupKindOf(object);
+    if (knownGroups.has(group) || isMisspelled({ group, kind }, served)) continue;
+    const key = `${group}/${kind}`;
+    const version = object.apiVersion.slice(group.length + 1);
+    const versions = new Set([...(found.get(key)?.versions ?? []), version]);
+    found.set(key, { group, kind, versions: [...versions] });
+  }
+  return [...found.values()];
+}
+
+/** `rbac.k8s.io` for a Role is a mistake, but `serving.knative.dev` for a Service is not. */
+function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]): boolean {
+  // The group of a CRD must contain a dot.
+  if (!group.includes('.')) return true;
+  return served.some((other) => {
+    if (other.kind !== kind) return false;
+    const labels = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
+    return group.split('.').every((label) => closestTo(label, labels) !== undefined);
+  });
+}
+
+/** Returns a CRD that accepts any object of the kind. The plural and the scope are guesses. */
+export function standInCrd({ group, kind, versions }: UnknownKind): KubeObject {
+  const plural = pluralOf(kind.toLowerCase());
+  const schema = {
+    openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+  };
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: {
+      name: `${plural}.${group}`,
+      // A group under k8s.io needs this annotation.
+      annotations: { [standInAnnotation]: '', 'api-approved.kubernetes.io': 'unapproved' },
+    },
+    spec: {
+      group,
+      scope: /^Cluster[A-Z]|Class$/.test(kind) ? 'Cluster' : 'Namespaced',
+      names: { kind, plural },
+      versions: versions.map((name, index) => ({
+        name,
+        served: true,
+        storage: index === 0,
+        schema,
+        subresources: { status: {} },
+      })),
+    },
+  };
+}
+
+function pluralOf(singular: string): string {
+  if (/[^aeiou]y$/.test(singular)) return `${singular.slice(0, -1)}ies`;
+  return /(?:s|x|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`;
+}

@@ -1,0 +1,54 @@
+import { describe, expect, it } from '@jest/globals';
+import { findUnknownKinds, standInCrd } from '../../checkers/unknown-kinds.js';
+
+const served = [
+  { group: '', kind: 'Service' },
+  { group: 'apps', kind: 'StatefulSet' },
+  { group: 'networking.k8s.io', kind: 'Ingress' },
+  { group: 'networking.k8s.io', kind: 'NetworkPolicy' },
+  { group: 'rbac.authorization.k8s.io', kind: 'Role' },
+];
+const object = (apiVersion, kind, fields = {}) => ({ apiVersion, kind, metadata: {}, ...fields });
+
+describe('findUnknownKinds', () => {
+  it.each([
+    ['cert-manager.io/v1', 'Certificate'],
+    ['serving.knative.dev/v1', 'Service'],
+    ['apps.kruise.io/v1', 'StatefulSet'],
+    ['projectcalico.org/v3', 'NetworkPolicy'],
+    ['gateway.networking.k8s.io/v1', 'Gateway'],
+  ])('returns %s %s', (apiVersion, kind) => {
+    const [group, version] = apiVersion.split('/');
+    expect(findUnknownKinds([object(apiVersion, kind)], served)).toEqual([
+      { group, kind, versions: [version] },
+    ]);
+  });
+
+  it.each([
+    ['app/v1', 'StatefulSet'],
+    ['apps.k8s.io/v1', 'StatefulSet'],
+    ['apps/v1', 'StatefulSets'],
+    ['rbac.k8s.io/v1', 'Role'],
+    ['rbac.authorisation.k8s.io/v1', 'Role'],
+    ['networking.io/v1', 'Ingress'],
+  ])('leaves out the mistake %s %s', (apiVersion, kind) => {
+    expect(findUnknownKinds([object(apiVersion, kind)], served)).toEqual([]);
+  });
+
+  it('leaves out a misspelled kind in a group that the objects define', () => {
+    const crd = standInCrd({ group: 'example.com', kind: 'Widget', versions: ['v1'] });
+    expect(findUnknownKinds([crd, object('example.com/v1', 'Wigdet')], served)).toEqual([]);
+  });
+});
+
+it.each([
+  ['Gateway', 'gateways', 'Namespaced'],
+  ['ClusterPolicy', 'clusterpolicies', 'Cluster'],
+  ['GatewayClass', 'gatewayclasses', 'Cluster'],
+  ['Cluster', 'clusters', 'Namespaced'],
+])('standInCrd gives %s the plural %s and the scope %s', (kind, plural, scope) => {
+  expect(standInCrd({ group: 'a.io', kind, versions: ['v1'] }).spec).toMatchObject({
+    names: { plural },
+    scope,
+  });
+});
