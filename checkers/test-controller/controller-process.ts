@@ -2,7 +2,8 @@
 import { Command } from '../command.js';
 
 export interface ControllerDeps {
-  readonly command: readonly string[];
+  /** Is called at each start, because an upgrade changes the command. */
+  readonly command: () => readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Runs before each start. */
   readonly prepare: () => Promise<void>;
@@ -38,7 +39,7 @@ export class ControllerProcess {
     const { command, env, prepare } = this.#deps;
     this.#restartAtMs = Infinity;
     await prepare();
-    const group = new Command(command, { env, output: { type: 'lines', onLine: this.#append } });
+    const group = new Command(command(), { env, output: { type: 'lines', onLine: this.#append } });
     this.#group = group;
     void group.ended.then(({ description }) => {
       if (this.#group !== group) return;

@@ -13,31 +13,29 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
-import { configFromOptions } from '../../cluster/flags/library-options.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { openSelfSigned } from '../../apiserver/pki/self-signed.js';
 import { createInitialObjects } from '../../cluster/server/initial-objects/initial-objects.js';
-import { startServer, type RunningServer } from '../../cluster/server/server.js';
-import { admin } from '../../cluster/server/serving/test-controls.js';
 import type { RequestLog } from '../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../cluster/test-controls/test-controls.js';
 import { isString } from '../../runtime/fields.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
-import { Journal } from './journal.js';
+import { startCheckedCluster, type CheckedCluster } from '../checked-cluster.js';
 import { fillPaths, reservePorts } from './placeholders.js';
 import type { Settings } from './settings.js';
 
 export interface Environment {
-  readonly server: RunningServer;
+  readonly cluster: CheckedCluster;
   readonly controls: TestControls;
   readonly requestLog: RequestLog;
-  readonly journal: Journal;
   /** The client that performs the steps. */
   readonly client: LocalClient;
   /** The controller's user name. */
   readonly user: string;
   readonly command: readonly string[];
+  /** The command of the version to upgrade from. It is empty if there is none. */
+  readonly previousCommand: readonly string[];
   readonly controllerEnv: NodeJS.ProcessEnv;
   /** For the commands of `run` steps. */
   readonly stepEnv: NodeJS.ProcessEnv;
@@ -46,7 +44,7 @@ export interface Environment {
   close(): Promise<void>;
 }
 
-const stepUser = 'frontdesk-scenario';
+export const stepUser = 'frontdesk-scenario';
 /** controller-runtime's defaults. The directory is relative to $TMPDIR. */
 const defaultWebhookPort = 9443;
 const certSubdirectory = 'k8s-webhook-server/serving-certs';
@@ -55,10 +53,10 @@ const certSubdirectory = 'k8s-webhook-server/serving-certs';
 export async function openEnvironment(settings: Settings): Promise<Environment> {
   const { scenario, serviceAccount: account } = settings;
   const directory = await mkdtemp(join(settings.directory, 'run-'));
-  const ports = await reservePorts(settings.command);
-  let server: RunningServer | undefined;
+  const ports = await reservePorts([...settings.command, ...(settings.upgradeFrom ?? [])]);
+  let cluster: CheckedCluster | undefined;
   const close = async (): Promise<void> => {
-    await server?.stop();
+    await cluster?.stop();
     ports.release();
     await rm(directory, { recursive: true, force: true });
   };
@@ -66,34 +64,33 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const objects = settings.setup.map(({ object }) => cloneJson(object));
     const services = scenario.webhooks ? redirectWebhooks(objects) : [];
     const webhookPort = ports.webhook ?? scenario.webhooks?.port ?? defaultWebhookPort;
-    server = await startCluster(settings, services, webhookPort);
-    const controls = server.testControls;
+    cluster = await startCluster(settings, services, webhookPort);
+    const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
     const user = account
       ? `system:serviceaccount:${account.namespace}:${account.name}`
       : 'controller';
-    const { ignore } = scenario;
-    const journal = new Journal(server, { controllerUser: user, stepUser, ignore });
-    await installSetup(server.client(admin), settings, objects);
+    await installSetup(cluster.adminClient('frontdesk-setup'), settings, objects);
     const groups = account
       ? ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`]
       : [mastersGroup];
     const kubeconfig = join(directory, 'kubeconfig');
     const stepKubeconfig = join(directory, 'scenario.kubeconfig');
-    await saveKubeconfig(kubeconfig, await server.kubeconfigs.forUser(user, groups), settings);
-    const stepCredential = await server.kubeconfigs.forUser(stepUser, [mastersGroup]);
+    await saveKubeconfig(kubeconfig, await cluster.kubeconfigs.forUser(user, groups), settings);
+    const stepCredential = await cluster.kubeconfigs.forUser(stepUser, [mastersGroup]);
     await saveKubeconfig(stepKubeconfig, stepCredential, settings);
     const certDir = join(directory, certSubdirectory);
     if (scenario.webhooks) await saveServingCertificate(certDir);
+    const words = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
     return {
-      server,
+      cluster,
       controls,
-      requestLog: await server.startRequestLog(),
-      journal,
-      client: server.client({ ...admin, name: stepUser }),
+      requestLog: await cluster.startRequestLog(),
+      client: cluster.adminClient(stepUser),
       user,
-      command: fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir }),
+      command: words.slice(0, settings.command.length),
+      previousCommand: words.slice(settings.command.length),
       controllerEnv: {
         ...isolatedEnvironment(kubeconfig),
         // A killed controller cannot remove its temporary files, such as the binary of `go run`.
@@ -113,17 +110,15 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
 
 async function startCluster(settings: Settings, services: readonly string[], webhookPort: number) {
   const { simulatedNodes, podBehaviorFile, scenario } = settings;
-  const config = configFromOptions({
+  const options = {
     simulatedNodes,
     podBehaviorFile,
     controllers: ['*', ...scenario.disableControllers.map((name) => `-${name}`)],
     ...(services.length > 0 && {
       webhookServiceUrl: services.map((service) => `${service}=https://127.0.0.1:${webhookPort}`),
     }),
-  });
-  // No real Node can join, so an address in a scenario is made up or belongs to another cluster.
-  const deps = { alwaysHasTestControls: true, neverProxies: true };
-  return startServer(config, undefined, deps).catch((error: unknown) => {
+  };
+  return startCheckedCluster(options, { alwaysHasTestControls: true }).catch((error: unknown) => {
     const { line } = describeFailure(error);
     throw new UsageError(line.replace(/^--controllers:/, 'disableControllers:'));
   });

@@ -139,7 +139,7 @@ export class FaultRun {
       const isAtRest = isQuiet && this.#isReady();
       if (!hasTimedOut && !isAtRest) continue;
       // A snapshot lists every written kind, so it is reused until an object changes.
-      const { changeCount } = run.environment.journal;
+      const { changeCount } = run;
       if (observed?.changeCount !== changeCount) {
         const state = baseline.normalize(await run.snapshot());
         observed = { changeCount, state, differences: baseline.compare(index, state) };

@@ -1,6 +1,5 @@
 // Performs a step under each kind of fault.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { admin } from '../../cluster/server/serving/test-controls.js';
 import type {
   FaultAction,
   FaultHandle,
@@ -99,8 +98,8 @@ async function changeResourceVersion({ environment }: Run, record: RequestRecord
     fieldsV1: { 'f:metadata': { 'f:annotations': { 'f:conflict': {} } } },
   } as const;
   try {
-    await environment.server
-      .client(admin)
+    await environment.cluster
+      .adminClient('frontdesk-conflict')
       .change({ apiVersion, kind, namespace, name }, ({ metadata }) => {
         metadata.managedFields = [...(metadata.managedFields ?? []), entry];
       });

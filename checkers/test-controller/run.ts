@@ -7,8 +7,8 @@ import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { performAction, unmetConditions } from './actions.js';
 import { ControllerProcess } from './controller-process.js';
-import { openEnvironment, type Environment } from './environment.js';
-import { leaderAnnotation, type Snapshot } from './journal.js';
+import { openEnvironment, stepUser, type Environment } from './environment.js';
+import { isChange, isLock, leaderAnnotation, takeSnapshot, type Snapshot } from './journal.js';
 import type { Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 
@@ -30,6 +30,9 @@ export class Run {
   idleMs = 0;
   /** The idle time since the last activity. */
   quietMs = 0;
+  /** The number of changes by any writer. */
+  changeCount = 0;
+  controllerChangeCount = 0;
   /** If true, the cluster outlives the run, and the caller must close its environment. */
   isKept = false;
   /** The fault rule that holds the write after which the controller is killed. */
@@ -66,7 +69,13 @@ export class Run {
     this.settings = settings;
     this.environment = environment;
     const { command, controllerEnv: env, requestLog, user } = environment;
-    this.controller = new ControllerProcess({ command, env, prepare: () => this.#prepareStart() });
+    const prepare = () => this.#prepareStart();
+    this.controller = new ControllerProcess({ command: () => command, env, prepare });
+    environment.cluster.recorder.onWrite((record, write) => {
+      if (!isChange(record, write, settings.scenario.ignore)) return;
+      this.changeCount += 1;
+      if (write.request.user === user) this.controllerChangeCount += 1;
+    });
     requestLog.onFinished((record) => {
       if (record.user !== user || isBackground(record)) return;
       const { verb, path, name, code = 0, reason } = record;
@@ -80,7 +89,7 @@ export class Run {
 
   /** The number of the controller's writes that changed something or failed. */
   get writeCount(): number {
-    return this.environment.journal.controllerChangeCount + this.#rejectionCount;
+    return this.controllerChangeCount + this.#rejectionCount;
   }
 
   get lastRequestId(): number {
@@ -105,8 +114,11 @@ export class Run {
     );
   }
 
-  snapshot(): Promise<Snapshot> {
-    return this.environment.journal.snapshot(this.environment.client);
+  async snapshot(): Promise<Snapshot> {
+    const { cluster, client, user: controllerUser } = this.environment;
+    const { ignore } = this.settings.scenario;
+    await cluster.recorder.refresh(client);
+    return takeSnapshot(cluster.recorder, { controllerUser, stepUser, ignore });
   }
 
   unmetConditions(step: Step): Promise<string[]> {
@@ -120,8 +132,8 @@ export class Run {
     this.settings.signal.throwIfAborted();
     await this.onTick?.();
     await this.controller.restartIfDue();
-    const { journal, server } = this.environment;
-    const { busy = [], timers = [] } = server.simulation?.pendingWork(timerHorizonMs) ?? {};
+    const { cluster } = this.environment;
+    const { busy = [], timers = [] } = cluster.simulation?.pendingWork(timerHorizonMs) ?? {};
     const open = this.requests(this.#startId).filter((record) => record.open);
     const isBusy =
       this.#hasRequested ||
@@ -134,7 +146,7 @@ export class Run {
     const maxIdleMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxIdleMs);
     this.#hasRequested = false;
-    const activity = `${journal.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size}`;
+    const activity = `${this.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size}`;
     this.idleMs += idleMs;
     this.quietMs = activity === this.#lastActivity ? this.quietMs + idleMs : 0;
     if (activity !== this.#lastActivity) this.#idleTicks = 0;
@@ -194,8 +206,9 @@ export class Run {
 
   /** Releases the previous process's leadership, which would otherwise take 15 s to expire. */
   async #prepareStart(): Promise<void> {
-    const { client, journal } = this.environment;
-    for (const lock of journal.locks.values()) {
+    const { client, cluster, user } = this.environment;
+    for (const { latest: lock, writes } of cluster.recorder.records.filter(isLock)) {
+      if (!writes.some(({ request }) => request.user === user)) continue;
       const release =
         lock.kind === 'Lease'
           ? { spec: { holderIdentity: '' } }

@@ -10,6 +10,8 @@ export interface ServiceAccountRef {
 export interface Settings {
   /** The controller's command, with its placeholders. */
   readonly command: readonly string[];
+  /** The command of the version to upgrade from. */
+  readonly upgradeFrom?: readonly string[] | undefined;
   readonly setup: readonly SourceManifest[];
   readonly scenario: Scenario;
   readonly namespace: string;

@@ -152,7 +152,7 @@ export class Sweep {
   /** Checks the end of a clean run. */
   async #checkCleanRun(run: Run, checkpoints: readonly Checkpoint[]): Promise<void> {
     const { scenario, serviceAccount } = this.#settings;
-    if (run.environment.journal.controllerChangeCount === 0) {
+    if (run.controllerChangeCount === 0) {
       const rejections = summarizeWrites(run, 0);
       throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
         ...rejections,

@@ -101,10 +101,10 @@ async function run(argv: readonly string[]): Promise<number> {
 
 async function keepFailedRun({ kept }: Sweep, keepMs: number, signal: AbortSignal): Promise<void> {
   if (kept === undefined) return;
-  const { server, kubeconfigPath } = kept.environment;
+  const { cluster, kubeconfigPath } = kept.environment;
   const subject = `the run ${printable(kept.id)}`;
   await keepOnFailure(
-    { consoleLink: server.consoleLink, kubeconfigPath },
+    { consoleLink: cluster.consoleLink, kubeconfigPath },
     { subject, keepMs, signal },
   );
 }

@@ -9,7 +9,7 @@ import { pod } from '../../support/objects.js';
 it("a run's cluster does not connect to a Pod address that a scenario writes", async () => {
   const dialed = interceptConnections();
   const app = await startBackend();
-  const { server, client, kubeconfigPath, close } = await openEnvironment({
+  const { cluster, client, kubeconfigPath, close } = await openEnvironment({
     command: [],
     setup: [],
     scenario: { exec: [], ignore: [], disableControllers: [] },
@@ -18,7 +18,7 @@ it("a run's cluster does not connect to a Pod address that a scenario writes", a
     directory: (await writeFiles({}))(''),
   });
   onTestFinished(close);
-  const api = new ApiClient(server.url, await readFile(kubeconfigPath, 'utf8'));
+  const api = new ApiClient(cluster.url, await readFile(kubeconfigPath, 'utf8'));
   onTestFinished(() => api.close());
   await client.create(pod('web', { nodeName: 'node' }));
   const web = '/api/v1/namespaces/default/pods/web';
