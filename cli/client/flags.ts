@@ -90,6 +90,18 @@ export const clientFlags = {
     help: 'Add the labels as the last column of a table.',
     parse: boolean,
   },
+  'show-resource-version': {
+    value: '',
+    default: 'false',
+    help: "Add each object's resourceVersion as a column of a table.",
+    parse: boolean,
+  },
+  'resource-version': {
+    value: 'VERSION',
+    default: undefined,
+    help: 'Print the changes after this resourceVersion, instead of starting with the existing objects.',
+    parse: integerIn(1, Number.MAX_SAFE_INTEGER),
+  },
   output: {
     shorthand: 'o',
     value: 'FORMAT',
@@ -215,13 +227,14 @@ const readFlags = [
   'output',
   'no-headers',
   'show-labels',
+  'show-resource-version',
   'show-managed-fields',
 ] as const;
 
 const flagsByCommand = {
   apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
   get: [...readFlags, 'sort-by', 'watch'],
-  watch: readFlags,
+  watch: [...readFlags, 'resource-version'],
   delete: [...manifestFlags, 'selector', 'field-selector', 'cascade', 'ignore-not-found', 'wait'],
   inspect: [
     ...connectionFlags,
@@ -243,8 +256,8 @@ export type ClientArguments = Parsed<typeof clientFlags>;
 /** Store keys are not API objects, so the server has no table for them. */
 const keyOutputFlag = {
   ...clientFlags.output,
-  help: 'Output format: yaml or json. The default is two lines per key.',
-  parse: oneOf('yaml', 'json'),
+  help: 'Output format: yaml or json. With pretty, each key is followed by its value as indented YAML. The default is two lines per key.',
+  parse: oneOf('yaml', 'json', 'pretty'),
 };
 
 const keyLimitFlag = {

@@ -94,8 +94,9 @@ export async function watch(argv: readonly string[]): Promise<number> {
 
 function parseOutput(flags: Flags): Output {
   const [format = '', text = ''] = (flags.output ?? 'table').split(/=(.*)/s);
-  if (flags['show-labels'] === true && !isTable(format))
-    throw new UsageError(`--show-labels cannot be used with -o ${format}`);
+  for (const name of ['show-labels', 'show-resource-version'] as const)
+    if (flags[name] === true && !isTable(format))
+      throw new UsageError(`--${name} cannot be used with -o ${format}`);
   const sortBy = flags['sort-by'];
   const sortPath = sortBy === undefined ? undefined : compile('--sort-by', parseFieldPath, sortBy);
   return {
@@ -255,6 +256,7 @@ const tablePrinter = (
     wide: flags.output === 'wide',
     namespaces: resource.namespaced && namespace === undefined,
     labels: flags['show-labels'] === true,
+    resourceVersions: flags['show-resource-version'] === true,
     heading: flags['no-headers'] === true ? 'none' : 'upper-case',
     events: watchOptions?.events === true,
     expectsMoreRows: watchOptions !== undefined,
@@ -269,7 +271,7 @@ const customColumnsPrinter = (flags: Flags, watchOptions?: WatchPrintOptions): T
     expectsMoreRows: watchOptions !== undefined,
   });
 
-/** Prints the existing objects, then each change. `events` adds the type of each event. */
+/** Prints the existing objects, unless it resumes, and then each change. `events` adds its type. */
 async function listAndWatch(args: ResourceArgs, output: Output, events: boolean): Promise<void> {
   const { client, resource, name, namespace, flags } = args;
   const { format, template, columns } = output;
@@ -295,15 +297,25 @@ async function listAndWatch(args: ResourceArgs, output: Output, events: boolean)
   const show = (type: string, object: unknown): void => {
     process.stdout.write(formatEvent(type, object));
   };
-  const initial = parseResponse((await client.send(request())).body);
-  if (isTable(format)) show('ADDED', initial);
-  else for (const item of itemsOf(initial) ?? []) show('ADDED', item);
+  const showExisting = async (): Promise<string> => {
+    const initial = parseResponse((await client.send(request())).body);
+    if (isTable(format)) show('ADDED', initial);
+    else for (const item of itemsOf(initial) ?? []) show('ADDED', item);
+    return initial.metadata?.resourceVersion ?? '';
+  };
+  query.set('resourceVersion', String(flags['resource-version'] ?? (await showExisting())));
   query.set('watch', 'true');
-  query.set('resourceVersion', initial.metadata?.resourceVersion ?? '');
   for await (const line of client.lines(request())) {
     // Safe because each line of a watch is an event.
     const { type, object } = parseTrustedJson(line) as { type: string; object: unknown };
-    if (type === 'ERROR') throw new Error((object as { message?: string }).message ?? line);
+    if (type === 'ERROR') throw watchError(object);
     show(type, object);
   }
+}
+
+function watchError(status: unknown): Error {
+  // Safe because the object of an ERROR event is a Status.
+  const { code, message = 'the watch failed' } = status as { code?: number; message?: string };
+  const advice = '; those changes are no longer kept, so watch again without --resource-version';
+  return new Error(code === 410 ? message + advice : message);
 }

@@ -36,20 +36,31 @@ export function filterKeyFields(entry: InspectedKey, flags: Flags): InspectedKey
   return { ...entry, value: withoutManagedFields(entry.value) };
 }
 
-/**
- * Formats a key and its revisions on one line, and its value on a second that fits the terminal.
- */
-export function describeKey(entry: InspectedKey): string {
-  const { key, createRevision, modRevision, version, value, bytes } = entry;
+/** Returns the format if the output is a JSON or YAML document, and not text. */
+export const documentFormat = ({ output }: Flags): string | undefined =>
+  output === 'pretty' ? undefined : output;
+
+/** Formats a key and its revisions on one line, followed by its value. */
+export function describeKey(entry: InspectedKey, flags: Flags): string {
+  const { key, createRevision, modRevision, version } = entry;
   const revisions =
     version === undefined
       ? ''
       : `  create_revision ${String(createRevision)}  mod_revision ${String(modRevision)}  version ${version}`;
-  const text = value === undefined ? bytes : stringifyJson(toJson(value));
   const formats = [entry.encoding, entry.encryption].map((it) =>
     it === undefined ? '' : `  ${it}`,
   );
-  return `${printable(key + revisions + formats.join(''))}\n${text === undefined ? '' : `  ${fitToLine(text, 2)}\n`}`;
+  return `${printable(key + revisions + formats.join(''))}\n${describeValue(entry, flags)}`;
+}
+
+/** Formats a value as one line that fits the terminal, or with `-o pretty` as indented YAML. */
+export function describeValue({ value, bytes }: InspectedKey, { output }: Flags): string {
+  if (value !== undefined && output === 'pretty') {
+    const lines = formatValue(value, 'yaml').replace(/\n$/, '').split('\n');
+    return lines.map((line) => `  ${printable(line)}\n`).join('');
+  }
+  const text = value === undefined ? bytes : stringifyJson(toJson(value));
+  return text === undefined ? '' : `  ${fitToLine(text, 2)}\n`;
 }
 
 /** Returns the terminal columns left after `usedColumns`, or Infinity if stdout is not a terminal. */

@@ -5,6 +5,8 @@ import { changedFields, type ChangedField } from '../../apiserver/apimachinery/j
 import type { ClientArguments } from '../client/flags.js';
 import { describeField } from '../output/field-diff.js';
 import {
+  describeValue,
+  documentFormat,
   formatDocument,
   inspectKeysPath,
   fitToLine,
@@ -31,16 +33,18 @@ const maxFields = 8;
 
 export async function watchChanges(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
+  const format = documentFormat(flags);
   let count = 0;
   for await (const line of client.lines({ path: `${inspectKeysPath}?${query.toString()}` })) {
     // Safe because our own endpoint produces these lines.
     const change = parseTrustedJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
     const kv = filterKeyFields(change.kv, flags);
-    if (flags.output !== undefined && flags['keys-only'] !== true) {
+    if (format !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;
-      process.stdout.write(formatDocument({ type, revision, kv }, flags.output));
+      process.stdout.write(formatDocument({ type, revision, kv }, format));
     } else process.stdout.write(`${formatChange(change, kv, flags, new Date())}\n`);
+    if (flags.output === 'pretty') process.stdout.write(describeValue(kv, flags));
     if (++count === flags.limit) return;
   }
 }

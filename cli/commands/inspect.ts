@@ -5,6 +5,7 @@ import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { watchChanges } from './inspect-watch.js';
 import {
   describeKey,
+  documentFormat,
   formatDocument,
   inspectKeysPath,
   filterKeyFields,
@@ -55,8 +56,9 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
     keys: readonly InspectedKey[];
   };
   const entries = keys.map((key) => filterKeyFields(key, flags));
-  if (flags.output !== undefined) {
-    process.stdout.write(formatDocument({ revision, count, keys: entries }, flags.output));
+  const format = documentFormat(flags);
+  if (format !== undefined) {
+    process.stdout.write(formatDocument({ revision, count, keys: entries }, format));
     return;
   }
   const shownSuffix = count > keys.length ? `, ${keys.length} shown` : '';
@@ -65,7 +67,7 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
   process.stdout.write(
     `# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${shownSuffix}\n`,
   );
-  for (const key of entries) process.stdout.write(describeKey(key));
+  for (const key of entries) process.stdout.write(describeKey(key, flags));
 }
 
 async function showHistory(client: ApiClient, key: string, flags: Flags): Promise<void> {
@@ -82,9 +84,10 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     .map(({ kv, ...event }) =>
       kv === undefined ? event : { ...event, kv: filterKeyFields(kv, flags) },
     );
-  if (flags.output !== undefined) {
+  const format = documentFormat(flags);
+  if (format !== undefined) {
     const document = { key, revision, compactRevision, events: entries };
-    process.stdout.write(formatDocument(document, flags.output));
+    process.stdout.write(formatDocument(document, format));
     return;
   }
   const name = printable(key);
@@ -102,7 +105,7 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
       `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,
     );
   for (const event of entries) {
-    const value = 'kv' in event ? describeKey(event.kv) : '';
+    const value = 'kv' in event ? describeKey(event.kv, flags) : '';
     process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);
   }
 }

@@ -10,6 +10,7 @@ export interface Table {
     readonly object?: {
       readonly metadata?: {
         readonly namespace?: string;
+        readonly resourceVersion?: string;
         readonly labels?: Readonly<Record<string, string>>;
       };
     };
@@ -25,6 +26,8 @@ export interface TableOptions {
   readonly events: boolean;
   /** More rows will follow, so the columns start with spare width. */
   readonly expectsMoreRows: boolean;
+  /** Adds a RESOURCEVERSION column. */
+  readonly resourceVersions?: boolean;
   /** Adds a LABELS column. */
   readonly labels?: boolean;
   /** The column names are in upper case by default. */
@@ -54,16 +57,19 @@ export class TablePrinter {
       .map((column, index) => ({ ...column, index }))
       .filter(({ priority }) => priority === 0 || this.#options.wide);
     const { events, namespaces, labels = false, heading: style = 'upper-case' } = this.#options;
+    const { resourceVersions = false } = this.#options;
     const heading = [
       ...(events ? ['EVENT'] : []),
       ...(namespaces ? ['NAMESPACE'] : []),
       ...visible.map(({ name }) => (style === 'verbatim' ? name : name.toUpperCase())),
+      ...(resourceVersions ? ['RESOURCEVERSION'] : []),
       ...(labels ? ['LABELS'] : []),
     ];
     const rows = table.rows.map(({ cells, object }) => [
       ...(events ? [event] : []),
       ...(namespaces ? [object?.metadata?.namespace ?? ''] : []),
       ...visible.map(({ index }) => cellText(cells[index])),
+      ...(resourceVersions ? [cellText(object?.metadata?.resourceVersion)] : []),
       ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
     if (isFirst && this.#options.expectsMoreRows) this.#widths.push(...heading.map(watchWidthOf));

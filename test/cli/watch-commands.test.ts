@@ -138,3 +138,35 @@ template: {spec: {terminationGracePeriodSeconds: ${seconds}, containers: [{name:
   ]);
   for (const text of outputs) expect(text).toContain(seconds);
 });
+
+it('watch shows resourceVersions, and resumes after one', async () => {
+  const path = '/api/v1/namespaces/default/configmaps';
+  const created = (await server.api.post(path, { metadata: { name: 'resumed' } })).json;
+  await apply('resumed', { a: '1' });
+  const versions = [created, (await server.api.get(`${path}/resumed`)).json].map(
+    ({ metadata }) => metadata.resourceVersion,
+  );
+  const flags = ['--show-resource-version', '--resource-version', versions[0]];
+  const next = startWatch('watch', 'cm', 'resumed', ...flags);
+  expect(await next()).toMatch(/^EVENT +NAME +DATA +AGE +RESOURCEVERSION$/);
+  expect(await next()).toMatch(new RegExp(`^MODIFIED +resumed +1 +\\S+ +${versions[1]}$`));
+});
+
+it.each([
+  [['--resource-version', 'latest'], 'invalid value "latest" for --resource-version'],
+  [
+    ['--show-resource-version', '-o', 'name'],
+    '--show-resource-version cannot be used with -o name',
+  ],
+])('watch rejects %j', async (flags, message) => {
+  const result = await runCommand(['watch', 'cm', ...flags, ...kubeconfig()]);
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+it('inspect -o pretty prints each value as indented YAML', async () => {
+  const key = '/registry/namespaces/default';
+  for (const args of [[key], ['--history', key]]) {
+    const { stdout } = await runCommand(['inspect', ...args, '-o', 'pretty', ...kubeconfig()]);
+    expect(stdout).toMatch(/version 1\n {2}kind: Namespace\n[^]*\n {4}name: default\n/);
+  }
+});
