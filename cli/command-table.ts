@@ -1,6 +1,7 @@
 // The table of commands, used for dispatch, help and shell completion. A command's module is
 // imported only when it is needed.
 import type { FlagTable } from '../runtime/flag-parser.js';
+import type { commandHelp } from './command-help.js';
 import type { Command } from './command.js';
 
 const serverFlags = async (): Promise<FlagTable> =>
@@ -11,119 +12,159 @@ const clientFlags =
   async () =>
     (await import('./client/flags.js')).flagsForCommand(command);
 
+const helpOf =
+  (name: keyof typeof commandHelp): Command['help'] =>
+  async () =>
+    (await import('./command-help.js')).commandHelp[name];
+
 type ClientCommand = 'apply' | 'get' | 'delete' | 'watch' | 'inspect' | 'at' | 'log' | 'blame';
 
 export const commands: Readonly<Record<string, Command>> = {
   serve: {
+    group: 'Run a cluster',
     usage: '[FLAGS]',
     summary: 'Run the Kubernetes API server with its built-in store (default).',
+    help: helpOf('serve'),
     load: async () => (await import('./commands/serve.js')).serve,
     flags: serverFlags,
     envPrefix: 'FRONTDESK',
   },
   learn: {
-    usage:
-      '[FLAGS] | kill|pause|cut-off|slow-disk MEMBER | heal [MEMBER] | hold STAGE |\n    release | compact | restore FILE | start-controllers | stop-controllers |\n    lag-watches | link',
+    group: 'Run a cluster',
+    usage: '[FLAGS] | SUBCOMMAND',
     summary: 'Run a local cluster with a web console that shows how it works.',
+    help: helpOf('learn'),
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,
   },
   try: {
+    group: 'Find bugs',
     usage: '[-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
     summary: 'Install in a temporary, simulated cluster, and report what would break.',
+    help: async () => (await import('./try/help.js')).tryHelp,
     load: async () => (await import('./try/try.js')).tryWorkloads,
     flags: async () => (await import('./try/flags.js')).tryFlags,
   },
   'test-controller': {
+    group: 'Find bugs',
     usage: '[-f FILE|DIR] --sample FILE... | --scenario FILE [FLAGS] -- COMMAND',
     summary: 'Find bugs in a controller by running it under crashes and API faults.',
+    help: async () => (await import('./test-controller/help.js')).testControllerHelp,
     load: async () => (await import('./test-controller/test-controller.js')).testController,
     flags: async () => (await import('./test-controller/flags.js')).testControllerFlags,
   },
   apply: {
+    group: 'Work with objects',
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
     summary: 'Create or update objects from manifests.',
+    help: helpOf('apply'),
     load: async () => (await import('./commands/apply.js')).apply,
     flags: clientFlags('apply'),
   },
   get: {
+    group: 'Work with objects',
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
     summary: 'Display objects, and watch them with -w.',
+    help: helpOf('get'),
     load: async () => (await import('./commands/get.js')).get,
     flags: clientFlags('get'),
   },
   delete: {
+    group: 'Work with objects',
     usage: 'RESOURCE NAME... | RESOURCE -l LABELS | -f FILE|DIR|- [-n NAMESPACE]',
     summary: 'Delete objects by name, by selector or from manifests.',
+    help: helpOf('delete'),
     load: async () => (await import('./commands/delete.js')).deleteObjects,
     flags: clientFlags('delete'),
   },
   watch: {
+    group: 'Work with objects',
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
     summary: 'Watch objects and print the type of each event.',
+    help: helpOf('watch'),
     load: async () => (await import('./commands/get.js')).watch,
     flags: clientFlags('watch'),
   },
   inspect: {
+    group: 'Explore the store',
     usage: '[PREFIX] [--watch] [--history KEY]',
     summary: "Show the store's keys and revisions, or stream changes with --watch.",
+    help: helpOf('inspect'),
     load: async () => (await import('./commands/inspect.js')).inspect,
     flags: clientFlags('inspect'),
   },
   at: {
+    group: 'Explore the store',
     usage: 'REVISION|10m|14:30|now',
     summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
+    help: helpOf('at'),
     load: async () => (await import('./history/at.js')).at,
     flags: clientFlags('at'),
   },
   log: {
+    group: 'Explore the store',
     usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
     summary: 'Show the history of an object: what changed, when, and by whom.',
+    help: helpOf('log'),
     load: async () => (await import('./history/log.js')).log,
     flags: clientFlags('log'),
   },
   blame: {
+    group: 'Explore the store',
     usage: 'KIND/NAME [-n NAMESPACE]',
     summary: 'Show the revision, time and field manager that set each line of an object.',
+    help: helpOf('blame'),
     load: async () => (await import('./history/blame.js')).blame,
     flags: clientFlags('blame'),
   },
   open: {
+    group: 'Explore the store',
     usage: 'PATH [FLAGS]',
     summary: 'Serve an etcd snapshot or data directory as a read-only Kubernetes API.',
+    help: helpOf('open'),
     load: async () => (await import('./commands/open.js')).open,
     flags: async () => (await import('./commands/open-flags.js')).openFlags,
   },
   snapshot: {
+    group: 'Explore the store',
     usage: 'save|status|restore FILE [FLAGS]',
     summary: 'Save, inspect or restore a snapshot of the store.',
+    help: helpOf('snapshot'),
     load: async () => (await import('./commands/snapshot.js')).snapshot,
     flags: async () => (await import('./commands/snapshot-flags.js')).snapshotFlags,
     subcommands: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
   },
   etcd: {
+    group: 'Run one component',
     usage: '[FLAGS]',
     summary: "Run only the store, with etcd's API and flags.",
+    help: helpOf('etcd'),
     load: async () => (await import('./etcd/etcd.js')).etcd,
     flags: async () => (await import('./etcd/settings.js')).allFlags,
     envPrefix: 'ETCD',
   },
   apiserver: {
+    group: 'Run one component',
     usage: '--etcd-servers URL,... [FLAGS]',
     summary: 'Run only the API server, backed by an external etcd.',
+    help: helpOf('apiserver'),
     load: async () => (await import('./commands/apiserver.js')).apiserver,
     flags: serverFlags,
     envPrefix: 'FRONTDESK',
   },
   'kube-apiserver': {
+    group: 'Run one component',
     usage: '--etcd-servers URL,... [FLAGS]',
     summary: 'Run as a stand-in for kube-apiserver, with its flags and no data directory.',
+    help: helpOf('kube-apiserver'),
     load: async () => (await import('./kube-apiserver/kube-apiserver.js')).kubeApiserver,
     flags: async () => (await import('./kube-apiserver/flags.js')).kubeApiserverFlags,
   },
   'envtest-assets': {
+    group: 'Set up other tools',
     usage: '[DIR]',
     summary: "Set up Go's envtest: KUBEBUILDER_ASSETS=$(frontdesk envtest-assets).",
+    help: helpOf('envtest-assets'),
     load: async () => {
       const { envtestAssets } = await import('./envtest/assets.js');
       return (argv) => envtestAssets(commands, argv);
@@ -131,14 +172,18 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: () => Promise.resolve({}),
   },
   kubeconfig: {
+    group: 'Set up other tools',
     usage: '[--data-dir DIR] [--token TOKEN]',
     summary: 'Print the admin kubeconfig, or build one from a token or certificate.',
+    help: helpOf('kubeconfig'),
     load: async () => (await import('./commands/kubeconfig.js')).kubeconfig,
     flags: async () => (await import('./commands/kubeconfig.js')).kubeconfigFlags,
   },
   completion: {
+    group: 'Set up other tools',
     usage: 'bash|zsh|fish',
     summary: 'Print a shell completion script.',
+    help: helpOf('completion'),
     load: async () => {
       const { completion } = await import('./commands/completion.js');
       return (argv) => completion(commands, argv);
@@ -147,8 +192,10 @@ export const commands: Readonly<Record<string, Command>> = {
     subcommands: () => Promise.resolve({ bash: {}, zsh: {}, fish: {} }),
   },
   version: {
+    group: 'Set up other tools',
     usage: '',
     summary: 'Print the frontdesk version, the Kubernetes API version and the commit.',
+    help: helpOf('version'),
     load: async () => (await import('./commands/version.js')).version,
     flags: () => Promise.resolve({}),
   },

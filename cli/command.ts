@@ -1,13 +1,32 @@
 // The description of one CLI command. It is separate from the command table, so that the commands
 // which the table loads can use it without an import cycle.
+import type { FlagGroup } from '../cluster/flags/parser/help-groups.js';
 import type { FlagTable } from '../runtime/flag-parser.js';
 
 export type RunCommand = (argv: readonly string[]) => Promise<number>;
 
+/** The parts of a command's help that come from neither its summary nor its flags. */
+export interface CommandHelp {
+  /** Text that follows the summary, with its own line breaks and at most 100 columns. */
+  readonly details?: string;
+  readonly examples: readonly (readonly [description: string, commandLine: string])[];
+  /** The headings of the flags. Without them, the flags are listed in the order of their table. */
+  readonly flagGroups?: readonly FlagGroup[];
+}
+
 export interface Command {
+  /** The heading under which `frontdesk help` lists the command. */
+  readonly group:
+    | 'Run a cluster'
+    | 'Find bugs'
+    | 'Work with objects'
+    | 'Explore the store'
+    | 'Run one component'
+    | 'Set up other tools';
   /** The synopsis of the arguments after the command name. */
   readonly usage: string;
   readonly summary: string;
+  readonly help: () => Promise<CommandHelp>;
   readonly load: () => Promise<RunCommand>;
   /** For a command with subcommands, the union of their flags. */
   readonly flags: () => Promise<FlagTable>;

@@ -48,11 +48,25 @@ const comparable = (lines) =>
     .trim();
 
 /**
+ * Splits a help text into the part up to its examples, and the paragraphs of flags.
+ * @param {string} text
+ */
+function splitHelp(text) {
+  const paragraphs = text.trim().split('\n\n');
+  const end =
+    Math.max(
+      paragraphs.findIndex((paragraph) => paragraph.startsWith('Examples:')),
+      0,
+    ) + 1;
+  return { usage: paragraphs.slice(0, end).join('\n\n'), paragraphs: paragraphs.slice(end) };
+}
+
+/**
  * Describes `kube-apiserver` by its differences from `serve`, which has most of the same flags.
  * @param {string} text
  */
 async function differencesFromServe(text) {
-  const [usage = '', ...paragraphs] = text.trim().split('\n\n');
+  const { usage, paragraphs } = splitHelp(text);
   const nameLists = paragraphs.filter((paragraph) => /^.*:\n {2}--[\w-]+,/.test(paragraph));
   const own = flagEntries(`${paragraphs.filter((p) => !nameLists.includes(p)).join('\n')}\n`);
   const serve = flagEntries(await help('serve'));
@@ -72,16 +86,15 @@ async function differencesFromServe(text) {
 
 async function cliPage() {
   const overview = await help();
-  const [, commandList = ''] = /^Commands:\n((?: .*\n)+)/m.exec(overview) ?? [];
-  const names = [...commandList.matchAll(/^ {2}(\S+)/gm)].map(([, name = '']) => name);
-  if (names.length === 0) throw new Error('`frontdesk help` has no "Commands:" section');
+  const names = [...overview.matchAll(/^ {2}(\S+)/gm)].map(([, name = '']) => name);
+  if (names.length === 0) throw new Error('`frontdesk help` lists no commands');
 
   const sections = [];
   /** @type {Map<string | undefined, string>} */
   const commandByFlags = new Map();
   for (const name of names) {
     const text = await help(name);
-    const [usage = '', ...paragraphs] = text.split('\n\n');
+    const { usage, paragraphs } = splitHelp(text);
     // A single paragraph of flags is short enough to repeat.
     const flags = paragraphs.length > 1 ? paragraphs.join('\n\n') : undefined;
     const twin = commandByFlags.get(flags);

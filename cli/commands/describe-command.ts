@@ -12,17 +12,31 @@ export async function describeCommand(
   width = maxWidth,
 ): Promise<string> {
   const { usage, summary, envPrefix } = command;
-  const synopsis = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${summary}\n`;
-  const flags = await describeFlagsOf(name, command, width);
-  const environment =
+  const { details = '', examples, flagGroups } = await command.help();
+  const exampleLines = examples.map(([description, line]) => `  # ${description}\n  ${line}`);
+  const paragraphs = [
+    `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${summary}`,
+    details,
+    examples.length === 0 ? '' : ['Examples:', ...exampleLines].join('\n'),
+    flagGroups === undefined
+      ? await describeUngroupedFlags(name, command, width)
+      : describeGroups(await command.flags(), width, flagGroups),
     envPrefix === undefined
       ? ''
-      : `\nEach flag may also be set in the environment: --data-dir as ${envPrefix}_DATA_DIR.\n`;
-  return flags === '' ? synopsis : `${synopsis}\n${flags}\n${environment}`;
+      : `Each flag may also be set in the environment: --data-dir as ${envPrefix}_DATA_DIR.`,
+  ];
+  return `${paragraphs.filter((text) => text !== '').join('\n\n')}\n`;
 }
 
-async function describeFlagsOf(name: string, command: Command, width: number): Promise<string> {
-  if (command.subcommands === undefined) return describeGroups(await command.flags(), width);
+async function describeUngroupedFlags(
+  name: string,
+  command: Command,
+  width: number,
+): Promise<string> {
+  if (command.subcommands === undefined) {
+    const flags = describeFlags(await command.flags(), width);
+    return flags === '' ? '' : `Flags:\n${flags}`;
+  }
   return Object.entries(await command.subcommands())
     .filter(([, table]) => Object.keys(table).length > 0)
     .map(([subcommand, table]) => `${name} ${subcommand}:\n${describeFlags(table, width)}`)

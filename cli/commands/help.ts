@@ -1,17 +1,10 @@
-// `frontdesk help` lists common tasks and all commands. `help COMMAND` lists one command's flags.
+// `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
 import { didYouMean } from '../../runtime/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
 import { useKubectlError } from '../client/kubectl-advice.js';
 import { kubectlCommands } from '../kubectl-names.js';
 import { describeCommand, maxWidth } from './describe-command.js';
-
-/** The most common tasks, as pairs of command line and description. */
-const examples: readonly (readonly [string, string])[] = [
-  ['frontdesk', 'Start a server with its data in ./frontdesk-data.'],
-  ['frontdesk serve --in-memory --secure-port=0', 'Start an in-memory test server on a free port.'],
-  ['frontdesk apply -f FILE', 'Create or update objects (kubectl works too).'],
-];
 
 function outputWidth(): number {
   const { isTTY, columns: terminalColumns } = process.stdout;
@@ -41,17 +34,17 @@ function unknownCommandMessage(name: string, args: readonly string[]): string {
 }
 
 function overview(): string {
-  const names = Object.entries(commands).map(([name, { summary }]) => [name, summary] as const);
+  const entries = Object.entries(commands);
+  const width = Math.max(...entries.map(([name]) => name.length)) + 3;
+  const sections = [...new Set(entries.map(([, { group }]) => group))].map((title) => {
+    const rows = entries
+      .filter(([, { group }]) => group === title)
+      .map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
+    return [`${title}:`, ...rows].join('\n');
+  });
   return [
     'frontdesk: a Kubernetes API server with its store built in',
-    columns(examples),
-    '\nCommands:',
-    columns(names),
-    "\nfrontdesk help COMMAND shows a command's flags.\n",
-  ].join('\n');
-}
-
-function columns(rows: readonly (readonly [string, string])[]): string {
-  const width = Math.max(...rows.map(([left]) => left.length)) + 3;
-  return rows.map(([left, right]) => `  ${left.padEnd(width)}${right}`).join('\n');
+    ...sections,
+    "frontdesk help COMMAND shows a command's examples and flags.\n",
+  ].join('\n\n');
 }

@@ -28,6 +28,7 @@ export async function learn(argv: readonly string[]): Promise<number> {
   const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false });
   // SIGHUP means that the terminal was closed.
   process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
+  process.stderr.write('Starting the cluster...\n');
   const dataDirFlag = flags['data-dir'];
   const dir =
     dataDirFlag === undefined

@@ -31,7 +31,7 @@ export async function createProject(): Promise<string> {
   return directory;
 }
 
-async function runScript(script: string, directory: string): Promise<void> {
+export async function runScript(script: string, directory: string): Promise<void> {
   const free = await freePorts(documentedPorts.length);
   const withFreePorts = (text: string): string =>
     text.replace(/(?<=127\.0\.0\.1:|port=)\d+/gi, (port) =>

@@ -1,12 +1,10 @@
 // Formats a flag table for --help, grouped and wrapped to the terminal width.
 import type { Flag, FlagTable } from '../../../runtime/flag-parser.js';
-import { flagGroups } from './help-groups.js';
+import { flagGroups, type FlagGroup } from './help-groups.js';
 
 /** The help of a flag that is wider than this starts on the next line. */
 const helpColumn = 34;
 const minWidth = 60;
-/** Tables with at most this many flags are printed without headings. */
-const maxUngroupedFlags = 12;
 
 const isIgnored = ({ help }: Flag<unknown>): boolean => /^accepted and not /i.test(help);
 const isUnsupported = ({ help }: Flag<unknown>): boolean => /^not implemented/i.test(help);
@@ -19,9 +17,12 @@ export function describeFlags(table: FlagTable, width: number): string {
 }
 
 /** Formats each group under its heading. Ignored and unsupported flags are listed by name only. */
-export function describeGroups(table: FlagTable, width: number): string {
-  if (Object.keys(table).length <= maxUngroupedFlags) return describeFlags(table, width);
-  const sections = groupsOf(table).map(
+export function describeGroups(
+  table: FlagTable,
+  width: number,
+  groups: readonly FlagGroup[] = flagGroups,
+): string {
+  const sections = groupsOf(table, groups).map(
     ({ title, flags }) => `${title}:\n${describeFlags(flags, width)}`,
   );
   const listNames = (title: string, predicate: (flag: Flag<unknown>) => boolean): string[] => {
@@ -42,14 +43,17 @@ interface HelpSection {
 }
 
 /** Groups the flags, leaving out those that are ignored or unsupported. */
-export function groupsOf(table: FlagTable): readonly HelpSection[] {
+export function groupsOf(
+  table: FlagTable,
+  groups: readonly FlagGroup[] = flagGroups,
+): readonly HelpSection[] {
   const ungrouped = new Map(Object.entries(table).filter(([, flag]) => !hasNoEffect(flag)));
   const takeSection = (title: string, predicate: (name: string) => boolean): HelpSection => {
     const flags = [...ungrouped].filter(([name]) => predicate(name));
     for (const [name] of flags) ungrouped.delete(name);
     return { title, flags: Object.fromEntries(flags) };
   };
-  const groups = flagGroups.map(({ title, names }) => {
+  const sections = groups.map(({ title, names }) => {
     const group = takeSection(title, (name) =>
       names.some((pattern) => matchesPattern(name, pattern)),
     );
@@ -58,7 +62,7 @@ export function groupsOf(table: FlagTable): readonly HelpSection[] {
     const flags = Object.entries(group.flags).sort(([a], [b]) => rank(a) - rank(b));
     return { title, flags: Object.fromEntries(flags) };
   });
-  return [...groups, takeSection('Other', () => true)].filter(
+  return [...sections, takeSection('Other', () => true)].filter(
     ({ flags }) => Object.keys(flags).length > 0,
   );
 }

@@ -7,11 +7,12 @@ import { runCommand } from '../../support/server-process.js';
 import { runCli } from '../in-process.js';
 
 describe('help', () => {
-  it('lists every command and fits on one screen', async () => {
+  it('lists every command under a heading', async () => {
     const { stdout, code } = await runCommand(['help']);
     expect(code).toBe(0);
     const lines = stdout.split('\n');
-    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(stdout).toMatch(/\nFind bugs:\n {2}try .*\n {2}test-controller /);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
     for (const name of Object.keys(commands)) expect(stdout).toContain(`\n  ${name} `);
   });
@@ -26,6 +27,13 @@ describe('help', () => {
     const { serve } = commands;
     const expected = serve && (await describeCommand('serve', serve));
     expect((await runCli(['serve', '--help'])).stdout).toBe(expected);
+  });
+
+  it('explains each subcommand of learn', async () => {
+    const { stderr } = await runCli(['learn', 'nonsense']);
+    const names = stderr.trim().split('expected one of ')[1].split(', ');
+    const { stdout } = await runCli(['learn', '--help']);
+    expect(names.filter((name) => !stdout.includes(`\n  ${name} `))).toEqual([]);
   });
 
   it('shows short flags next to long ones, and lists rejected flags separately', async () => {

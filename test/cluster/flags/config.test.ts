@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { stableVersions } from '../../../cluster/flags/runtime-config.js';
 import { flags, parseFlags, UsageError } from '../../../cluster/flags/config.js';
-import { describeGroups, groupsOf } from '../../../cluster/flags/parser/help.js';
+import { describeFlags, describeGroups, groupsOf } from '../../../cluster/flags/parser/help.js';
 
 const getUsageError = (argv: readonly string[], env = {}): string => {
   try {
@@ -222,7 +222,7 @@ describe('server flags', () => {
 
   it('show the default of a flag without a value only if it is true', () => {
     const flag = (value) => ({ value: '', default: value, help: 'Help.', parse: Boolean });
-    const help = describeGroups({ on: flag('true'), off: flag('false') }, 100);
+    const help = describeFlags({ on: flag('true'), off: flag('false') }, 100);
     expect(help.replace(/ +/g, ' ')).toBe(' --on Help. (default true)\n --off Help.');
   });
 

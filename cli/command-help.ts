@@ -1,0 +1,139 @@
+// The examples and details in the help of each command. `try` and `test-controller` have theirs in
+// their own directories. test/cli/command-help.long.test.ts runs every example.
+import { flagGroups } from '../cluster/flags/parser/help-groups.js';
+import type { CommandHelp } from './command.js';
+
+const learnDetails = `While it runs, these subcommands control it from a terminal with the KUBECONFIG that it printed.
+MEMBER is leader, follower or a name such as member-1.
+  kill MEMBER...        End the member's process, as in a crash.
+  pause MEMBER...       Suspend the member's process.
+  cut-off MEMBER...     Drop the messages between the member and its peers.
+  slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
+  heal [MEMBER...]      Undo these faults, by default for all members.
+  hold STAGE            Hold kubectl's next write before admission, transaction, disk or followers.
+  release               Let a held write continue.
+  compact               Discard the history before the current revision.
+  restore FILE          Replace the cluster's data with a snapshot.
+  start-controllers     Start the scheduler, the simulated kubelet and the workload controllers.
+  stop-controllers      Stop them again.
+  lag-watches           Delay watch events, so that the caches of clients are stale.
+  link                  Print a new link to the console.`;
+
+export const commandHelp = {
+  serve: {
+    flagGroups,
+    examples: [
+      [
+        'Keep the data in ./frontdesk-data, and serve the web console.',
+        'frontdesk serve --console',
+      ],
+      [
+        'Run Pods on three simulated nodes, in memory and on a free port.',
+        'frontdesk serve --in-memory --secure-port=0 --simulated-nodes=3',
+      ],
+    ],
+  },
+  learn: {
+    details: learnDetails,
+    examples: [
+      ['Start three members and the console.', 'frontdesk learn'],
+      ['Cause a leader election.', 'frontdesk learn kill leader'],
+      ['Bring the member back.', 'frontdesk learn heal'],
+    ],
+  },
+  apply: {
+    examples: [
+      ['Create or update the objects in a directory.', 'frontdesk apply -f manifests/examples'],
+      [
+        'Validate a manifest, and store nothing.',
+        'frontdesk apply -f manifests/examples/pod.yaml --dry-run=server',
+      ],
+    ],
+  },
+  get: {
+    examples: [
+      ['List the Pods and Services of all namespaces.', 'frontdesk get pods,services -A'],
+      ['Print one object.', 'frontdesk get pod my-pod -o yaml'],
+    ],
+  },
+  watch: {
+    examples: [
+      [
+        'Print each change with its resourceVersion.',
+        'frontdesk watch pods --show-resource-version',
+      ],
+      ['Resume after the resourceVersion 100.', 'frontdesk watch pods --resource-version 100'],
+    ],
+  },
+  delete: {
+    examples: [
+      ['Delete an object, and wait until it is gone.', 'frontdesk delete pod my-pod --wait'],
+      ['Delete the objects of a manifest.', 'frontdesk delete -f manifests/examples/web.yaml'],
+    ],
+  },
+  inspect: {
+    examples: [
+      [
+        'List the keys of Pods with their revisions.',
+        'frontdesk inspect /registry/pods/ --keys-only',
+      ],
+      ['Read a stored value.', 'frontdesk inspect /registry/pods/default/my-pod -o pretty'],
+      ['List its earlier values.', 'frontdesk inspect --history /registry/pods/default/my-pod'],
+    ],
+  },
+  at: {
+    examples: [
+      ['Let this shell read the cluster as it was at revision 100.', 'eval "$(frontdesk at 100)"'],
+      ['Return to the present.', 'eval "$(frontdesk at now)"'],
+    ],
+  },
+  log: { examples: [['Show the last five changes.', 'frontdesk log deployment/web --limit 5']] },
+  blame: { examples: [['Find out who set the replicas.', 'frontdesk blame deployment/web']] },
+  snapshot: {
+    examples: [
+      ['Save a snapshot.', 'frontdesk snapshot save backup.db --endpoints 127.0.0.1:2379'],
+      ['Verify it, and print its revision.', 'frontdesk snapshot status backup.db -w table'],
+      [
+        'Create a data directory from it.',
+        'frontdesk snapshot restore backup.db --data-dir restored',
+      ],
+    ],
+  },
+  open: { examples: [['Browse a snapshot with kubectl.', 'frontdesk open backup.db']] },
+  etcd: {
+    flagGroups,
+    examples: [["Serve etcd's API on port 2379.", 'frontdesk etcd --data-dir store']],
+  },
+  apiserver: {
+    flagGroups,
+    examples: [
+      ['Use an etcd on this machine.', 'frontdesk apiserver --etcd-servers http://127.0.0.1:2379'],
+    ],
+  },
+  'kube-apiserver': {
+    flagGroups,
+    examples: [
+      [
+        'Use an etcd on this machine, and write a self-signed certificate to ./certs.',
+        'frontdesk kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs',
+      ],
+    ],
+  },
+  'envtest-assets': {
+    examples: [
+      ['Let `go test` start frontdesk.', 'export KUBEBUILDER_ASSETS=$(frontdesk envtest-assets)'],
+    ],
+  },
+  kubeconfig: {
+    examples: [
+      [
+        'Write a kubeconfig for the user of a token.',
+        'frontdesk kubeconfig --token s3cret > bob.yaml',
+      ],
+    ],
+  },
+  completion: {
+    examples: [['Complete commands in this shell.', 'source <(frontdesk completion bash)']],
+  },
+  version: { examples: [] },
+} satisfies Record<string, CommandHelp>;

@@ -1,0 +1,49 @@
+// Runs the examples in the help of each command, in bash and in the order of the help.
+import { rm, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { it } from '@jest/globals';
+import { commands } from '../../cli/command-table.js';
+import { root } from '../docs/pages.js';
+import { createProject, pageTimeoutMs, runScript } from '../docs/run-page.js';
+import { onTestFinished } from '../support/cleanup.js';
+
+/** Commands that share one shell, after its set-up. Each other command has a shell of its own. */
+const sessions = [
+  {
+    names: ['apply', 'get', 'watch', 'inspect', 'at', 'log', 'blame', 'kubeconfig', 'delete'],
+    // The examples name the revision 100, which must be before their first Pod.
+    setup: `start_server
+      for i in {1..100}; do echo "--- {apiVersion: v1, kind: Secret, metadata: {name: s$i}}"; done |
+        sed 's/^--- /---\\n/' | frontdesk apply -f -`,
+  },
+  { names: ['etcd', 'apiserver', 'snapshot', 'open'], setup: '' },
+  { names: ['kube-apiserver'], setup: 'frontdesk etcd' },
+  { names: ['envtest-assets', 'completion', 'version'], setup: '' },
+];
+const otherNames = Object.keys(commands).filter((name) =>
+  sessions.every(({ names }) => !names.includes(name)),
+);
+
+/** Starts a command that does not end in the background, and waits for its first result. */
+function toScript(line) {
+  const launch = (ready) => line.replace('frontdesk', `launch '${ready}' node "$PROGRAM"`);
+  if (line.startsWith('frontdesk watch')) return launch('ADDED.*my-pod');
+  if (line.startsWith('frontdesk kube-apiserver'))
+    return `${launch('is ready')} --secure-port=6443`;
+  if (line.startsWith('frontdesk serve')) return `${line}\nstop_servers`;
+  if (line !== 'frontdesk learn') return line;
+  return `${launch('Ctrl-C')}\neval "$(grep -h 'export KUBECONFIG' "$STATE"/server.*/log)"`;
+}
+
+it.each([...sessions, ...otherNames.map((name) => ({ names: [name], setup: '' }))])(
+  'the examples of $names succeed',
+  async ({ names, setup }) => {
+    const directory = await createProject();
+    onTestFinished(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
+    await symlink(join(root, 'manifests'), join(directory, 'manifests'));
+    const helps = await Promise.all(names.map((name) => commands[name].help()));
+    const lines = helps.flatMap(({ examples }) => examples.map(([, line]) => toScript(line)));
+    await runScript([setup, ...lines].join('\n'), directory);
+  },
+  pageTimeoutMs,
+);
