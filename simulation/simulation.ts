@@ -20,7 +20,7 @@ import { ControllerManager, type ControllerManagerDeps } from './controller-mana
 import type { ControllerApi } from '../controllers/framework/controller-api.js';
 import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.js';
 
-export { parseRules } from './behaviors/parse.js';
+export { parseBehaviorFile, parseRules } from './behaviors/parse.js';
 export { simulatedControllers } from './registry.js';
 
 export interface SimulationDeps extends Pick<ControllerManagerDeps, 'api' | 'signal' | 'report'> {

@@ -74,38 +74,48 @@ export function readDocuments(
 type ParsedValue = Omit<SourceDocument, 'document'>;
 
 /**
- * A file that starts with `{` is tried as a JSON stream. It may still be YAML in flow style, or one
- * JSON object followed by YAML, so only a second JSON value rules YAML out.
+ * A file that starts with `{` or `[` is tried as a JSON stream. It may still be YAML in flow style,
+ * or one JSON value followed by YAML, so only a second JSON value rules YAML out.
  */
 function* parseStream(text: string): Generator<ParsedValue> {
+  if (!/^[ \t\r\n]*[{[]/.test(text)) {
+    yield* parseYamlStream(text, 1);
+    return;
+  }
   const lines = new LineCounter(text);
-  let end = 0;
-  let jsonError: YamlSyntaxError | undefined;
-  for (let count = 0; ; count++) {
+  const { values, end, error } = parseJsonValues(text, lines);
+  yield* values;
+  if (error === undefined) return;
+  if (values.length > 1) throw error;
+  // The YAML starts after the line break that follows the JSON value.
+  const rest = end === 0 ? text : text.slice(end).replace(/^[ \t\r]*\n?/, '');
+  try {
+    yield* parseYamlStream(rest, lines.lineAt(text.length - rest.length));
+  } catch (yamlError) {
+    // The text is neither JSON nor YAML, so its appearance decides which error is more helpful.
+    const looksLikeJson = /^[\s[]*\{\s*"/.test(rest) && !/^---/m.test(text);
+    throw looksLikeJson ? error : yamlError;
+  }
+}
+
+/** Reads up to the first syntax error. `end` is the offset after the last complete value. */
+function parseJsonValues(
+  text: string,
+  lines: LineCounter,
+): { values: ParsedValue[]; end: number; error?: YamlSyntaxError } {
+  const values: ParsedValue[] = [];
+  for (let end = 0; ;) {
     const start = skipJsonWhitespace(text, end);
-    if (start === text.length) return;
-    if (count < 2 && text[start] !== '{') break;
+    if (start === text.length) return { values, end };
     try {
       const valueEnd = endOfJsonValue(text, start);
-      yield { value: parseJson(text.slice(start, valueEnd)), line: lines.lineAt(start) };
+      values.push({ value: parseJson(text.slice(start, valueEnd)), line: lines.lineAt(start) });
       end = valueEnd;
     } catch (cause) {
       if (!(cause instanceof JsonSyntaxError)) throw cause;
-      const error = new YamlSyntaxError(lines.lineAt(start + cause.offset), cause.message, {
-        cause,
-      });
-      if (count >= 2) throw error;
-      // If the text is not YAML either, this error is the more helpful one for a JSON file.
-      if (/^\{\s*"/.test(text.slice(start)) && !/^---/m.test(text)) jsonError = error;
-      break;
+      const line = lines.lineAt(start + cause.offset);
+      return { values, end, error: new YamlSyntaxError(line, cause.message, { cause }) };
     }
-  }
-  // The YAML starts after the line break that follows the JSON value.
-  if (end > 0) end += /^[ \t\r]*\n?/.exec(text.slice(end))?.[0].length ?? 0;
-  try {
-    yield* parseYamlStream(text.slice(end), lines.lineAt(end));
-  } catch (error) {
-    throw jsonError ?? error;
   }
 }
 

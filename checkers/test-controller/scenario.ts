@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -17,20 +16,9 @@ import {
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inApplyOrder, isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
-import { parseExecRule } from '../../cluster/test-controls/exec-scripts.js';
 import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
-import {
-  eachItem,
-  fieldsOf,
-  InputError,
-  integer,
-  isRecord,
-  isString,
-  required,
-  show,
-  string,
-  type Field,
-} from '../../runtime/fields.js';
+import { validateInput } from '../../apiserver/schema/validate-input.js';
+import { InputError, isString } from '../../runtime/fields.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 
@@ -57,9 +45,9 @@ export interface Step {
 
 /** Each member is a pattern with `*`. An undefined one matches everything. */
 export interface IgnoreRule {
-  readonly kind: string | undefined;
-  readonly name: string | undefined;
-  readonly field: string | undefined;
+  readonly kind?: string | undefined;
+  readonly name?: string | undefined;
+  readonly field?: string | undefined;
 }
 
 export interface Scenario {
@@ -68,7 +56,7 @@ export interface Scenario {
   readonly disableControllers: readonly string[];
   /** Requests that the controller may be denied, such as `list namespaces`. */
   readonly optionalPermissions: readonly string[];
-  readonly webhooks: { readonly port: number | undefined } | undefined;
+  readonly webhooks: { readonly port?: number | undefined } | undefined;
   readonly exec: readonly ExecRule[];
 }
 
@@ -80,6 +68,14 @@ const startStep = (): Step => ({
   action: { type: 'start' },
   conditions: [],
 });
+
+const defaults: Omit<Scenario, 'steps'> = {
+  ignore: [],
+  disableControllers: [],
+  optionalPermissions: [],
+  webhooks: undefined,
+  exec: [],
+};
 
 /** Splits the value of a repeated flag. The name of an existing file may contain a comma. */
 const splitPaths = (value: string): string[] => (existsSync(value) ? [value] : value.split(','));
@@ -104,8 +100,7 @@ export async function scenarioFromSamples(samples: string): Promise<Scenario> {
     add(`apply ${path}`, { type: 'apply', manifests });
   }
   add('delete the samples', { type: 'delete', manifests: all });
-  const defaults = { ignore: [], disableControllers: [], optionalPermissions: [], exec: [] };
-  return { ...defaults, steps, webhooks: undefined };
+  return { ...defaults, steps };
 }
 
 function checkManifests(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
@@ -128,69 +123,44 @@ export async function loadScenario(path: string): Promise<Scenario> {
   }
 }
 
-const strings = (key: string): Field<string[]> =>
-  eachItem(key, (item) => {
-    if (isString(item)) return item;
-    throw new InputError(`expected a string, not ${show(item)}`);
-  });
+/** The content of a file, as schemas/scenario.schema.json describes it. */
+interface ScenarioFile extends Partial<Omit<Scenario, 'steps'>> {
+  readonly steps: readonly StepEntry[];
+}
 
-const duration: Field<number> = [
-  'a duration such as 10m, of at most ten years',
-  (value) => {
-    const ms = (isString(value) ? parseGoDuration(value) : undefined) ?? 0;
-    return ms > 0 && ms <= 3660 * 24 * 3600_000 ? ms : undefined;
-  },
-];
-
-const pathOrManifest: Field<Json> = [
-  'a path or a manifest',
-  (value) => ((isString(value) && value !== '') || isRecord(value) ? toJson(value) : undefined),
-];
+/** An entry has exactly one field. */
+interface StepEntry extends Readonly<Record<string, Json | undefined>> {
+  readonly run?: string | string[];
+  readonly advanceTime?: string;
+}
 
 async function parseScenario(document: Json | undefined, directory: string): Promise<Scenario> {
-  const keys = ['steps', 'ignore', 'disableControllers', 'optionalPermissions', 'webhooks', 'exec'];
-  const field = fieldsOf(document, 'scenario', keys);
+  const file = validateInput<ScenarioFile>('scenario', document);
   const steps = [startStep()];
-  for (const [index, entry] of required(
-    field,
-    'steps',
-    eachItem('steps', (item) => toJson(item)),
-  ).entries())
+  for (const [index, entry] of file.steps.entries())
     await addStep(steps, entry, index + 1, directory).catch((error: unknown) => {
       throw new InputError(`steps[${index}]: ${describeFailure(error).line}`);
     });
   if (steps.length === 1) throw new InputError('steps: expected a step other than a wait');
-  return {
-    steps,
-    ignore: field('ignore', eachItem('ignore', readIgnoreRule)) ?? [],
-    disableControllers: field('disableControllers', strings('disableControllers')) ?? [],
-    optionalPermissions: field('optionalPermissions', strings('optionalPermissions')) ?? [],
-    webhooks: field('webhooks', ['an object', readWebhooks]),
-    exec: field('exec', eachItem('exec', parseExecRule)) ?? [],
-  };
+  return { ...defaults, ...file, steps };
 }
 
-const stepTypes = ['apply', 'patch', 'delete', 'run', 'advanceTime', 'wait', 'waitForDeletion'];
-
-async function addStep(steps: Step[], entry: Json, number: number, directory: string) {
-  const field = fieldsOf(entry, 'step', stepTypes);
-  const [first, second] = isJsonObject(entry) ? Object.entries(entry) : [];
-  if (first === undefined || second !== undefined)
-    throw new InputError(`expected exactly one of ${stepTypes.join(', ')}`);
-  const [type, value] = first;
+async function addStep(steps: Step[], entry: StepEntry, number: number, directory: string) {
+  const [type = '', value = null] = Object.entries(entry)[0] ?? [];
   const add = (subject: string, action: Action): void => {
     const title = `${type} ${isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject}`;
     steps.push({ number, title, action, conditions: [] });
   };
-  if (type === 'run') {
-    const command = isString(value) ? ['sh', '-c', value] : required(field, type, strings(type));
-    if (!command.some(Boolean) || value === '') throw new InputError('run: expected a command');
-    add(command.join(' '), { type, command, directory });
-  } else if (type === 'advanceTime') add('', { type, ms: required(field, type, duration) });
-  else {
-    const source = required(field, type, pathOrManifest);
-    const path = isString(source) ? relative('.', resolve(directory, source)) || '.' : type;
-    const loaded = isString(source) ? await loadSources([path]) : toManifests(source, type);
+  const { run, advanceTime } = entry;
+  if (run !== undefined) {
+    if (![run].flat().some(Boolean)) throw new InputError('run: expected a command');
+    const command = isString(run) ? ['sh', '-c', run] : run;
+    add(command.join(' '), { type: 'run', command, directory });
+  } else if (advanceTime !== undefined) {
+    add(advanceTime, { type: 'advanceTime', ms: parseGoDuration(advanceTime) ?? 0 });
+  } else {
+    const path = isString(value) ? relative('.', resolve(directory, value)) || '.' : type;
+    const loaded = isString(value) ? await loadSources([path]) : toManifests(value, type);
     const manifests = checkManifests(loaded, path);
     const names = manifests.map(({ object }) => `${object.kind} ${object.metadata.name ?? ''}`);
     const isDeleted = type === 'waitForDeletion';
@@ -199,18 +169,6 @@ async function addStep(steps: Step[], entry: Json, number: number, directory: st
     else steps.at(-1)?.conditions.push(...manifests.map(({ object }) => ({ object, isDeleted })));
   }
 }
-
-function readIgnoreRule(value: unknown): IgnoreRule {
-  const read = fieldsOf(value, 'rule', ['kind', 'name', 'field']);
-  const [kind, name, field] = ['kind', 'name', 'field'].map((key) => read(key, string));
-  if ((kind ?? name ?? field) === undefined) throw new InputError('expected kind, name or field');
-  return { kind, name, field };
-}
-
-const readWebhooks = (value: unknown): Scenario['webhooks'] =>
-  isRecord(value)
-    ? { port: fieldsOf(value, 'webhook server', ['port'], 'webhooks.')('port', integer(1, 65535)) }
-    : undefined;
 
 /** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */
 export const isIgnored = (

@@ -1,7 +1,6 @@
 // Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one. The
 // simulated controllers also need --simulated-nodes, and are loaded only on demand.
 import { errorMessage } from '../../runtime/error-message.js';
-import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.js';
 import { UsageError, type Config } from '../flags/config.js';
 import type { Controller } from '../../controllers/framework/types.js';
 import { optionalControllers } from '../../controllers/registry.js';
@@ -34,7 +33,7 @@ export async function selectControllers(
   // An unknown name may be that of a simulated controller, which only loading them can tell.
   if (config.nodeCount === 0 && findUnknown() === undefined) return { controllers };
 
-  const { Simulation, simulatedControllers, parseRules } =
+  const { Simulation, simulatedControllers, parseBehaviorFile, parseRules } =
     await import('../../simulation/simulation.js');
   for (const { name } of simulatedControllers) known.add(name);
   const unknown = findUnknown();
@@ -50,9 +49,10 @@ export async function selectControllers(
   } catch (error) {
     throw new UsageError(`podBehaviorRules: ${errorMessage(error)}`, 'podBehaviorRules');
   }
-  if (config.behaviorFile !== undefined) {
-    const read = (text: string) => parseRules(parseYamlDocument(text) ?? []);
-    rules.push(...(await readFlagFile('pod-behavior-file', config.behaviorFile, read)));
+  const { behaviorFile } = config;
+  if (behaviorFile !== undefined) {
+    const read = (text: string) => parseBehaviorFile(text, behaviorFile);
+    rules.push(...(await readFlagFile('pod-behavior-file', behaviorFile, read)));
   }
   const settings = { ...config, behaviors: { podBehavior, rules } };
   const simulation = new Simulation(settings, simulatedControllers.filter(isEnabled), clock);

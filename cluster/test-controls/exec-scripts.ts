@@ -1,40 +1,23 @@
 // Decides the output of commands in simulated Pods. Nothing is executed.
 import { errorMessage } from '../../runtime/error-message.js';
-import { fieldsOf, integer, isRecord, string, type FieldReader } from '../../runtime/fields.js';
 import { internalError } from '../../apiserver/apimachinery/api-error.js';
 import type { CommandOutput, ScriptedCommand } from '../../apiserver/rest/rest-request.js';
 import type { ExecScriptSource, ExecTarget } from '../../simulation/kubelet/connect.js';
 import { matchesAny } from './match.js';
-import { pattern, withoutUndefined } from './parse.js';
+import { validateInput } from '../../apiserver/schema/validate-input.js';
 import type {
   ExecFunction,
+  ExecResult,
   ExecRule,
   ExecScriptHandle,
 } from '../../apiserver/apimachinery/test-control-types.js';
 
 const matchKeys = ['namespace', 'pod', 'container', 'command'] as const;
-const outputKeys = ['stdout', 'stderr', 'exitCode'];
 
-const readOutput = (field: FieldReader): CommandOutput => ({
-  stdout: field('stdout', string) ?? '',
-  stderr: field('stderr', string) ?? '',
-  exitCode: field('exitCode', integer(0, 255)) ?? 0,
-});
-
-/** @throws InputError if `input` is not an ExecRule. */
-export function parseExecRule(input: unknown): ExecRule {
-  const field = fieldsOf(input, 'exec rule', ['match', ...outputKeys]);
-  const readMatch = (value: unknown): ExecRule['match'] => {
-    if (!isRecord(value)) return undefined;
-    const matchField = fieldsOf(value, 'match', matchKeys, 'match.');
-    return withoutUndefined(
-      Object.fromEntries(matchKeys.map((key) => [key, matchField(key, pattern)])),
-    );
-  };
-  return withoutUndefined({
-    match: field('match', ['an object', readMatch]),
-    ...readOutput(field),
-  });
+function readOutput(result: unknown): CommandOutput {
+  const output = validateInput<ExecResult>('test-rules#execResult', result);
+  const { stdout = '', stderr = '', exitCode = 0 } = output;
+  return { stdout, stderr, exitCode };
 }
 
 const asFunction =
@@ -127,7 +110,7 @@ function offerCommand(run: ExecFunction, target: ExecTarget): Promise<ScriptedCo
       }).then((bytes) => Buffer.from(bytes).toString()));
     const output = (async () => {
       const result = await run({ ...target, stdin });
-      return result === undefined ? result : readOutput(fieldsOf(result, 'result', outputKeys));
+      return result === undefined ? result : readOutput(result);
     })();
     output.then(
       (result) => {

@@ -1,7 +1,6 @@
 // Reads the file of --test-rules-file. It can have several YAML documents.
-import { eachItem, fieldsOf } from '../../runtime/fields.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { parseExecRule } from './exec-scripts.js';
+import { within } from '../../runtime/fields.js';
+import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';
 import { parseFaultRule } from './parse.js';
 import type { ExecRule, FaultRule } from '../../apiserver/apimachinery/test-control-types.js';
 
@@ -12,13 +11,14 @@ export interface Rules {
 
 /** @throws Error that names the rule and the field. */
 export function parseRulesFile(text: string, path: string): Rules {
-  const documents = readDocuments(Buffer.from(text), path).map(({ value }) =>
-    fieldsOf(value, 'rules file', ['faults', 'exec']),
-  );
-  const faults = documents.flatMap(
-    (field) => field('faults', eachItem('faults', parseFaultRule)) ?? [],
-  );
-  const exec = documents.flatMap((field) => field('exec', eachItem('exec', parseExecRule)) ?? []);
+  const faults: FaultRule[] = [];
+  const exec: ExecRule[] = [];
+  readEachDocument(text, path, (document) => {
+    const rules = validateInput<Partial<Rules>>('test-rules', document);
+    for (const [index, rule] of (rules.faults ?? []).entries())
+      faults.push(within(`faults[${index}]`, () => parseFaultRule(rule)));
+    exec.push(...(rules.exec ?? []));
+  });
   if (faults.length + exec.length === 0) throw new Error('the file has no rules');
   return { faults, exec };
 }

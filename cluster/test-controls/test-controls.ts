@@ -20,11 +20,11 @@ import {
   describeRequest,
   describeUnreadyPods,
 } from './diagnosis.js';
-import { ExecScripts, parseExecRule } from './exec-scripts.js';
+import { ExecScripts } from './exec-scripts.js';
 import { FaultSet } from './fault-set.js';
 import type { Fault } from './fault.js';
 import { isRejected, writeVerbs } from './match.js';
-import { count, parseFaultRule, parseQuery } from './parse.js';
+import { count, parseExecRule, parseFaultRule, parseQuery } from './parse.js';
 import type { RequestLog } from './request-log.js';
 import type { Rules } from './rules-file.js';
 import type {

@@ -47,11 +47,12 @@ export const podBehaviorAdmission: AdmissionPlugin = {
       const text = valueAt(object, [...field, annotation]);
       if (typeof text !== 'string' || text === valueAt(oldObject, [...field, annotation])) continue;
       const spec = getObject({ spec: valueAt(object, [...path, 'spec']) }, 'spec');
-      const problem = findProblem(text, spec);
+      const location = `${field.join('.')}[${annotation}]`;
+      const problem = findProblem(text, spec, (message) => {
+        warn(`${location}: ${message}`);
+      });
       if (problem !== undefined)
-        throw invalidObject(resource, name, [
-          invalid(`${field.join('.')}[${annotation}]`, text, problem),
-        ]);
+        throw invalidObject(resource, name, [invalid(location, text, problem)]);
     }
   },
 };
@@ -92,12 +93,16 @@ function* checkKeys(
   }
 }
 
-function findProblem(text: string, spec: JsonObject | undefined): string | undefined {
+function findProblem(
+  text: string,
+  spec: JsonObject | undefined,
+  warn: (message: string) => void,
+): string | undefined {
   const names = ['initContainers', 'containers', 'ephemeralContainers']
     .flatMap((list) => getObjects(spec, list))
     .map((container) => getString(container, 'name'));
   try {
-    const unknown = parseBehaviorAnnotation(text)
+    const unknown = parseBehaviorAnnotation(text, warn)
       .map(({ container }) => container)
       .find((container) => container !== undefined && !names.includes(container));
     return unknown && `unknown container "${unknown}"; there are ${names.join(', ')}`;

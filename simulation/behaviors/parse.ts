@@ -1,30 +1,15 @@
-// Validates behaviors and rules. Each error names the value that is wrong.
-import {
-  fieldsOf,
-  InputError,
-  integer,
-  isRecord,
-  isString,
-  show,
-  string,
-  type Field,
-} from '../../runtime/fields.js';
+// Validates behaviors and rules against schemas/pod-behaviors.schema.json, and converts them.
+import { InputError, isString, show, within } from '../../runtime/fields.js';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
 import { parseQuantity, quantityMilliValue } from '../../apiserver/apimachinery/quantity.js';
-import type { PodBehaviorName } from './types.js';
-
-const behaviorNames: readonly PodBehaviorName[] = [
-  'ready',
-  'never-ready',
-  'pending',
-  'complete',
-  'fail',
-  'crash-loop',
-  'image-pull-error',
-  'oom-kill',
-  'slow-terminate',
-  'manual',
-];
+import { readEachDocument, validateInput } from '../../apiserver/schema/validate-input.js';
+import type {
+  PodBehavior,
+  PodBehaviorName,
+  PodBehaviorOptions,
+  PodBehaviorRule,
+  PodFailure,
+} from './types.js';
 
 /** The validated PodBehaviorOptions for one container, combined. */
 export interface Behavior {
@@ -52,61 +37,26 @@ export interface Rule {
   readonly behaviors: readonly Behavior[];
 }
 
-const lines: Field<string[]> = [
-  'a list of strings',
-  (value) => (Array.isArray(value) && value.every(isString) ? value : undefined),
-];
-const stringMap: Field<Record<string, string>> = [
-  'a map of strings',
-  // Safe because each value is checked.
-  (value) =>
-    isRecord(value) && Object.values(value).every(isString)
-      ? (value as Record<string, string>)
-      : undefined,
-];
-const duration: Field<number> = [
-  'a duration such as "30s", or a number of milliseconds',
-  (value) => {
-    const ms = isString(value) ? parseGoDuration(value) : value;
-    return typeof ms === 'number' && ms >= 0 ? ms : undefined;
-  },
-];
-const quantityIn = (millisPerUnit: number): Field<number> => [
-  'a quantity such as "250m" or "64Mi"',
-  (value) => {
-    const quantity =
-      isString(value) || typeof value === 'number' ? parseQuantity(String(value)) : undefined;
-    if (quantity === undefined || quantity.nano < 0n) return undefined;
-    return Math.ceil(Number(quantityMilliValue(quantity)) / millisPerUnit);
-  },
-];
+/** Receives a message about a parameter that has no effect. */
+type OnWarning = (message: string) => void;
 
-const behaviorKeys = [
-  'name',
-  'delay',
-  'exitCode',
-  'failures',
-  'logs',
-  'cpu',
-  'memory',
-  'container',
-];
+const emittedWarnings = new Set<string>();
 
-function parseItem(item: unknown): Behavior {
-  const field = fieldsOf(isString(item) ? { name: item } : item, 'behavior', behaviorKeys);
-  const text = field('name', string);
-  const name = behaviorNames.find((known) => known === text);
-  if (name !== text)
-    throw new InputError(`unknown behavior ${show(text)}; there are ${behaviorNames.join(', ')}`);
-  const delayMs = field('delay', duration);
-  const common = {
-    exitCode: field('exitCode', integer(1, 255)),
-    failures: field('failures', integer(0, 1_000_000)),
-    logs: field('logs', lines),
-    cpuMillis: field('cpu', quantityIn(1)),
-    memoryBytes: field('memory', quantityIn(1000)),
-    container: field('container', string),
-  };
+/** A behavior function is called repeatedly, and a checker reads its file for each cluster. */
+export const warnOnce: OnWarning = (message) => {
+  if (!emittedWarnings.has(message))
+    process.emitWarning(message, { type: 'FrontdeskWarning', code: 'FRONTDESK_NO_EFFECT' });
+  emittedWarnings.add(message);
+};
+
+function toUnits(value: string | number | undefined, millisPerUnit: number): number | undefined {
+  const quantity = value === undefined ? undefined : parseQuantity(String(value));
+  return quantity && Math.ceil(Number(quantityMilliValue(quantity)) / millisPerUnit);
+}
+
+function toBehavior({ name, delay, cpu, memory, ...unchanged }: PodBehaviorOptions): Behavior {
+  const delayMs = isString(delay) ? parseGoDuration(delay) : delay;
+  const common = { ...unchanged, cpuMillis: toUnits(cpu, 1), memoryBytes: toUnits(memory, 1000) };
   if (name === 'pending') return { ...common, createAfterMs: delayMs ?? Infinity };
   if (name === 'slow-terminate') return { ...common, stopAfterMs: delayMs ?? Infinity };
   if (name !== 'image-pull-error') return { ...common, name, delayMs };
@@ -117,10 +67,9 @@ function parseItem(item: unknown): Behavior {
 /** Returns why a parameter would have no effect. */
 function findUnused(behavior: Behavior): string | undefined {
   const { name = '', delayMs, exitCode, failures, createAfterMs, pullFailures } = behavior;
-  const { stopAfterMs } = behavior;
-  const effect = delayMs ?? exitCode ?? failures ?? createAfterMs ?? pullFailures ?? stopAfterMs;
+  const effect = delayMs ?? exitCode ?? failures ?? createAfterMs ?? pullFailures;
   if (name === 'manual' && effect !== undefined)
-    return 'manual cannot be combined with delay, exitCode, failures or another behavior';
+    return 'delay, exitCode, failures, pending and image-pull-error have no effect with manual';
   const fails = ['fail', 'crash-loop', 'oom-kill'].includes(name) || failures !== undefined;
   if (exitCode === undefined || fails) return undefined;
   return 'exitCode has no effect without failures, or the name fail, crash-loop or oom-kill';
@@ -130,53 +79,53 @@ function findUnused(behavior: Behavior): string | undefined {
  * Returns one behavior for each container that is named, and one for the others.
  * @throws InputError if `input` is not a PodBehavior.
  */
-export function parseBehavior(input: unknown): Behavior[] {
+export function parseBehavior(input: unknown, onWarning?: OnWarning): Behavior[] {
   const combined = new Map<string | undefined, Behavior>();
-  for (const item of [input].flat()) {
-    const { container, ...fields } = parseItem(item);
+  for (const item of [validateInput<PodBehavior>('pod-behaviors#behavior', input)].flat()) {
+    const { container, ...fields } = toBehavior(isString(item) ? { name: item } : item);
     const earlier = combined.get(container) ?? { container };
     const given = Object.entries(fields).filter(([, value]) => value !== undefined);
     if (given.some(([key]) => key in earlier))
-      throw new InputError(`${show(item)} conflicts with an earlier item for the same container`);
-    combined.set(container, { ...earlier, ...Object.fromEntries(given) });
+      onWarning?.(
+        `${show(item)} has no effect: an earlier item for the same container overrides it`,
+      );
+    else combined.set(container, { ...earlier, ...Object.fromEntries(given) });
   }
   const behaviors = [...combined.values()];
-  const unused = behaviors.map(findUnused).find(Boolean);
-  if (unused !== undefined) throw new InputError(unused);
+  for (const unused of behaviors.map(findUnused)) if (unused !== undefined) onWarning?.(unused);
   return behaviors;
 }
 
 /** Parses a name or JSON. @throws InputError if it is not a PodBehavior. */
-export function parseBehaviorAnnotation(text: string): Behavior[] {
-  if (!/^\s*[[{"]/.test(text)) return parseBehavior(text.trim());
+export function parseBehaviorAnnotation(text: string, onWarning?: OnWarning): Behavior[] {
   try {
-    return parseBehavior(JSON.parse(text));
+    return parseBehavior(/^\s*[[{"]/.test(text) ? JSON.parse(text) : text.trim(), onWarning);
   } catch (error) {
     throw error instanceof SyntaxError ? new InputError(`invalid JSON: ${error.message}`) : error;
   }
 }
 
-/** @throws InputError if `input` is not a list of PodBehaviorRules. */
-export function parseRules(input: unknown): Rule[] {
+/** `source` names the rules in a warning. @throws InputError if `input` is not a list of rules. */
+export function parseRules(input: unknown, source = 'podBehaviorRules'): Rule[] {
   if (!Array.isArray(input)) throw new InputError(`expected a list of rules, not ${show(input)}`);
   return input.map((item, index) => {
-    try {
-      const field = fieldsOf(item, 'rule', ['namespace', 'labels', 'image', 'command', 'behavior']);
-      const behaviors = field('behavior', ['a behavior', parseBehavior]);
-      if (behaviors === undefined) throw new InputError('behavior is required');
-      return {
-        namespace: field('namespace', string),
-        labels: field('labels', stringMap) ?? {},
-        image: field('image', string),
-        command: field('command', string),
-        behaviors,
-      };
-    } catch (error) {
-      throw error instanceof InputError
-        ? new InputError(`rule ${index + 1}: ${error.message}`)
-        : error;
-    }
+    const place = `rule ${index + 1}`;
+    const rule = within(place, () => validateInput<PodBehaviorRule>('pod-behaviors#rule', item));
+    const { namespace, labels = {}, image, command } = rule;
+    const behaviors = parseBehavior(rule.behavior, (message) => {
+      warnOnce(`${source}: ${place}: ${message}`);
+    });
+    return { namespace, labels, image, command, behaviors };
   });
+}
+
+/** Returns the rules of all documents in the file of --pod-behavior-file. */
+export function parseBehaviorFile(text: string, path: string): Rule[] {
+  // Unlike a manifest, the file may start with YAML directives, and with content on the `---` line.
+  const body = text.replace(/^(?:[ \t]*(?:[#%].*)?\r?\n)*---(?=\s)/, (start) =>
+    start.replace(/./g, ' '),
+  );
+  return readEachDocument(body, path, (rules) => parseRules(rules, path)).flat();
 }
 
 /** @throws InputError if `input` is not a PodFailure. */
@@ -185,10 +134,10 @@ export function parseFailure(input: unknown): {
   readonly reason: string | undefined;
   readonly message: string | undefined;
 } {
-  const field = fieldsOf(input, 'failure', ['exitCode', 'reason', 'message']);
-  return {
-    exitCode: field('exitCode', integer(1, 255)) ?? 1,
-    reason: field('reason', string),
-    message: field('message', string),
-  };
+  const {
+    exitCode = 1,
+    reason,
+    message,
+  } = validateInput<PodFailure>('pod-behaviors#failure', input);
+  return { exitCode, reason, message };
 }

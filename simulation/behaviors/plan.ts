@@ -8,7 +8,13 @@ import { predictCommand, type Prediction } from './command.js';
 import type { Container, ContainerPlan, Role, Run } from './container-plan.js';
 import { environmentOf, expand, unknownValue } from './environment.js';
 import { withLifecycleDelays, withLifecycleFailures } from './lifecycle.js';
-import { parseBehavior, parseBehaviorAnnotation, type Behavior, type Rule } from './parse.js';
+import {
+  parseBehavior,
+  parseBehaviorAnnotation,
+  warnOnce,
+  type Behavior,
+  type Rule,
+} from './parse.js';
 import {
   checkAdmission,
   checkConfig,
@@ -94,7 +100,7 @@ function chooseForPod(pod: Pod, { podBehavior }: BehaviorSources): Behavior[] | 
     pod.metadata.annotations ?? {};
   if (override !== undefined) return parseBehaviorAnnotation(override);
   const returned = podBehavior?.(pod) ?? undefined;
-  if (returned !== undefined) return parseBehavior(returned);
+  if (returned !== undefined) return parseBehavior(returned, warnOnce);
   return text === undefined ? undefined : parseBehaviorAnnotation(text);
 }
 

@@ -1,6 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { predictCommand } from '../../simulation/behaviors/command.js';
-import { parseBehaviorAnnotation, parseRules } from '../../simulation/behaviors/parse.js';
+import {
+  parseBehaviorAnnotation,
+  parseBehaviorFile,
+  parseRules,
+} from '../../simulation/behaviors/parse.js';
 
 const sh = (script) => ['/bin/sh', '-c', script];
 
@@ -42,9 +46,8 @@ it.each([
   ['{"delay":"soon"}', 'invalid delay "soon": expected a duration'],
   ['{"exitCode":0}', 'invalid exitCode 0: expected an integer from 1 to 255'],
   ['{"cpu":"-1"}', 'invalid cpu "-1": expected a quantity'],
-  ['["ready","fail"]', '"fail" conflicts with an earlier item for the same container'],
-  ['{"name":"complete","exitCode":3}', 'exitCode has no effect without failures'],
-  ['{"name":"manual","delay":"1s"}', 'manual cannot be combined with delay'],
+  ['[{"name":"up"}]', '[0]: unknown behavior "up"'],
+  ['["ready",{"logs":["a",1]}]', '[1]: logs[1]: expected a string, not 1'],
   ['[null]', 'expected a behavior, not null'],
 ])('the annotation %s is rejected', (text, message) => {
   expect(() => parseBehaviorAnnotation(text)).toThrow(message);
@@ -55,10 +58,39 @@ it.each([
   [[{ image: 'a' }], 'rule 1: behavior is required'],
   [[{ behavior: 'ready' }, { behavior: 'up' }], 'rule 2: unknown behavior "up"'],
   [[{ label: {}, behavior: 'ready' }], 'rule 1: unknown field "label"'],
-  [
-    [{ labels: { a: 1 }, behavior: 'ready' }],
-    'rule 1: invalid labels { a: 1 }: expected a map of strings',
-  ],
+  [[{ labels: { a: 1 }, behavior: 'ready' }], 'rule 1: invalid labels.a 1: expected a string'],
 ])('the rules %j are rejected', (rules, message) => {
   expect(() => parseRules(rules)).toThrow(message);
+});
+
+it.each([
+  ['["ready","fail"]', 'ready', '"fail" has no effect: an earlier item for the same container'],
+  ['{"name":"complete","exitCode":3}', 'complete', 'exitCode has no effect without failures'],
+  ['{"name":"manual","delay":"1s"}', 'manual', 'have no effect with manual'],
+])('the annotation %s is accepted with a warning', (text, name, message) => {
+  const warnings: string[] = [];
+  const behaviors = parseBehaviorAnnotation(text, (warning) => warnings.push(warning));
+  expect(behaviors).toMatchObject([{ name }]);
+  expect(warnings).toEqual([expect.stringContaining(message)]);
+});
+
+const shop = "{ image: 'shop:*', behavior: ready }";
+const postgres = "{ image: 'postgres:*', behavior: crash-loop }";
+
+it.each([
+  ['two documents', `- ${shop}\n---\n- ${postgres}\n`, ['shop:*', 'postgres:*']],
+  ['a comment as its first document', `---\n# Rules\n---\n- ${postgres}\n`, ['postgres:*']],
+  ['a directive', `# Rules\r\n%YAML 1.1\r\n---\r\n- ${shop}\r\n...\r\n`, ['shop:*']],
+  ['content after the marker', `--- [${shop}]`, ['shop:*']],
+  ['flow style', `[${shop}]\n---\n[${postgres}]`, ['shop:*', 'postgres:*']],
+  ['escaped JSON', '[{"image": "\\ud83d\\ude80", "behavior": "ready"}]', ['🚀']],
+  ['no rules', '# Nothing\n', []],
+])('a behavior file with %s is read whole', (_, text, images) => {
+  expect(parseBehaviorFile(text, 'rules.yaml').map(({ image }) => image)).toEqual(images);
+});
+
+it('an error in a behavior file names the document and the rule', () => {
+  expect(() => parseBehaviorFile(`- ${shop}\n---\n- { behavior: up }`, 'rules.yaml')).toThrow(
+    'document 2: rule 1: unknown behavior "up"',
+  );
 });

@@ -75,7 +75,7 @@ describe('frontdesk test-controller with bad input', () => {
       'steps[0]: delete: metadata.name must be set',
     ],
     ['steps: [wait: { kind: Pod }]', 'steps[0]: wait: apiVersion not set'],
-    ['{ steps: [run: a], ignore: [{}] }', 'ignore[0]: expected kind, name or field'],
+    ['{ steps: [run: a], ignore: [{}] }', 'ignore[0]: expected at least one of kind, name, field'],
     ['{ steps: [run: a], exec: [{ exitCode: x }] }', 'exec[0]: invalid exitCode'],
     ['{ steps: [run: a], webhooks: { port: 0 } }', 'invalid webhooks.port 0'],
     ['{ steps: [run: a], webhooks: {} }', 'webhooks: no manifest of -f has a webhook'],
