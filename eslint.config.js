@@ -359,6 +359,7 @@ const importBoundaries = {
         /\.js$/,
         '',
       );
+      if (target === 'schemas/built-in-types') return;
       const to = unitOf(target);
       if (to === undefined || from === undefined) return report(target);
       const allowed = mayImport[from].some(
@@ -402,6 +403,7 @@ export default tseslint.config(
       'node_modules/**',
       'frontdesk-data/**',
       'docs/examples/**',
+      'schemas/**',
     ],
   },
   {

@@ -17,7 +17,12 @@ import { keepProcessAlive } from './keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
-import type { LocalClient, ObjectRef } from '../apiserver/apimachinery/local-client-types.js';
+import type {
+  UntypedObject,
+  LocalClient as ClientOf,
+  ObjectRef,
+  Subresource as SubresourceOf,
+} from '../apiserver/apimachinery/local-client-types.js';
 import type {
   PodBehavior,
   PodBehaviorFunction,
@@ -51,6 +56,7 @@ import {
 export { ClusterError };
 export { ApiError } from '../apiserver/apimachinery/api-error.js';
 export type {
+  UntypedObject,
   ApplyOptions,
   CallOptions,
   ChangeOptions,
@@ -58,23 +64,27 @@ export type {
   GetOptions,
   KindRef,
   ListOptions,
-  LocalClient,
   ObjectLike,
   ObjectList,
   ObjectRef,
   PatchOptions,
   Selectors,
   Stored,
-  Subresource,
   SubresourceOptions,
   WatchEvent,
   WatchOptions,
   WriteOptions,
 } from '../apiserver/apimachinery/local-client-types.js';
 export type { KubeObject, ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
+export type * from '../schemas/built-in-types.js';
 export type * from '../simulation/behaviors/types.js';
 export type * from '../apiserver/apimachinery/test-control-types.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
+
+/** An in-process Kubernetes API client that acts as one user. */
+export type LocalClient = ClientOf<UntypedObject>;
+/** A client for one subresource of an object, such as `status`, `scale` or `eviction`. */
+export type Subresource = SubresourceOf<UntypedObject>;
 
 /** The options of {@link startCluster}: one for each server flag, plus those below. */
 export interface ClusterOptions extends FlagOptions {

@@ -14,6 +14,7 @@ import { entryPoints, fromRoot, readJson } from './project.mjs';
 /** @typedef {typeof import('../cluster/flags/library-options.js')} OptionsModule */
 
 const optionsFile = 'cluster/flags/library-options.ts';
+const builtInTypesFile = 'schemas/built-in-types.d.ts';
 const checksumFile = 'dist/library-types.json';
 const moduleTypes = { 'dist/bundle/types': 'module', 'dist/bundle/types-commonjs': 'commonjs' };
 
@@ -66,10 +67,14 @@ export async function buildDeclarations() {
         true,
       );
   }
+  writeForEachFormat(builtInTypesFile, readFileSync(fromRoot(builtInTypesFile), 'utf8'));
   for (const [directory, type] of Object.entries(moduleTypes))
     writeFileSync(fromRoot(directory, 'package.json'), `{ "type": "${type}" }\n`);
 
-  const checksums = [...inputs, 'scripts/build-dts.mjs'].map((path) => [path, checksumOf(path)]);
+  const checksums = [...inputs, builtInTypesFile, 'scripts/build-dts.mjs'].map((path) => [
+    path,
+    checksumOf(path),
+  ]);
   writeFileSync(fromRoot(checksumFile), JSON.stringify(Object.fromEntries(checksums)));
 }
 
@@ -122,7 +127,7 @@ function findReachableSources(ts) {
     const text = readFileSync(fromRoot(source), 'utf8');
     const { outputText } = ts.transpileDeclaration(text, { fileName: source });
     for (const { fileName } of ts.preProcessFile(outputText).importedFiles) {
-      if (fileName.startsWith('.'))
+      if (fileName.startsWith('.') && !fileName.endsWith('/built-in-types.js'))
         sources.add(posix.join(dirname(source), fileName.replace(/\.js$/, '.ts')));
     }
   }

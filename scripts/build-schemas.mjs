@@ -1,8 +1,9 @@
-// Regenerates schemas/*.json from the published data files of a Kubernetes release.
+// Regenerates schemas/ from the published data files of a Kubernetes release.
 // schemas/SOURCE.md gives the procedure and the source of each fact.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { formatKindTypes } from './kind-types.mjs';
 import { readJsonFile, readRelease, shortName } from './kubernetes-release.mjs';
 import { fromRoot } from './project.mjs';
 
@@ -295,9 +296,13 @@ function main() {
   };
   // All files are built before any is written, so that an error leaves them unchanged.
   const descriptors = buildDescriptors(inputs);
+  const types = formatTypes(descriptors, inputs);
+  /** @type {unknown} */
+  const parsed = JSON.parse(types);
   const files = {
     'protobuf.json': formatDescriptors(descriptors),
-    'kubernetes-types.json': formatTypes(descriptors, inputs),
+    'kubernetes-types.json': types,
+    'built-in-types.d.ts': formatKindTypes(/** @type {Types} */ (parsed).definitions),
     'resources.json': JSON.stringify(buildResources(inputs.openApi), null, 1).replace(/^ +/gm, ''),
   };
   if (inputs.undecided.size > 0) {

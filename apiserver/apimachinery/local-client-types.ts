@@ -1,5 +1,6 @@
 // The public types of the in-process API client, which controllers, admission plugins, the console
 // and library users share. Options use the names of the Kubernetes API.
+import type { TypeHint } from '../../schemas/built-in-types.js';
 import type { KubeObject, ObjectMeta } from './kube-object.js';
 
 /** Identifies the objects of a kind in one namespace, or in all namespaces if none is set. */
@@ -37,6 +38,19 @@ export type Stored<T> = T & {
     creationTimestamp: string;
   };
 };
+
+/** An object whose type is not given. The compiler accepts any use of its fields. */
+/* eslint-disable @typescript-eslint/no-explicit-any -- Only library users receive this type. */
+export interface UntypedObject {
+  apiVersion: string;
+  kind: string;
+  metadata: ObjectMeta;
+  spec?: any;
+  status?: any;
+  data?: any;
+  [field: string]: any;
+}
+/* eslint-enable @typescript-eslint/no-explicit-any */
 
 /** A list response, or one page of it. */
 export interface ObjectList<T> {
@@ -139,15 +153,15 @@ export interface DeleteOptions extends CallOptions {
 }
 
 /** A client for one subresource of an object, such as `status`, `scale` or `eviction`. */
-export interface Subresource {
+export interface Subresource<Default = KubeObject> {
   /** Reads the subresource. */
-  get<T = KubeObject>(options?: GetOptions): Promise<Stored<T>>;
+  get<T = Default>(options?: GetOptions): Promise<Stored<T>>;
   /** Posts to the subresource. For an Eviction or a Binding, the response is a Status. */
-  create<T = KubeObject>(body: ObjectLike, options?: WriteOptions): Promise<T>;
+  create<T = Default>(body: ObjectLike, options?: WriteOptions): Promise<T>;
   /** Replaces the subresource. */
   update<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
   /** Patches the subresource. */
-  patch<T = KubeObject>(patch: object, options?: PatchOptions): Promise<Stored<T>>;
+  patch<T = Default>(patch: object, options?: PatchOptions): Promise<Stored<T>>;
   /** Updates the subresource with server-side apply. */
   apply<T extends ObjectLike>(configuration: T, options?: ApplyOptions): Promise<Stored<T>>;
 }
@@ -155,13 +169,14 @@ export interface Subresource {
 /**
  * An in-process Kubernetes API client that acts as one user. It never mutates or retains its
  * arguments, and the caller owns the objects it returns. A failed request rejects with the ApiError
- * that it would receive over HTTPS.
+ * that it would receive over HTTPS. A result has the type argument's type, the type of an argument
+ * such as a `CoreV1.Pod`, or else the type `Default`.
  *
  * @example
  *   const ref = { apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' };
  *   const configMap = await client.get(ref);
  */
-export interface LocalClient {
+export interface LocalClient<Default = KubeObject> {
   /**
    * Reads one object.
    *
@@ -169,8 +184,8 @@ export interface LocalClient {
    * @example
    *   const pod = await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'web' });
    */
-  get<T = KubeObject>(
-    ref: ObjectRef,
+  get<T = Default>(
+    ref: ObjectRef | TypeHint<T>,
     options?: GetOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
   /**
@@ -181,7 +196,7 @@ export interface LocalClient {
    *   const pods = { apiVersion: 'v1', kind: 'Pod' };
    *   const { items } = await client.list(pods, { labelSelector: 'app=web' });
    */
-  list<T = KubeObject>(kind: KindRef, options?: ListOptions): Promise<ObjectList<T>>;
+  list<T = Default>(kind: KindRef, options?: ListOptions): Promise<ObjectList<T>>;
   /**
    * Watches for changes. Without a resourceVersion, existing objects are sent first as ADDED. The
    * watch starts when iteration starts. It ends when the signal aborts, the loop exits, or the
@@ -192,7 +207,7 @@ export interface LocalClient {
    *   for await (const { type, object } of client.watch({ apiVersion: 'v1', kind: 'Pod' }))
    *     console.log(type, object.metadata.name);
    */
-  watch<T = KubeObject>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
+  watch<T = Default>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
   /**
    * Creates an object. Its namespace defaults to `default`.
    *
@@ -219,8 +234,8 @@ export interface LocalClient {
    * @example
    *   await client.patch(ref, { metadata: { labels: { tier: 'web' } } });
    */
-  patch<T = KubeObject>(
-    ref: ObjectRef,
+  patch<T = Default>(
+    ref: ObjectRef | TypeHint<T>,
     patch: object,
     options?: PatchOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
@@ -234,8 +249,8 @@ export interface LocalClient {
    *     object.metadata.labels = { tier: 'web' };
    *   });
    */
-  change<T = KubeObject>(
-    ref: ObjectRef,
+  change<T = Default>(
+    ref: ObjectRef | TypeHint<T>,
     change: (object: Stored<T>) => unknown,
     options?: ChangeOptions,
   ): Promise<Stored<T>>;
@@ -259,9 +274,12 @@ export interface LocalClient {
    * @example
    *   await client.delete({ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' });
    */
-  delete<T = KubeObject>(ref: ObjectRef, options?: DeleteOptions): Promise<Stored<T> | undefined>;
+  delete<T = Default>(
+    ref: ObjectRef | TypeHint<T>,
+    options?: DeleteOptions,
+  ): Promise<Stored<T> | undefined>;
   /** Deletes the objects that match the selectors and returns them. */
-  deleteCollection<T = KubeObject>(
+  deleteCollection<T = Default>(
     kind: KindRef,
     options?: DeleteOptions & Selectors,
   ): Promise<ObjectList<T>>;
@@ -271,5 +289,5 @@ export interface LocalClient {
    * @example
    *   await client.subresource(deployment, 'scale').patch({ spec: { replicas: 3 } });
    */
-  subresource(ref: ObjectRef, name: string): Subresource;
+  subresource(ref: ObjectRef, name: string): Subresource<Default>;
 }

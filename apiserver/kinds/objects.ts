@@ -1,23 +1,20 @@
 // The kinds that reconcilers can observe, and their types. To observe another kind, add it to
 // `ApiTypes` and `apiVersions`.
-import type * as apps from 'kubernetes-types/apps/v1.js';
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
-import type * as batch from 'kubernetes-types/batch/v1.js';
-import type * as coordination from 'kubernetes-types/coordination/v1.js';
-import type * as core from 'kubernetes-types/core/v1.js';
-import type * as discovery from 'kubernetes-types/discovery/v1.js';
-import type * as networking from 'kubernetes-types/networking/v1.js';
-import type * as policy from 'kubernetes-types/policy/v1.js';
-import type * as storage from 'kubernetes-types/storage/v1.js';
+import type {
+  AppsV1,
+  AutoscalingV2,
+  BatchV1,
+  CoordinationV1,
+  CoreV1,
+  DiscoveryV1,
+  NetworkingV1,
+  PolicyV1,
+  StorageV1,
+} from '../../schemas/built-in-types.js';
 import type { ObjectMeta, OwnerReference } from '../apimachinery/kube-object.js';
 
-/** Makes a type of `kubernetes-types` assignable to `Json`, and allows undefined fields. */
-export type Api<T> = T extends object
-  ? { -readonly [K in keyof T]: Api<T[K]> | (undefined extends T[K] ? undefined : never) }
-  : T;
-
 /** A cached object. It is shared, so it must not be mutated, and it has no managedFields. */
-export type Observed<T = unknown> = Api<Omit<T, 'apiVersion' | 'kind' | 'metadata'>> & {
+export type Observed<T = unknown> = Omit<T, 'apiVersion' | 'kind' | 'metadata' | symbol> & {
   apiVersion: string;
   kind: string;
   metadata: ObjectMeta & {
@@ -29,34 +26,34 @@ export type Observed<T = unknown> = Api<Omit<T, 'apiVersion' | 'kind' | 'metadat
 };
 
 /** The API server's defaults and validation guarantee these fields. */
-type With<T, K extends keyof T> = Omit<T, K> & Required<Pick<T, K>>;
+type With<T, K extends keyof T> = Omit<T, K> & { [Field in K]-?: NonNullable<T[Field]> };
 type Complete<T extends { spec?: unknown; status?: unknown }> = With<T, 'spec' | 'status'>;
 
 interface ApiTypes {
-  ConfigMap: core.ConfigMap;
-  ControllerRevision: apps.ControllerRevision;
-  CronJob: Complete<batch.CronJob>;
-  DaemonSet: Complete<apps.DaemonSet>;
-  Deployment: Complete<apps.Deployment>;
-  Endpoints: core.Endpoints;
-  EndpointSlice: discovery.EndpointSlice;
-  HorizontalPodAutoscaler: Complete<autoscaling.HorizontalPodAutoscaler>;
-  Ingress: Complete<networking.Ingress>;
-  IngressClass: networking.IngressClass;
-  Job: Complete<batch.Job>;
-  Lease: coordination.Lease;
-  Namespace: core.Namespace;
-  Node: Complete<core.Node>;
-  PersistentVolume: Complete<core.PersistentVolume>;
-  PersistentVolumeClaim: Complete<core.PersistentVolumeClaim>;
-  Pod: Complete<core.Pod>;
-  PodDisruptionBudget: Complete<policy.PodDisruptionBudget>;
-  ReplicaSet: Complete<apps.ReplicaSet>;
-  ReplicationController: Complete<core.ReplicationController>;
-  Secret: core.Secret;
-  Service: Complete<core.Service>;
-  StatefulSet: Complete<apps.StatefulSet>;
-  StorageClass: storage.StorageClass;
+  ConfigMap: CoreV1.ConfigMap;
+  ControllerRevision: AppsV1.ControllerRevision;
+  CronJob: Complete<BatchV1.CronJob>;
+  DaemonSet: Complete<AppsV1.DaemonSet>;
+  Deployment: Complete<AppsV1.Deployment>;
+  Endpoints: CoreV1.Endpoints;
+  EndpointSlice: With<DiscoveryV1.EndpointSlice, 'endpoints'>;
+  HorizontalPodAutoscaler: Complete<AutoscalingV2.HorizontalPodAutoscaler>;
+  Ingress: Complete<NetworkingV1.Ingress>;
+  IngressClass: NetworkingV1.IngressClass;
+  Job: Complete<BatchV1.Job>;
+  Lease: CoordinationV1.Lease;
+  Namespace: CoreV1.Namespace;
+  Node: Complete<CoreV1.Node>;
+  PersistentVolume: Complete<CoreV1.PersistentVolume>;
+  PersistentVolumeClaim: Complete<CoreV1.PersistentVolumeClaim>;
+  Pod: Complete<CoreV1.Pod>;
+  PodDisruptionBudget: Complete<PolicyV1.PodDisruptionBudget>;
+  ReplicaSet: Complete<AppsV1.ReplicaSet>;
+  ReplicationController: Complete<CoreV1.ReplicationController>;
+  Secret: CoreV1.Secret;
+  Service: Complete<CoreV1.Service>;
+  StatefulSet: Complete<AppsV1.StatefulSet>;
+  StorageClass: StorageV1.StorageClass;
 }
 
 export type Kind = keyof ApiTypes;

@@ -1,9 +1,8 @@
 // Decides whether a workload is ready, and explains from its Pods and Events why it is not.
-import type { Event as ApiEvent, ContainerStatus } from 'kubernetes-types/core/v1.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
 import {
   controllerOf,
   isPodReady,
-  type Api,
   type Objects,
   type Observed,
   type Pod,
@@ -21,7 +20,7 @@ export interface Readiness {
 }
 
 type Progress = Pick<Readiness, 'ready' | 'status'>;
-type Event = Observed<ApiEvent>;
+type Event = Observed<CoreV1.Event>;
 
 function replicaProgress(desired = 0, available = 0, outdated = 0): Progress {
   const status = `${available}/${desired} ready${outdated > 0 ? `, ${outdated} outdated` : ''}`;
@@ -141,7 +140,7 @@ function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
 }
 
 /** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */
-function explainContainer({ name, ready, state, lastState }: Api<ContainerStatus>): string[] {
+function explainContainer({ name, ready, state, lastState }: CoreV1.ContainerStatus): string[] {
   const { waiting, terminated } = state ?? {};
   const exit = terminated ?? lastState?.terminated;
   const detail = exit?.message === undefined ? '' : `: ${exit.message}`;

@@ -1,10 +1,10 @@
 // Limits how fast a HorizontalPodAutoscaler scales: stabilization windows, scaling policies, and
 // its minimum and maximum.
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
-import type { Api, Objects } from '../../apiserver/kinds/objects.js';
+import type { AutoscalingV2 } from '../../schemas/built-in-types.js';
+import type { Objects } from '../../apiserver/kinds/objects.js';
 
 type Spec = Objects['HorizontalPodAutoscaler']['spec'];
-type Rules = Api<autoscaling.HPAScalingRules>;
+type Rules = AutoscalingV2.HPAScalingRules;
 
 /** An autoscaler's recent decisions. The API has no field for them, so a restart clears them. */
 export interface History {

@@ -1,6 +1,6 @@
 // Turns one metric of a HorizontalPodAutoscaler into a replica count, with the formula from the
 // Kubernetes documentation: ceil(replicas * current value / target value).
-import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import type { AutoscalingV2 } from '../../schemas/built-in-types.js';
 import {
   formatQuantity,
   parseQuantity,
@@ -8,9 +8,9 @@ import {
 } from '../../apiserver/apimachinery/quantity.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { isPodReady, isTerminating, type Api, type Pod } from '../../apiserver/kinds/objects.js';
+import { isPodReady, isTerminating, type Pod } from '../../apiserver/kinds/objects.js';
 
-export type Metric = Api<autoscaling.MetricSpec>;
+export type Metric = AutoscalingV2.MetricSpec;
 
 /** Returns the use of each running container. */
 export type PodUsage = (
@@ -30,7 +30,7 @@ export interface Proposal {
   readonly replicas: number;
   /** Names the metric in conditions and Events. */
   readonly description: string;
-  readonly status: Api<autoscaling.MetricStatus>;
+  readonly status: AutoscalingV2.MetricStatus;
 }
 
 export interface MetricFailure {

@@ -1,6 +1,6 @@
 // Pod helpers for the workload controllers: templates, availability, creation and deletion.
 import { createHash } from 'node:crypto';
-import type * as core from 'kubernetes-types/core/v1.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
 import { safeAlphabet } from '../../apiserver/apimachinery/generate-name.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
@@ -13,14 +13,13 @@ import {
   findCondition,
   isPodFinished,
   isTerminating,
-  type Api,
   type Observed,
   type Pod,
 } from '../../apiserver/kinds/objects.js';
 import { normalEvent, warningEvent } from '../framework/reconcile/reconciler.js';
 import { create, remove, type Write } from '../framework/reconcile/writes.js';
 
-export type PodTemplate = Api<core.PodTemplateSpec>;
+export type PodTemplate = CoreV1.PodTemplateSpec;
 
 /** Bounds the time between two status updates. The Pods' changes trigger the next pass. */
 export const maxPodWritesPerPass = 500;

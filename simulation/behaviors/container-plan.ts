@@ -1,10 +1,9 @@
 // The times and outcomes that the kubelet follows for one container. plan.ts computes them.
-import type { Container as ApiContainer } from 'kubernetes-types/core/v1.js';
-import type { Api } from '../../apiserver/kinds/objects.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
 import type { LogLine } from './command.js';
 import type { Behavior } from './parse.js';
 
-export type Container = Api<ApiContainer>;
+export type Container = CoreV1.Container;
 export type Role = 'init' | 'sidecar' | 'main' | 'ephemeral';
 
 export interface RunEvent {

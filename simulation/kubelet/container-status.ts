@@ -1,11 +1,11 @@
 // Builds the statuses that a container passes through.
 import { createHash } from 'node:crypto';
-import type * as core from 'kubernetes-types/core/v1.js';
-import type { Api, Pod } from '../../apiserver/kinds/objects.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
+import type { Pod } from '../../apiserver/kinds/objects.js';
 import type { Container, ContainerPlan } from '../behaviors/container-plan.js';
 
-export type ContainerStatus = Api<core.ContainerStatus>;
-export type Terminated = Api<core.ContainerStateTerminated>;
+export type ContainerStatus = CoreV1.ContainerStatus;
+export type Terminated = CoreV1.ContainerStateTerminated;
 
 export const initialStatus = ({ container, role }: ContainerPlan): ContainerStatus => ({
   name: container.name,

@@ -81,8 +81,7 @@ export function buildPodStatus(
     const list = withRole(states, ...roles).map(({ status }) => status);
     return list.length === 0 ? undefined : list;
   };
-  // A variable avoids the excess property check: `kubernetes-types` has no observedGeneration.
-  const status = {
+  return {
     ...base,
     observedGeneration,
     phase,
@@ -91,7 +90,6 @@ export function buildPodStatus(
     containerStatuses: statuses('main')?.sort(byName),
     ephemeralContainerStatuses: statuses('ephemeral')?.sort(byName),
   };
-  return status;
 }
 
 /** Why a condition is false. */

@@ -114,8 +114,7 @@ function reject(sync: SyncContext, { rejection }: PodPlan): PodStatus | undefine
     return { ...pod.status, startTime };
   const { reason, message } = rejection;
   sync.events.push(warningEvent(pod, reason, message));
-  // A variable avoids the excess property check: `kubernetes-types` has no observedGeneration.
-  const status = {
+  return {
     phase: 'Failed',
     reason,
     message: `Pod was rejected: ${message}`,
@@ -123,7 +122,6 @@ function reject(sync: SyncContext, { rejection }: PodPlan): PodStatus | undefine
     startTime,
     observedGeneration: pod.metadata.generation,
   };
-  return status;
 }
 
 function enforceDeadline(sync: SyncContext, plan: PodPlan): PodStatus | undefined {

@@ -1,11 +1,11 @@
 // Inter-Pod affinity and topology spread: the filters and scores that count Pods per topology
 // domain, such as a zone.
-import type * as core from 'kubernetes-types/core/v1.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
 import {
   compileSelector,
   type ClusterView,
 } from '../../controllers/framework/reconcile/object-cache.js';
-import { isTerminating, type Api, type Node, type Pod } from '../../apiserver/kinds/objects.js';
+import { isTerminating, type Node, type Pod } from '../../apiserver/kinds/objects.js';
 import {
   findUntoleratedTaint,
   matchesNodeAffinity,
@@ -13,8 +13,8 @@ import {
 import { increment, type Counts } from './placements.js';
 import type { Attempt, Filter, Score } from './plugin.js';
 
-type Term = Api<core.PodAffinityTerm>;
-type Constraint = Api<core.TopologySpreadConstraint>;
+type Term = CoreV1.PodAffinityTerm;
+type Constraint = CoreV1.TopologySpreadConstraint;
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';

@@ -31,14 +31,37 @@ it.each(programs)('JavaScript example %# prints what its comments show', async (
   expect((await node('program.mjs')).stdout).toBe(comments.map(([, line]) => line).join(''));
 });
 
-it("the JavaScript examples and `await using` compile with the package's types", async () => {
+/** The last part compiled when results had only JSON fields, and must keep compiling. */
+const typedClient = `import { startCluster, type AppsV1, type CoreV1, type KubeObject } from 'frontdesk';
+const client = (await startCluster()).client();
+const ref = { apiVersion: 'v1', kind: 'Pod', name: 'web' };
+console.log((await client.get(ref)).spec.containers[0].image);
+
+const pod: CoreV1.Pod = { apiVersion: 'v1', kind: 'Pod', spec: { containers: [{ name: 'app' }] } };
+const names: string[] = (await client.get(pod)).spec.containers.map(({ name }) => name);
+// @ts-expect-error -- A typed argument gives a typed result.
+console.log((await client.get(await client.create(pod))).spec.contaners, names);
+// @ts-expect-error -- So does a type argument.
+(await client.list<AppsV1.Deployment>(ref)).items[0].spec.replicas = '3';
+await client.change(pod, ({ spec }) => spec.containers.forEach((each) => (each.image = 'app:2')));
+const scale = await client.get<{ spec: { replicas: number } }>(pod, { subresource: 'scale' });
+
+let object = await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'web' });
+object = await client.get({ apiVersion: 'v1', kind: 'Service', name: 'web' });
+object = await client.get<KubeObject>(ref);
+object.spec = { replicas: scale.spec.replicas };
+delete object.status;
+const all: KubeObject[] = [object, ...(await client.list(ref)).items];
+console.log(all, (object['status'] as { phase: string }).phase);`;
+
+it("the JavaScript examples, `await using` and a typed client compile with the package's types", async () => {
   const disposal = `import { startCluster } from 'frontdesk';
 import { startStore } from 'frontdesk/store';
 await using cluster = await startCluster();
 await using store = await startStore();
 console.log(cluster.url, store.url);`;
   const files = [];
-  for (const [index, program] of [...programs, disposal].entries()) {
+  for (const [index, program] of [...programs, disposal, typedClient].entries()) {
     files.push(`program-${index}.mts`);
     await writeFile(join(cwd, `program-${index}.mts`), program);
   }

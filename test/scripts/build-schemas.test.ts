@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, it } from '@jest/globals';
 import { root } from '../docs/pages.js';
 import { onTestFinished } from '../support/cleanup.js';
@@ -163,4 +164,13 @@ it('build-schemas resolves a default that names a Go constant, and rejects an un
   expect(regenerate({}, files).stderr).toBe(
     'error: the default ref(DefaultSize) needs an entry in "constants" in overrides.json\n',
   );
+});
+
+it('schemas/built-in-types.d.ts is what the current schemas generate', async () => {
+  const { formatKindTypes } = await import(
+    pathToFileURL(join(root, 'scripts/kind-types.mjs')).href
+  );
+  const read = (name) => readFileSync(join(root, 'schemas', name), 'utf8');
+  const { definitions } = JSON.parse(read('kubernetes-types.json'));
+  expect(read('built-in-types.d.ts')).toBe(formatKindTypes(definitions));
 });

@@ -1,6 +1,6 @@
 // The input of a check: one of the user's objects, and the objects that existed during its lifetime.
-import type * as core from 'kubernetes-types/core/v1.js';
-import type { Api, Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import type { CoreV1 } from '../../../schemas/built-in-types.js';
+import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { AnyObject, Entry, History } from '../history.js';
 import type { Problem } from '../rules.js';
@@ -25,7 +25,7 @@ export function podOf({ type, object }: Entry): Pod | undefined {
   const template = path && getObject(object, 'spec', ...path);
   if (template === undefined) return undefined;
   // Safe because the API server has validated the template.
-  const { metadata, spec } = template as Api<Required<core.PodTemplateSpec>>;
+  const { metadata, spec } = template as CoreV1.PodTemplateSpec & Pick<Pod, 'spec'>;
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
   const identity = { name, namespace, uid, resourceVersion, creationTimestamp };
   // Safe because template metadata is a subset of object metadata.

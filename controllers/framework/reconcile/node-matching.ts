@@ -1,15 +1,12 @@
 // Decides whether a Pod may run on a Node, by node affinity and by taints and tolerations.
-import type * as core from 'kubernetes-types/core/v1.js';
+import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
-import type { Api, Node } from '../../../apiserver/kinds/objects.js';
+import type { Node } from '../../../apiserver/kinds/objects.js';
 
-type PodSpec = Api<core.PodSpec>;
-type Taint = Api<core.Taint>;
+type PodSpec = CoreV1.PodSpec;
+type Taint = CoreV1.Taint;
 
-function meets(
-  { operator, values = [] }: Api<core.NodeSelectorRequirement>,
-  value?: string,
-): boolean {
+function meets({ operator, values = [] }: CoreV1.NodeSelectorRequirement, value?: string): boolean {
   if (value === undefined) return operator === 'NotIn' || operator === 'DoesNotExist';
   switch (operator) {
     case 'In':
@@ -27,14 +24,14 @@ function meets(
 
 /** An empty term matches no Node. The only field that a term can select is `metadata.name`. */
 export const matchesNodeSelectorTerm = (
-  { matchExpressions = [], matchFields = [] }: Api<core.NodeSelectorTerm>,
+  { matchExpressions = [], matchFields = [] }: CoreV1.NodeSelectorTerm,
   { metadata: { name, labels = {} } }: Node,
 ): boolean =>
   matchExpressions.length + matchFields.length > 0 &&
   matchFields.every((requirement) => meets(requirement, name)) &&
   matchExpressions.every((requirement) => meets(requirement, ownValue(labels, requirement.key)));
 
-export const matchesNodeSelector = (selector: Api<core.NodeSelector>, node: Node): boolean =>
+export const matchesNodeSelector = (selector: CoreV1.NodeSelector, node: Node): boolean =>
   selector.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));
 
 /** Checks `nodeSelector` and the required node affinity. */
@@ -47,7 +44,7 @@ export function matchesNodeAffinity({ nodeSelector = {}, affinity }: PodSpec, no
 }
 
 export const tolerates = (
-  { key = '', operator, value = '', effect = '' }: Api<core.Toleration>,
+  { key = '', operator, value = '', effect = '' }: CoreV1.Toleration,
   taint: Taint,
 ): boolean =>
   (effect === '' || effect === taint.effect) &&

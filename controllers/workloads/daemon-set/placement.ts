@@ -1,15 +1,15 @@
 // Decides which Nodes a DaemonSet runs on, and binds its Pods to them through node affinity.
-import type * as core from 'kubernetes-types/core/v1.js';
+import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import {
   findUntoleratedTaint,
   isTolerated,
   matchesNodeAffinity,
 } from '../../framework/reconcile/node-matching.js';
-import type { Api, Node, Pod } from '../../../apiserver/kinds/objects.js';
+import type { Node, Pod } from '../../../apiserver/kinds/objects.js';
 
-export type PodSpec = Api<core.PodSpec>;
+export type PodSpec = CoreV1.PodSpec;
 
-const toleration = (condition: string, effect: string): Api<core.Toleration> => ({
+const toleration = (condition: string, effect: string): CoreV1.Toleration => ({
   key: `node.kubernetes.io/${condition}`,
   operator: 'Exists',
   effect,
