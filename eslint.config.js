@@ -210,6 +210,8 @@ export const mayImport = {
   'console/ui': [
     'console/events',
     'console/request-table-types',
+    'console/report/report-types',
+    'console/report/packed-report',
     'console/lessons',
     'apiserver/apimachinery/test-control-types',
     'apiserver/apimachinery/shell-quote',
@@ -250,7 +252,11 @@ export const mayImport = {
   ],
   'cluster/tracing': [...apiBase, 'cluster/flags', 'console', 'apiserver/http'],
   // The test helpers reach the cluster only through the public API.
-  'cluster/testing': ['cluster/index', 'cluster/server/keep-on-failure'],
+  'cluster/testing': [
+    'cluster/index',
+    'cluster/server/keep-on-failure',
+    'cluster/server/report-file',
+  ],
   checkers: ['cluster', 'simulation', 'controllers', 'apiserver', 'runtime'],
   cli: [
     ...apiBase,

@@ -40,6 +40,7 @@ import type {
   FaultRule,
   RequestQuery,
   RequestRecord,
+  TestFailure,
   UnmatchedRule,
 } from '../apiserver/apimachinery/test-control-types.js';
 import { systemClock, type Clock } from '../runtime/clock.js';
@@ -251,11 +252,20 @@ export interface Cluster {
   /**
    * Returns a new single-use link to the read-only web console, which lists the requests and their
    * changes. It starts the console if the `console` option has not.
+   * @param failure The failure on which the console opens, until the next reset.
    * @throws ClusterError if the cluster is stopped.
    * @example
    *   console.log(await cluster.consoleLink());
    */
-  consoleLink(): Promise<string>;
+  consoleLink(failure?: TestFailure): Promise<string>;
+  /**
+   * Returns one HTML page with the failure, the diagnosis, and the requests and changes since the
+   * last reset. The page needs no server, and has no Secret values.
+   * @throws ClusterError if the cluster is stopped.
+   * @example
+   *   await writeFile('report.html', await cluster.failureReport({ title: 'scales up' }));
+   */
+  failureReport(failure: TestFailure): Promise<string>;
   /**
    * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
@@ -360,6 +370,12 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 
 function warnOfUnmatchedRule({ message, rule }: LogLine): void {
   if (rule !== undefined) console.warn(`frontdesk: ${message}: ${rule}`);
+}
+
+function checkFailure(failure: Partial<TestFailure> | undefined): TestFailure {
+  const { title, error = '' } = failure ?? {};
+  if (typeof title === 'string' && typeof error === 'string') return { title, error };
+  throw new ClusterError('a failure is { title, error }, with a string in each field');
 }
 
 function checkOptions(options: unknown): void {
@@ -480,9 +496,14 @@ class LocalCluster implements Cluster {
     return this.#controls.diagnose();
   }
 
-  async consoleLink(): Promise<string> {
+  async consoleLink(failure?: TestFailure): Promise<string> {
     this.#controls.checkRunning();
-    return this.#server.consoleLink();
+    return this.#server.consoleLink(failure && checkFailure(failure));
+  }
+
+  async failureReport(failure: TestFailure): Promise<string> {
+    this.#controls.checkRunning();
+    return this.#server.failureReports.toHtml(checkFailure(failure));
   }
 
   advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void> {

@@ -16,6 +16,8 @@ import { EventStream } from './event-stream.js';
 import type { KeyPage } from './key-list.js';
 import { ConsoleRequestError } from './control-commands.js';
 import { pageOfRequests } from './request-table.js';
+import { packReport } from './report/packed-report.js';
+import type { Report } from './report/report-types.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
@@ -39,6 +41,8 @@ export interface ConsoleAppDeps {
   readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
   /** Returns the request log, oldest first. It is undefined if there is none. */
   readonly requests: (() => readonly RequestRecord[]) | undefined;
+  /** Returns the failure page. `isLive` asks for the requests after the failure too. */
+  readonly report: ((isLive: boolean) => Promise<Report>) | undefined;
   readonly now: () => number;
 }
 
@@ -241,6 +245,16 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       response.json(await limiter.run(() => keyBrowser.table(tableQuery, mayRead)));
     };
   },
+  '/report': (deps) => {
+    const limiter = createReadLimiter();
+    return async ({ query }, response, viewer) => {
+      // The report shows the same requests, so it needs the same permission.
+      readRequestLog(deps, viewer);
+      const report = await limiter.run(async () => deps.report?.(query['live'] === 'true'));
+      response.json(report && packReport(report));
+    };
+  },
+  // This route and the next serve scripts. The page reads /report.
   '/requests':
     (deps) =>
     ({ query }, response, viewer) => {

@@ -10,7 +10,7 @@ import { withPipelining } from '../runtime/net/http1-pipelining.js';
 import type { Clock } from '../runtime/clock.js';
 import type { KeyValueStore } from '../store/index.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
-import { createConsoleApp } from './app.js';
+import { createConsoleApp, type ConsoleAppDeps } from './app.js';
 import { EventBuffer } from './event-buffer.js';
 import { SessionAuth } from './session-auth.js';
 import { EventBatcher } from './event-batcher.js';
@@ -53,6 +53,8 @@ export interface ConsoleOptions {
   readonly kubeconfigPath?: string | undefined;
   /** Returns the request log, oldest first. Without it, the UI has no request table. */
   readonly requests?: (() => readonly RequestRecord[]) | undefined;
+  /** Returns the content of the request table. It is defined together with `requests`. */
+  readonly report?: ConsoleAppDeps['report'];
   /** The first view. The default is the timeline. With `keys`, all keys are listed with sizes. */
   readonly opensOn?: 'requests' | 'keys' | undefined;
   /** The URL of the etcd API, which the UI displays. */
@@ -104,6 +106,7 @@ export class ConsoleServer {
       hello: (user) => this.#hello(user),
       execute: options.mayControl ? (command) => this.#execute(command) : undefined,
       requests: options.requests,
+      report: options.report,
       now: () => clock.now(),
     });
     // Safe because an Express app is a request listener.

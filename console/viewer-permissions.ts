@@ -9,6 +9,7 @@ export type ResourceOfKey = (key: string) =>
       readonly group: string;
       readonly version: string;
       readonly plural: string;
+      readonly kind: string;
       /** Empty for cluster-scoped resources. */
       readonly namespace: string;
     }

@@ -1,5 +1,5 @@
-// Builds the console's web page: one script, one style sheet and one HTML document. Set PAGE_PLAIN
-// to skip minification when debugging the page.
+// Builds the console's web page: one script, one style sheet and one HTML document, and the script of
+// report files. Set PAGE_PLAIN to skip minification when debugging the page.
 import { copyFileSync } from 'node:fs';
 import { writeBundle } from './esbuild.mjs';
 import { fromRoot } from './project.mjs';
@@ -11,6 +11,7 @@ export function buildConsole() {
   const metafile = writeBundle({
     entryPoints: [
       { in: `${source}/main.tsx`, out: 'page' },
+      { in: `${source}/report/main.tsx`, out: 'report' },
       { in: `${source}/page.css`, out: 'page' },
     ],
     outdir,

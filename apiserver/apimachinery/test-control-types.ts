@@ -198,3 +198,11 @@ export interface CommandResult {
   readonly stdout: string;
   readonly stderr: string;
 }
+
+/** What a failure report and the console say about a failed test. */
+export interface TestFailure {
+  /** The name of the test. */
+  readonly title: string;
+  /** The error's message, and its stack if that is of interest. */
+  readonly error?: string | undefined;
+}

@@ -17,6 +17,7 @@ import { rejectHistoricalWrites, parseRevisionPrefix } from './filters/time-trav
 import { failureReply, type FailureLog } from './filters/error-to-status.js';
 import { parseRequestInfo, testControlsPrefix } from './filters/request-info.js';
 import { recordMetrics, type RequestMetrics } from './filters/request-metrics.js';
+import type { TestFailure } from '../apimachinery/test-control-types.js';
 import { parseTraceParent } from './trace-parent.js';
 
 /** The fields are set when the request log and the test controls are switched on. */
@@ -24,8 +25,10 @@ export interface TestHooks {
   onRequest?: (context: RequestContext) => void;
   /** Serves the paths under /test-controls/. */
   routes?: Handler;
-  /** Returns a new single-use link to the console. */
-  consoleLink?: () => Promise<string>;
+  /** Returns a new single-use link to the console, which opens on the failure if there is one. */
+  consoleLink?: (failure?: TestFailure) => Promise<string>;
+  /** Returns a report as HTML. */
+  failureReport?: (failure: TestFailure) => Promise<string>;
 }
 
 export interface FilterChainDeps {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../runtime/error-message.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
 
@@ -23,23 +24,31 @@ export function readKeepOnFailureMs(env = process.env): number {
 }
 
 export interface KeptCluster {
-  readonly consoleLink: () => Promise<string>;
+  readonly consoleLink: (failure: TestFailure) => Promise<string>;
   readonly kubeconfigPath: string;
+}
+
+interface KeepOptions {
+  /** What has failed, such as the name of a test. */
+  readonly subject: string;
+  /** What the console opens on. */
+  readonly failure?: TestFailure;
+  readonly keepMs: number;
+  readonly signal?: AbortSignal;
 }
 
 /**
  * Prints how to reach the cluster, and resolves after `keepMs` or when `signal` aborts. It writes to
  * stderr itself, because test frameworks hold back `console` output until a test has ended.
- * @param subject What has failed, such as the name of a test.
  */
 export async function keepOnFailure(
   cluster: KeptCluster,
-  { subject, keepMs, signal }: { subject: string; keepMs: number; signal?: AbortSignal },
+  { subject, failure = { title: subject }, keepMs, signal }: KeepOptions,
 ): Promise<void> {
   if (keepMs === 0 || signal?.aborted === true) return;
   process.stderr.write(
     `frontdesk: ${subject} failed. Its cluster stays open for ${keepMs / 1000} s, or until Ctrl-C.\n` +
-      `  ${await cluster.consoleLink()}\n` +
+      `  ${await cluster.consoleLink(failure)}\n` +
       `  export KUBECONFIG=${shellQuote(cluster.kubeconfigPath)}\n`,
   );
   // Only an abort rejects the wait.

@@ -46,6 +46,8 @@ type RequestLogDeps = Pick<ApiDeps, 'store' | 'caches' | 'clock' | 'resources'>;
 export class RequestLog {
   /** Serves requests in place of `run`, to inject faults. */
   interceptor: ((request: LoggedRequest) => Promise<RestReply>) | undefined;
+  /** The revision and the last ID at which the log was started or cleared. */
+  start: { readonly revision: number; readonly lastId: number };
   readonly #deps: RequestLogDeps;
   readonly #open = new Map<MutableRecord, RequestContext>();
   /** A ring buffer whose oldest entry is at `#next`. */
@@ -56,6 +58,7 @@ export class RequestLog {
 
   constructor(deps: RequestLogDeps) {
     this.#deps = deps;
+    this.start = { revision: this.revision, lastId: 0 };
   }
 
   /** The latest revision that this server knows. */
@@ -84,6 +87,7 @@ export class RequestLog {
 
   /** Drops the finished requests. */
   clear(): void {
+    this.start = { revision: this.revision, lastId: this.#lastId };
     this.#finished = [];
     this.#next = 0;
   }

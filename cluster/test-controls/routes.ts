@@ -19,7 +19,7 @@ import { jsonReply } from '../../apiserver/http/response/json-body.js';
 import { ClusterError, WaitTimeoutError } from '../cluster-error.js';
 import type { PodBehavior } from '../../simulation/behaviors/types.js';
 import type { TestControls } from './test-controls.js';
-import type { FaultHandle } from '../../apiserver/apimachinery/test-control-types.js';
+import type { FaultHandle, TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
 
 interface RouteInput {
   readonly controls: TestControls;
@@ -50,6 +50,11 @@ const readPodRef = (body: JsonObject): ObjectRef => ({
   kind: 'Pod',
   namespace: readerOf(body)('namespace', string) ?? 'default',
   name: readName(body),
+});
+
+const readFailure = (body: JsonObject): TestFailure => ({
+  title: required(readerOf(body), 'title', string),
+  error: readerOf(body)('error', string),
 });
 
 function findFault({ controls, id }: RouteInput): FaultHandle {
@@ -125,8 +130,14 @@ const routes: Readonly<Record<string, Route>> = {
     run: ({ controls, body }) => controls.startNode(readName(body)),
   },
   'POST console-link': {
-    fields: [],
-    run: async ({ hooks }) => ({ url: await hooks.consoleLink?.() }),
+    fields: ['title', 'error'],
+    run: async ({ hooks, body }) => ({
+      url: await hooks.consoleLink?.(Object.keys(body).length > 0 ? readFailure(body) : undefined),
+    }),
+  },
+  'POST failure-report': {
+    fields: ['title', 'error'],
+    run: async ({ hooks, body }) => ({ html: await hooks.failureReport?.(readFailure(body)) }),
   },
   'POST get': {
     fields: ['apiVersion', 'kind', 'namespace', 'name'],

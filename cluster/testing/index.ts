@@ -7,10 +7,12 @@ import {
   type LogLine,
   type ObjectRef,
   type Stored,
+  type TestFailure,
   type UnmatchedRule,
 } from '../index.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
-import { afterFailedTest } from './failed-test.js';
+import { readReportDirectory, writeTestReport } from '../server/report-file.js';
+import { withFailureHook } from './failed-test.js';
 import { afterLastTest, warnOnConcurrentTests, type Framework } from './framework.js';
 import {
   fromAssertion,
@@ -103,6 +105,7 @@ export function testCluster(
     );
   }
   const keepMs = readKeepOnFailureMs();
+  const reportDirectory = readReportDirectory();
   let started: Cluster | undefined;
   beforeAll(async () => {
     started = await startCluster({
@@ -118,7 +121,16 @@ export function testCluster(
     beforeEach(async () => started?.reset());
   }
   const waits: Waits = new Set();
-  afterLastTest(framework, async () => {
+  const onFailure = async (failure: TestFailure): Promise<void> => {
+    if (started === undefined) return;
+    if (reportDirectory !== undefined) await writeTestReport(reportDirectory, started, failure);
+    await keepOnFailure(started, { subject: JSON.stringify(failure.title), failure, keepMs });
+  };
+  const observesFailures = keepMs > 0 || reportDirectory !== undefined;
+  const hooks = observesFailures
+    ? withFailureHook(framework, keepMs + 60_000, onFailure)
+    : framework;
+  afterLastTest(hooks, async () => {
     // The framework's timeout ends a test without the report of its wait.
     const unfinished = [...waits];
     waits.clear();
@@ -126,10 +138,6 @@ export function testCluster(
       console.warn(`frontdesk: the test ended during a wait: ${await report().catch(String)}`);
     if (resetBetweenTests) failOnUnmatchedRules(started?.unmatchedRules());
   });
-  if (keepMs > 0)
-    afterFailedTest(framework, keepMs + 60_000, async (name) => {
-      if (started) await keepOnFailure(started, { subject: JSON.stringify(name), keepMs });
-    });
   afterAll(async () => {
     // Without resets, a rule can be meant for a later test.
     const unmatched = resetBetweenTests ? [] : started?.unmatchedRules();

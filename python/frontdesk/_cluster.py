@@ -234,9 +234,14 @@ class Cluster:
         """Returns the fault rules that have not affected any request."""
         return list(_call(self._server, "GET", "unmatched-rules")["items"])
 
-    def console_link(self) -> str:
-        """Starts the web console if necessary, and returns a link that works once."""
-        return str(self._post("console-link")["url"])
+    def console_link(self, title: str | None = None, error: str = "") -> str:
+        """Returns a link to the web console that works once. With a title, it shows a failure."""
+        failure = {} if title is None else {"title": title, "error": error}
+        return str(self._post("console-link", **failure)["url"])
+
+    def failure_report(self, title: str, error: str = "") -> str:
+        """Returns one HTML page with the failure, the requests and their changes."""
+        return str(self._post("failure-report", title=title, error=error)["html"])
 
     def _post(self, route: str, **fields: object) -> Any:
         __tracebackhide__ = True

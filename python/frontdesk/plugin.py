@@ -16,6 +16,7 @@ import pytest
 
 from ._cluster import Cluster
 from ._redirect import find_existing_clients, redirect_clients
+from ._report import MAX_ERROR_LENGTH, write_report
 from ._server import ClusterError, Server
 
 SETTINGS = {
@@ -26,6 +27,7 @@ SETTINGS = {
 }
 MANIFEST_SETTINGS = ("crds", "objects")
 KEEP_VARIABLE = "FRONTDESK_KEEP_ON_FAILURE"
+REPORT_VARIABLE = "FRONTDESK_REPORT_DIR"
 SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 _cluster_key = pytest.StashKey[Cluster]()
@@ -151,6 +153,10 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     try:
         if lines := cluster.diagnosis():
             report.sections.append(("frontdesk", "\n".join(lines)))
+        if directory := os.environ.get(REPORT_VARIABLE):
+            path = item.config.invocation_params.dir / directory
+            outcome = write_report(path, cluster, item.nodeid, report.longreprtext)
+            report.sections.append(("frontdesk report", outcome))
         if seconds := _read_keep_seconds():
             _keep_open(item, cluster, seconds, report.longreprtext)
     except ClusterError as error:
@@ -171,7 +177,7 @@ def _keep_open(item: pytest.Item, cluster: Cluster, seconds: float, failure: str
     message = (
         f"\n{failure}\n\n"
         f"frontdesk: {item.nodeid} failed. Its cluster stays open for {seconds:g} s, or until "
-        f"Ctrl-C.\n  {cluster.console_link()}\n"
+        f"Ctrl-C.\n  {cluster.console_link(item.nodeid, failure[-MAX_ERROR_LENGTH:])}\n"
         f"  export KUBECONFIG={shlex.quote(str(cluster.kubeconfig))}"
     )
     capture: Any = item.config.pluginmanager.getplugin("capturemanager")

@@ -132,6 +132,17 @@ def test_a_failure_shows_the_rejected_requests_and_keeps_the_cluster_open(run, m
     result.stderr.fnmatch_lines(["E *403*", "*test_write failed. Its cluster stays*", "  http*"])
 
 
+def test_a_failure_writes_a_report_or_warns_that_it_cannot(run, pytester, monkeypatch):
+    monkeypatch.setenv("FRONTDESK_REPORT_DIR", "reports")
+    result = run(FORBIDDEN_WRITE)
+    [path] = (pytester.path / "reports").iterdir()
+    result.stdout.fnmatch_lines(["*- frontdesk report -*", str(path)])
+    assert "::test_write" in path.read_text(encoding="utf-8")
+    monkeypatch.setenv("FRONTDESK_REPORT_DIR", str(path))
+    result = run(FORBIDDEN_WRITE)
+    result.stdout.fnmatch_lines(["E *403*", "warning: cannot write the report*", "*1 failed*"])
+
+
 def test_a_server_that_does_not_start_shows_its_own_error(run):
     result = run(
         """

@@ -1,12 +1,13 @@
-// Tests FRONTDESK_KEEP_ON_FAILURE with each runner that honors it, as a process.
+// Tests FRONTDESK_KEEP_ON_FAILURE and FRONTDESK_REPORT_DIR with each runner, as a process.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { Viewer } from '../console/viewer.js';
 import { onTestFinished } from '../support/cleanup.js';
+import { readReport } from '../support/read-report.js';
 import { program } from '../support/program.js';
 import { inputs, root } from '../checkers/test-controller/sweep.js';
 
@@ -14,8 +15,12 @@ const timeoutMs = 200_000;
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-keep-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function start(args, keep, cwd = directory) {
-  const env = { PATH: process.env.PATH, FRONTDESK_KEEP_ON_FAILURE: keep };
+function start(args, keep, cwd = directory, reports = '') {
+  const env = {
+    PATH: process.env.PATH,
+    FRONTDESK_KEEP_ON_FAILURE: keep,
+    FRONTDESK_REPORT_DIR: reports,
+  };
   const child = spawn(process.execPath, args, { cwd, env });
   onTestFinished(() => void child.kill());
   let output = '';
@@ -43,10 +48,48 @@ const tests = `
   });`;
 const testing = JSON.stringify(join(root, 'dist/bundle/commonjs/testing.js'));
 
-it.each([
+const frameworks = [
   ['node:test', ['--test'], `const test = require('node:test');`, 'test'],
   ['jest', [join(root, 'node_modules/jest/bin/jest.js'), '--config={"transform":{}}'], '', ''],
-])(
+];
+
+it.each(frameworks)(
+  'testCluster writes a report for each failed test in %s',
+  async (_, args, head, framework) => {
+    const setUp = `${head} const cluster = require(${testing}).testCluster({}, ${framework});`;
+    const unused = `test('injects', () => void cluster.inject({ action: { type: 'watch-close' } }));`;
+    writeFileSync(join(directory, 'b.test.js'), setUp + tests + unused);
+    const { code, output } = await start([...args, 'b.test.js'], '', directory, 'new/reports')
+      .ended;
+    const paths = [...output.matchAll(/wrote the report (\S+)/g)].map(([, path]) => path);
+    const [broken, unmatched] = paths.map((path) => readReport(readFileSync(path, 'utf8')));
+    expect([code, paths.length, broken.title, unmatched.title]).toEqual([
+      1,
+      2,
+      'breaks',
+      'injects',
+    ]);
+    expect(broken.sections[0].text).toMatch(/^expected failure\n.*b\.test\.js/);
+    expect(broken.runs[0].rows).toMatchObject([{ name: 'evidence' }]);
+    expect(unmatched.sections[0].text).toContain('these rules never matched');
+  },
+  timeoutMs,
+);
+
+it(
+  'testCluster warns of a report that cannot be written, and shows the failure',
+  async () => {
+    const setUp = `const test = require('node:test'); const cluster = require(${testing}).testCluster({}, test);`;
+    writeFileSync(join(directory, 'c.test.js'), setUp + tests);
+    expect(await start(['c.test.js'], '', directory, 'c.test.js').ended).toEqual({
+      code: 1,
+      output: expect.stringMatching(/warning: cannot write the report[^]*expected failure/),
+    });
+  },
+  timeoutMs,
+);
+
+it.each(frameworks)(
   'testCluster keeps the objects of a failed test in %s',
   async (_, args, head, framework) => {
     const setUp = `${head} const cluster = require(${testing}).testCluster({}, ${framework});`;

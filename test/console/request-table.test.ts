@@ -118,7 +118,7 @@ describe('the request table', () => {
     const viewer = await Viewer.login(
       new URL(`/?token=${token}`, await state.cluster.consoleLink()).href,
     );
-    for (const path of ['/requests', '/request-changes?id=1'])
+    for (const path of ['/report', '/requests', '/request-changes?id=1'])
       expect(await viewer.json(path)).toEqual({
         message: 'only administrators can read the request log',
       });

@@ -4,11 +4,15 @@ import { LocalMemberLink, type MemberLink } from '../../../console/member-link.j
 import type { RecorderSource } from '../../../console/recorder.js';
 import type { Config } from '../../flags/config.js';
 import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
-import type { FaultHandle } from '../../../apiserver/apimachinery/test-control-types.js';
+import type {
+  FaultHandle,
+  TestFailure,
+} from '../../../apiserver/apimachinery/test-control-types.js';
 import type { TestSupport } from './test-controls.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
+import { FailureReports } from './failure-reports.js';
 import { createKeyToResource } from './key-to-resource.js';
 
 interface OpenConsoleOptions {
@@ -66,8 +70,12 @@ export function createMemberLink(
 export interface ConsoleHost {
   /** Starts the web console. A later call ignores its options. */
   readonly openConsole: (options: OpenConsoleOptions) => Promise<OpenedConsole>;
-  /** Returns a new single-use link. It starts a read-only console if there is none. */
-  readonly consoleLink: () => Promise<string>;
+  /**
+   * Returns a new single-use link. It starts a read-only console if there is none. With a failure,
+   * the console opens on it until the next reset.
+   */
+  readonly consoleLink: (failure?: TestFailure) => Promise<string>;
+  readonly failureReports: FailureReports;
 }
 
 /** The console in which a test is inspected. */
@@ -81,13 +89,20 @@ export const debuggingConsole = {
 /** Administrators can ask for a link once the console runs, or at any time with test controls. */
 export function createConsoleHost(
   deps: Omit<OpenConsoleDeps, keyof OpenConsoleOptions>,
-  { startRequestLog, testControls }: TestSupport,
+  testSupport: TestSupport,
   hooks: TestHooks,
 ): ConsoleHost {
+  const { startRequestLog, testControls } = testSupport;
+  const failureReports = new FailureReports(deps, testSupport);
   let opening: Promise<OpenedConsole> | undefined;
   const start = async (options: OpenConsoleOptions): Promise<OpenedConsole> => {
     const log = await startRequestLog();
-    const consoleServer = await openConsole({ ...deps, ...options, requests: () => log.find() });
+    const consoleServer = await openConsole({
+      ...deps,
+      ...options,
+      requests: () => log.find(),
+      report: (isLive) => failureReports.forConsole(isLive),
+    });
     hooks.consoleLink = consoleLink;
     return consoleServer;
   };
@@ -96,12 +111,19 @@ export function createConsoleHost(
       opening = undefined;
       throw error;
     }));
-  const consoleLink = async (): Promise<string> => (await open(debuggingConsole)).newLink();
-  if (testControls) hooks.consoleLink = consoleLink;
-  return { openConsole: open, consoleLink };
+  const consoleLink = async (failure?: TestFailure): Promise<string> => {
+    if (failure) await failureReports.show(failure);
+    return (await open(debuggingConsole)).newLink();
+  };
+  if (testControls) {
+    hooks.consoleLink = consoleLink;
+    hooks.failureReport = (failure) => failureReports.toHtml(failure);
+  }
+  return { openConsole: open, consoleLink, failureReports };
 }
 
-interface OpenConsoleDeps extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests'> {
+interface OpenConsoleDeps
+  extends OpenConsoleOptions, Pick<ConsoleOptions, 'links' | 'requests' | 'report'> {
   readonly context: ServerContext;
   readonly access: AccessControl;
   readonly deps: Pick<ApiDeps, 'resources' | 'layout' | 'store'>;

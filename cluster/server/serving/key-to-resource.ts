@@ -25,9 +25,9 @@ export function createKeyToResource(resources: ResourceRegistry, layout: KeyLayo
     for (const length of [2, 1]) {
       const resource = byPath.get(segments.slice(0, length).join('/'));
       if (resource === undefined) continue;
-      const { group, version, plural, scope } = resource;
+      const { group, version, plural, kind, scope } = resource;
       const namespace = scope === 'Namespaced' ? (segments[length] ?? '') : '';
-      return { group, version, plural, namespace };
+      return { group, version, plural, kind, namespace };
     }
     return undefined;
   };

@@ -106,7 +106,8 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
       event.preventDefault();
       return;
     }
-    if (isHandledByInput(target, key)) return;
+    // The arrow keys and the space bar scroll the request table.
+    if (isHandledByInput(target, key) || app.view.value === 'requests') return;
     if (target instanceof HTMLButtonElement && (key === ' ' || key === 'Enter')) return;
     if (key === 'l') lessons.toggle();
     else if (!navigateChanges(app, key)) {

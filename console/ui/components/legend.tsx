@@ -32,10 +32,8 @@ const flowItems: Items = [
 
 export function Legend({ app }: { readonly app: AppState }) {
   const { pad, barY, isNarrow } = app.layout.value;
-  if (isNarrow) return null;
-  const items = { timeline: timelineItems, controllers: controllerItems, requests: [] }[
-    app.view.value
-  ];
+  if (isNarrow || app.view.value === 'requests') return null;
+  const items = app.view.value === 'timeline' ? timelineItems : controllerItems;
   return (
     <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${barY - 30}px` }}>
       <ul aria-label="Legend">

@@ -1,0 +1,151 @@
+// Turns recordings into a report without Secret values, and a report into one HTML file.
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import type { Json } from '../../apiserver/apimachinery/kube-object.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { bundlePath } from '../../apiserver/paths.js';
+import { protobufToJson } from '../../apiserver/storage/stored-protobuf.js';
+import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import { isSmallEnoughToParse } from '../stored-value.js';
+import { mergeWrites } from './log-rows.js';
+import { packReport } from './packed-report.js';
+import type { RecordedWrite, Recording } from './recording.js';
+import { Redactor } from './redactor.js';
+import type { LogRow, Report, ReportSummary, RunLog } from './report-types.js';
+import { yamlDiff } from './yaml-diff.js';
+
+export interface ReportInput {
+  readonly summary: ReportSummary;
+  /** The recording of each run, by its title. */
+  readonly runs: ReadonlyMap<string, Recording>;
+  /** Further Secrets whose values must not appear, such as those that the server rejected. */
+  readonly secrets?: readonly Json[];
+}
+
+/** The total length of the diffs. With 10,000 requests, the file then stays under 5 MB. */
+const maxDiffLength = 2_000_000;
+const maxTextLength = 100_000;
+const rowsPerYield = 50;
+/** The page interprets these fields, whose values come from frontdesk and not from users. */
+const ownFields = new Set(['outcome', 'failedAt']);
+
+export async function buildReport({ summary, runs, secrets = [] }: ReportInput): Promise<Report> {
+  const stored = [...runs.values()].flatMap((recording) => recording.secrets.map(parse));
+  const redactor = new Redactor([...stored, ...secrets]);
+  const logs: RunLog[] = [];
+  for (const [title, recording] of runs) {
+    const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);
+    logs.push({ title: redactor.text(title), ...log });
+  }
+  // Safe because the reviver replaces strings with strings.
+  const redacted = JSON.parse(JSON.stringify(summary), (key, value: unknown) =>
+    typeof value === 'string' && !ownFields.has(key) ? shorten(redactor.text(value)) : value,
+  ) as ReportSummary;
+  return { ...redacted, runs: logs };
+}
+
+const shorten = (text: string): string =>
+  text.length <= maxTextLength
+    ? text
+    : `${text.slice(0, maxTextLength)}\n… ${text.length - maxTextLength} more characters are left out.`;
+
+function parse(value: Uint8Array): Json | undefined {
+  try {
+    return parseTrustedJson(decodeUtf8(protobufToJson(value)));
+  } catch {
+    // An etcd client can store any bytes under the prefix.
+    return undefined;
+  }
+}
+
+/** Clients routinely look for an object that does not exist. */
+const isRejected = ({ code = 0, verb }: RequestRecord): boolean =>
+  code >= 400 && !(code === 404 && verb === 'get');
+
+async function buildRunLog(
+  recording: Recording,
+  redactor: Redactor,
+  diffBudget: number,
+): Promise<Omit<RunLog, 'title'>> {
+  const merged = mergeWrites(recording);
+  const requests = merged.map(({ request }) => request);
+  const focus = requests.find(({ fault }) => fault) ?? requests.find(isRejected) ?? requests.at(-1);
+  // If not all diffs fit, those near the focus and near the end matter most.
+  const focusIndex = focus ? requests.indexOf(focus) : 0;
+  const distanceOf = (index: number): number =>
+    Math.min(Math.abs(index - focusIndex), merged.length - index);
+  const byImportance = [...merged.entries()].sort(([a], [b]) => distanceOf(a) - distanceOf(b));
+  const rows = new Array<LogRow>(merged.length);
+  let remaining = diffBudget;
+  let omitted = 0;
+  for (const [count, [index, { request, writes }]] of byImportance.entries()) {
+    const changes = writes.map((write) => {
+      if (remaining <= 0) omitted += 1;
+      const diff = remaining > 0 ? diffOf(write, redactor) : '@Left out.';
+      remaining -= diff.length;
+      return { key: redactor.text(write.key), revision: write.revision, type: write.type, diff };
+    });
+    rows[index] = { ...redactRequest(request, redactor), ...(changes.length > 0 && { changes }) };
+    if (count % rowsPerYield === 0) await yieldToEventLoop();
+  }
+  const omission = `To limit the size, ${omitted} diffs far from the first selected request and from the end are left out.`;
+  const omissions = [...recording.omissions, ...(omitted > 0 ? [omission] : [])];
+  return { rows, focusId: focus?.id, omissions };
+}
+
+function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): string {
+  if (after === undefined) return '';
+  if (![before ?? after, after].every(isSmallEnoughToParse))
+    return '@The object is too large to compare.';
+  const [old, next] = [before && parse(before), parse(after)];
+  if (next === undefined) return '@The value is not a Kubernetes object.';
+  if (old === undefined && type === 'updated') return '@The previous version has been compacted.';
+  return yamlDiff(old && redactor.object(old), redactor.object(next));
+}
+
+function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecord {
+  const { user, userAgent, namespace, name, generateName, path, message, command } = request;
+  const redact = (text: string): string => redactor.text(text);
+  return {
+    ...request,
+    user: redact(user),
+    userAgent: redact(userAgent),
+    namespace: redact(namespace),
+    name: redact(name),
+    path: redact(path),
+    ...(generateName !== undefined && { generateName: redact(generateName) }),
+    ...(message !== undefined && { message: redact(message) }),
+    ...(command !== undefined && { command: [redact(command.join(' '))] }),
+  };
+}
+
+/** Returns a page that holds its script, style and data, and is not allowed to load anything. */
+export async function renderReport(report: Report): Promise<string> {
+  const read = (name: string): Promise<string> =>
+    readFile(bundlePath(`frontdesk/console/${name}`), 'utf8');
+  const [script, style] = await Promise.all([read('report.js'), read('page.css')]);
+  const hashOf = (text: string): string =>
+    `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+  const policy = `default-src 'none'; img-src data:; script-src ${hashOf(script)}; style-src ${hashOf(style)}`;
+  // Without a `<`, the data cannot end its element.
+  const data = JSON.stringify(packReport(report)).replaceAll('<', '\\u003c');
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>frontdesk report</title>
+<link rel="icon" href="data:,">
+<style>${style}</style>
+</head>
+<body>
+<noscript>This report requires JavaScript. Download it and open it in a browser.</noscript>
+<script id="report-data" type="application/json">${data}</script>
+<script type="module">${script}</script>
+</body>
+</html>
+`;
+}

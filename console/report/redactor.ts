@@ -1,0 +1,152 @@
+// Removes Secret values, tokens and private keys from the text and the objects of a report.
+import { stripVTControlCharacters } from 'node:util';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+
+/** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
+const minLength = 4;
+/** A shorter value is replaced only as a whole word, so that `admin` leaves `cluster-admin` alone. */
+const minSubstringLength = 8;
+/** The lines of a value are also replaced one by one, because logs indent and prefix them. */
+const minLineLength = 20;
+const hidden = '[redacted]';
+
+/** Credentials that are recognized by their form. A first group is kept. */
+const credentialPatterns: readonly RegExp[] = [
+  /()-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
+  // The base64 form of PEM, as in a kubeconfig.
+  /()LS0tLS1CRUdJTi[\w+/=]*/g,
+  /()\beyJ[\w-]{8,}\.[\w-]+\.?[\w-]*/g,
+  /(\bBearer )[\w.~+/=-]{8,}/g,
+  /(:\/\/[^\s/:@]{0,200}:)[^\s/@[]+(?=@)/g,
+  /((?:password|passwd|token|api[-_]?key)(?:=|["']: ?["']))[^\s"'&[]+/gi,
+  /(--[\w-]{0,40}(?:password|token) |^ *token: )[^\s[]+/gim,
+];
+const credentialName = /(?:password|passwd|token|(?:api|private|secret|access)[-_]?key)$/i;
+
+const mapValues = (object: JsonObject, map: (value: Json, key: string) => Json): JsonObject =>
+  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value ?? null, key)]));
+
+export class Redactor {
+  /** The replacement of each form of each known value. It names the value's source. */
+  readonly #labels = new Map<string, string>();
+  readonly #countBySource = new Map<string, number>();
+  /** The known values by their first characters, longest first. */
+  readonly #byPrefix = new Map<string, string[]>();
+  readonly #prefixes: RegExp | undefined;
+
+  /** @param secrets Secret objects, oldest first. */
+  constructor(secrets: Iterable<Json | undefined>) {
+    for (const secret of secrets) if (isJsonObject(secret)) this.#learn(secret);
+    for (const value of [...this.#labels.keys()].sort((a, b) => b.length - a.length)) {
+      if (value.length < minLength || /^(?:true|false|null)$/.test(value)) continue;
+      const prefix = value.slice(0, minLength);
+      const values = this.#byPrefix.get(prefix) ?? [];
+      this.#byPrefix.set(prefix, values);
+      values.push(value);
+    }
+    const escaped = [...this.#byPrefix.keys()].map((prefix) => prefix.replace(/\W/g, '\\$&'));
+    this.#prefixes = escaped.length > 0 ? new RegExp(`(?=${escaped.join('|')})`, 'g') : undefined;
+  }
+
+  #learn(secret: JsonObject): void {
+    for (const [field, encoding] of [
+      ['data', 'base64'],
+      ['stringData', 'utf8'],
+    ] as const) {
+      const data = secret[field];
+      for (const [key, value] of Object.entries(isJsonObject(data) ? data : {})) {
+        if (typeof value !== 'string' && typeof value !== 'number') continue;
+        const bytes = Buffer.from(String(value), encoding);
+        this.#add(`${getString(secret, 'metadata', 'name')}/${key}`, String(value), bytes);
+      }
+    }
+  }
+
+  #add(source: string, written: string, bytes: Buffer): void {
+    if (this.#labels.has(written)) return;
+    const count = (this.#countBySource.get(source) ?? 0) + 1;
+    this.#countBySource.set(source, count);
+    const label = `[Secret ${source}${count > 1 ? ` #${count}` : ''}]`;
+    const text = bytes.toString().trim();
+    const base64 = bytes.toString('base64');
+    const lines = text.split('\n').map((line) => line.trim());
+    const forms = [
+      written,
+      base64,
+      base64.replace(/=+$/, ''),
+      text,
+      JSON.stringify(text).slice(1, -1),
+      encodeURIComponent(text),
+      ...lines.filter((line) => line.length >= minLineLength),
+    ];
+    for (const form of forms) if (!this.#labels.has(form)) this.#labels.set(form, label);
+  }
+
+  text(original: string): string {
+    // A color code in the middle of a value would hide it from the search.
+    const plain = original.includes('\x1b') ? stripVTControlCharacters(original) : original;
+    return credentialPatterns.reduce(
+      (text, pattern) => text.replace(pattern, `$1${hidden}`),
+      this.#replaceKnown(plain),
+    );
+  }
+
+  #replaceKnown(text: string): string {
+    if (this.#prefixes === undefined) return text;
+    let result = '';
+    let end = 0;
+    for (const { index } of text.matchAll(this.#prefixes)) {
+      const candidates = this.#byPrefix.get(text.slice(index, index + minLength));
+      const value = candidates?.find((candidate) => occursAt(text, index, candidate));
+      if (value === undefined || index + value.length <= end) continue;
+      result += text.slice(end, index) + (this.#labels.get(value) ?? hidden);
+      end = index + value.length;
+    }
+    return result + text.slice(end);
+  }
+
+  /** Redacts every string. The keys of a Secret stay, and their labels show which have changed. */
+  object(value: Json): Json {
+    if (typeof value === 'string') return this.text(value);
+    if (Array.isArray(value)) return value.map((item) => this.object(item));
+    if (!isJsonObject(value)) return value;
+    const isSecret = value['kind'] === 'Secret';
+    return mapValues(value, (field, key) => {
+      if (isSecret && (key === 'data' || key === 'stringData') && isJsonObject(field))
+        return mapValues(field, (item) => this.#labelOf(item));
+      if (isSecret && key === 'metadata') return this.object(withoutCopies(field));
+      // An environment variable has its name in another field.
+      const name = key === 'value' ? getString(value, 'name') : key;
+      const isCredential = typeof field === 'string' && field !== '' && credentialName.test(name);
+      return isCredential ? this.#labelOf(field) : this.object(field);
+    });
+  }
+
+  #labelOf(value: Json): string {
+    return (typeof value === 'string' ? this.#labels.get(value) : undefined) ?? hidden;
+  }
+}
+
+function occursAt(text: string, index: number, value: string): boolean {
+  if (value.length < minSubstringLength) {
+    const neighbors = `${text[index - 1] ?? ''}${text[index + value.length] ?? ''}`;
+    return text.startsWith(value, index) && !/[\w-]/.test(neighbors);
+  }
+  // The request log shortens long messages, possibly in the middle of a value.
+  const found = text.slice(index, index + value.length);
+  return found === value || (index >= 256 && value.startsWith(found));
+}
+
+/** Tools such as kubectl, kapp and kopf keep a copy of the whole object in an annotation. */
+function withoutCopies(metadata: Json): Json {
+  if (!isJsonObject(metadata) || !isJsonObject(metadata['annotations'])) return metadata;
+  const annotations = mapValues(metadata['annotations'], (value) =>
+    typeof value === 'string' && /^[^{\n]{0,100}$/.test(value) ? value : hidden,
+  );
+  return { ...metadata, annotations };
+}

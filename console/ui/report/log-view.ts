@@ -1,0 +1,96 @@
+// Filters the rows of a run, and folds repetitions such as a retry loop.
+import type { LogRow } from '../../report/report-types.js';
+import { statusFilters } from '../../request-table-types.js';
+import { clientNameOf } from '../captions/client-kinds.js';
+
+/** An empty filter matches all rows. */
+export interface RowFilter {
+  /** Words that must all occur in the request or in its diff. */
+  readonly search: string;
+  readonly user: string;
+  readonly client: string;
+  readonly resource: string;
+  /** A status code, or a key of `statusFilters`. */
+  readonly status: string;
+}
+
+export const noFilter: RowFilter = { search: '', user: '', client: '', resource: '', status: '' };
+
+/** Equal requests, oldest first. */
+export type RowGroup = readonly [LogRow, ...LogRow[]];
+
+export const clientOf = ({ userAgent }: LogRow): string => clientNameOf(userAgent);
+
+/** A failure is never hidden. On a Lease, it stops a controller from leading. */
+export const isBackground = ({ resource, code = 0, fault }: LogRow): boolean =>
+  ['leases', 'events', ''].includes(resource) && code < 400 && fault === undefined;
+
+const statusTests: Record<keyof typeof statusFilters, (row: LogRow) => boolean> = {
+  rejected: ({ code = 0 }) => code >= 400,
+  fault: ({ fault }) => fault !== undefined,
+  changed: ({ changed }) => changed === true,
+  open: ({ open }) => open,
+};
+
+function textOf(row: LogRow): string {
+  const { user, userAgent, verb, kind, resource, namespace, name, path, code, reason } = row;
+  const diffs = row.changes?.map(({ diff }) => diff);
+  const words = [user, userAgent, verb, kind, resource, `${namespace}/${name}`, path, code, reason];
+  return [...words, row.message, row.fault?.type, row.command, diffs].join(' ').toLowerCase();
+}
+
+export function filterRows(rows: readonly LogRow[], filter: RowFilter): readonly LogRow[] {
+  const { search, user, client, resource, status } = filter;
+  const words = search.toLowerCase().split(' ').filter(Boolean);
+  const hasStatus =
+    new Map(Object.entries(statusTests)).get(status) ??
+    (({ code }: LogRow) => status === '' || String(code) === status);
+  return rows.filter(
+    (row) =>
+      (user === '' || row.user === user) &&
+      (client === '' || clientOf(row) === client) &&
+      (resource === '' || row.resource === resource) &&
+      hasStatus(row) &&
+      words.every((word) => textOf(row).includes(word)),
+  );
+}
+
+/** The longest loop that is recognized, in requests. */
+const maxLoopLength = 8;
+/** A loop with fewer rounds stays unfolded, because the order of its requests may matter. */
+const minRounds = 4;
+
+/** Folds each loop into one group for each of its requests. No group spans `failedAt`. */
+export function groupRepeats(rows: readonly LogRow[], failedAt = ''): RowGroup[] {
+  const keys = rows.map((row) => {
+    const { user, userAgent, verb, resource, subresource, namespace, code, changed, fault } = row;
+    const target = [resource || row.path, subresource, namespace, row.generateName ?? row.name];
+    const result = [code, row.reason, changed, fault?.id, row.time > failedAt];
+    return [user, userAgent, verb, ...target, ...result].join('\n');
+  });
+  const groups: RowGroup[] = [];
+  for (let start = 0; start < rows.length;) {
+    const end = endOfLoop(keys, start);
+    const loop = new Map<string | undefined, [LogRow, ...LogRow[]]>();
+    for (const [offset, row] of rows.slice(start, end).entries()) {
+      const group = loop.get(keys[start + offset]);
+      if (group) group.push(row);
+      else loop.set(keys[start + offset], [row]);
+    }
+    groups.push(...loop.values());
+    start = end;
+  }
+  return groups;
+}
+
+/** Returns the index after the loop that begins at `start`, or `start + 1` if none does. */
+function endOfLoop(keys: readonly string[], start: number): number {
+  for (let length = 1; length <= maxLoopLength; length++) {
+    const counts = new Map(keys.slice(start, start + length).map((key) => [key, 0]));
+    let end = start;
+    for (let key = keys[end]; key !== undefined && counts.has(key); key = keys[++end])
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+    if (Math.min(...counts.values()) >= minRounds) return end;
+  }
+  return start + 1;
+}

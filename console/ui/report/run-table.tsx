@@ -1,0 +1,264 @@
+// The requests of one run, with filters, and the details of the selected request.
+import { Fragment } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { LogRow, RunLog } from '../../report/report-types.js';
+import { statusFilters } from '../../request-table-types.js';
+import { shortUserName } from '../captions/client-kinds.js';
+import { formatDuration, pluralize } from '../captions/format.js';
+import {
+  clientOf,
+  filterRows,
+  groupRepeats,
+  isBackground,
+  noFilter,
+  type RowFilter,
+  type RowGroup,
+} from './log-view.js';
+import {
+  describeTarget,
+  formatStatus,
+  isRequest,
+  RequestDetails,
+  type ShowKey,
+} from './request-details.js';
+
+interface RunTableProps {
+  readonly run: RunLog;
+  readonly hasTitle: boolean;
+  readonly initialSearch: string;
+  readonly failedAt: string | undefined;
+  readonly onShowKey: ShowKey;
+}
+
+/** The number of rows that are drawn on each side of the selected one, and that a click adds. */
+const rowsPerStep = 100;
+const columns = ['Time', 'User', 'Client', 'Request', 'Name', 'Duration', 'Status', 'Result'];
+
+export function RunTable({ run, hasTitle, initialSearch, failedAt, onShowKey }: RunTableProps) {
+  const [filter, setFilter] = useState<RowFilter>({ ...noFilter, search: initialSearch });
+  const [isGrouped, setGrouped] = useState(true);
+  const [showsBackground, setShowsBackground] = useState(false);
+  const [selectedId, setSelectedId] = useState(run.focusId);
+  const { rows } = run;
+  const isFiltered = Object.values(filter).some(Boolean);
+  const groups = useMemo(() => {
+    const showsAll = showsBackground || filter.resource !== '';
+    const matching = filterRows(showsAll ? rows : rows.filter((row) => !isBackground(row)), filter);
+    return isGrouped ? groupRepeats(matching, failedAt) : matching.map((row): RowGroup => [row]);
+  }, [rows, filter, isGrouped, showsBackground, failedAt]);
+  const selectedGroup =
+    groups.find((group) => group.some(({ id }) => id === selectedId)) ?? groups.at(-1);
+  const selected = selectedGroup?.find(({ id }) => id === selectedId) ?? selectedGroup?.[0];
+  const count = groups.reduce((sum, group) => sum + group.length, 0);
+  return (
+    <section class="run" aria-label={run.title}>
+      <header>
+        {hasTitle && <h2>{run.title}</h2>}
+        <Filters rows={rows} filter={filter} onChange={setFilter} />
+        <Switch label="Group repeats" isOn={isGrouped} onChange={setGrouped} />
+        <Switch
+          label="Leases, Events, discovery"
+          isOn={showsBackground}
+          onChange={setShowsBackground}
+        />
+        <span class="dim">{`${count.toLocaleString('en')} of ${pluralize(rows.length, 'request')}`}</span>
+      </header>
+      {run.omissions.length > 0 && <p class="dim">{run.omissions.join(' ')}</p>}
+      <div class="columns">
+        <Rows
+          key={JSON.stringify([filter, isGrouped, showsBackground])}
+          groups={groups}
+          selected={selectedGroup}
+          failedAt={failedAt}
+          onSelect={setSelectedId}
+        />
+        {selected && (
+          <RequestDetails key={selected.id} row={selected} onShowKey={onShowKey}>
+            {(isFiltered || selectedGroup?.length !== 1) && (
+              <button
+                type="button"
+                onClick={() => {
+                  setSelectedId(selected.id);
+                  setFilter(noFilter);
+                  if (isBackground(selected)) setShowsBackground(true);
+                  if (!isFiltered) setGrouped(false);
+                }}
+              >
+                {isFiltered ? 'Show its neighbors' : 'Show each repeat'}
+              </button>
+            )}
+          </RequestDetails>
+        )}
+      </div>
+    </section>
+  );
+}
+
+interface SwitchProps {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly onChange: (isOn: boolean) => void;
+}
+
+export const Switch = ({ label, isOn, onChange }: SwitchProps) => (
+  <label>
+    <input
+      type="checkbox"
+      checked={isOn}
+      onChange={({ currentTarget }) => {
+        onChange(currentTarget.checked);
+        currentTarget.blur();
+      }}
+    />
+    {label}
+  </label>
+);
+
+interface FiltersProps {
+  readonly rows: readonly LogRow[];
+  readonly filter: RowFilter;
+  readonly onChange: (filter: RowFilter) => void;
+}
+
+const choices = [
+  ['User', 'user', (row: LogRow) => row.user],
+  ['Client', 'client', clientOf],
+  ['Resource', 'resource', (row: LogRow) => row.resource],
+  ['Status', 'status', (row: LogRow) => String(row.code ?? '')],
+] as const;
+
+const Filters = ({ rows, filter, onChange }: FiltersProps) => (
+  <>
+    <input
+      type="search"
+      aria-label="Search"
+      placeholder="Search requests and diffs"
+      value={filter.search}
+      onInput={({ currentTarget }) => {
+        onChange({ ...filter, search: currentTarget.value });
+      }}
+    />
+    {choices.map(([label, field, valueOf]) => {
+      const named = Object.entries(field === 'status' ? statusFilters : {});
+      const labels = new Map([['', `${label}: all`], ...named]);
+      for (const value of [...new Set(rows.map(valueOf)), filter[field]].sort())
+        labels.set(value, labels.get(value) ?? value);
+      return (
+        <select
+          key={field}
+          aria-label={label}
+          value={filter[field]}
+          onChange={({ currentTarget }) => {
+            onChange({ ...filter, [field]: currentTarget.value });
+          }}
+        >
+          {[...labels].map(([value, text]) => (
+            <option key={value} value={value}>
+              {text}
+            </option>
+          ))}
+        </select>
+      );
+    })}
+  </>
+);
+
+interface RowsProps {
+  readonly groups: readonly RowGroup[];
+  readonly selected: RowGroup | undefined;
+  readonly failedAt: string | undefined;
+  readonly onSelect: (id: number) => void;
+}
+
+/** Opens with the selected row in the middle, and then scrolls only when the user does. */
+function Rows({ groups, selected, failedAt, onSelect }: RowsProps) {
+  const center = selected ? groups.indexOf(selected) : 0;
+  const [from, setFrom] = useState(Math.max(0, center - rowsPerStep));
+  const [to, setTo] = useState(center + rowsPerStep);
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const row = box.current?.querySelector<HTMLElement>('[aria-selected=true]');
+    if (row) box.current?.scrollTo(0, row.offsetTop - box.current.clientHeight / 2);
+  }, []);
+  const lastBeforeFailure = groups.findLast(([{ time }]) => time <= (failedAt ?? ''));
+  const more = (label: string, onClick: () => void) => (
+    <button type="button" class="more" onClick={onClick}>
+      {label}
+    </button>
+  );
+  return (
+    <div class="rows" ref={box}>
+      {from > 0 &&
+        more('Earlier requests', () => {
+          setFrom(Math.max(0, from - rowsPerStep));
+        })}
+      <table>
+        <thead>
+          <tr>
+            {columns.map((title) => (
+              <th key={title}>{title}</th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {groups.slice(from, to).map((group) => (
+            <Fragment key={group[0].id}>
+              <Row group={group} isSelected={group === selected} onSelect={onSelect} />
+              {group === lastBeforeFailure && (
+                <tr class="moment">
+                  <td colSpan={columns.length}>{`Failed at ${formatTime(failedAt ?? '')}`}</td>
+                </tr>
+              )}
+            </Fragment>
+          ))}
+        </tbody>
+      </table>
+      {to < groups.length &&
+        more('Later requests', () => {
+          setTo(to + rowsPerStep);
+        })}
+      {groups.length === 0 && <p>No request matches.</p>}
+    </div>
+  );
+}
+
+/** Times are in UTC, like those in objects and in the logs of a CI job. */
+const formatTime = (time: string): string => time.slice(11, 23);
+
+interface RowProps extends Pick<RowsProps, 'onSelect'> {
+  readonly group: RowGroup;
+  readonly isSelected: boolean;
+}
+
+function Row({ group, isSelected, onSelect }: RowProps) {
+  const [row] = group;
+  const { id, time, user, resource, namespace, name, path, code = 0, fault, changed } = row;
+  const target = resource === '' ? path : [namespace, name].filter(Boolean).join('/');
+  const request = `${group.length > 1 ? `${group.length} x ` : ''}${describeTarget(row)}`;
+  const revisions = [...new Set([row.revision, group.at(-1)?.revision])].join('–');
+  const unchanged = changed === false ? 'no change' : row.reason;
+  return (
+    <tr
+      aria-selected={isSelected}
+      onClick={() => {
+        onSelect(id);
+      }}
+    >
+      <td>
+        <button type="button">{formatTime(time)}</button>
+      </td>
+      <td title={user}>{shortUserName(user)}</td>
+      <td title={row.userAgent}>{clientOf(row)}</td>
+      <td title={request} class={group.length > 1 ? 'repeated' : ''}>
+        {request}
+      </td>
+      <td title={target}>{target}</td>
+      <td>{isRequest(row) && formatDuration(row.durationMs)}</td>
+      <td class={code >= 400 ? 'error' : ''}>{formatStatus(row)}</td>
+      <td>
+        {changed === true ? <span class="change">{`revision ${revisions}`}</span> : unchanged}{' '}
+        {fault && <mark>{`injected ${fault.type}`}</mark>}
+      </td>
+    </tr>
+  );
+}

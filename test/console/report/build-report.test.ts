@@ -1,0 +1,83 @@
+// Tests the content of failure reports, on a running cluster.
+import { expect, it } from '@jest/globals';
+import { configMaps, controlledCluster } from '../../support/controlled-cluster.js';
+import { readReport } from '../../support/read-report.js';
+import { unpackReport } from '../../../console/report/packed-report.js';
+import { Viewer } from '../viewer.js';
+
+const state = controlledCluster({ enableTestControls: true });
+const secrets = '/api/v1/namespaces/default/secrets';
+const html = (error = '') => state.cluster.failureReport({ title: 'a test', error });
+
+it('puts each change under its request, and gives in-process writes rows of their own', async () => {
+  const { api, cluster } = state;
+  const data = { a: '1', b: '1', c: '1', d: '1', e: '1' };
+  await cluster
+    .client()
+    .create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data });
+  cluster.inject({ match: { verb: 'patch' }, times: 1, action: { type: 'lost-response' } });
+  await api.patch(`${configMaps}/a`, 'merge', { data: { e: '2' } });
+  await api.patch(`${configMaps}/a`, 'merge', { data: { e: '2' } });
+  await api.delete(`${configMaps}/a`);
+  const report = readReport(await html('it broke'));
+  const [{ rows, focusId, omissions }] = report.runs;
+  expect(rows).toMatchObject([
+    { userAgent: 'in-process', verb: 'create', kind: 'ConfigMap', changes: [{ type: 'created' }] },
+    { id: focusId, code: 504, changes: [{ key: '/registry/configmaps/default/a' }] },
+    { changed: false, changes: undefined },
+    { verb: 'delete', changes: [{ type: 'deleted' }] },
+  ]);
+  expect(rows[1].changes[0].diff.split('\n')).toEqual([
+    ' data:',
+    '@…',
+    '   c: "1"',
+    '   d: "1"',
+    '-  e: "1"',
+    '+  e: "2"',
+    ' kind: ConfigMap',
+    ' metadata:',
+  ]);
+  expect(omissions).toEqual([]);
+  expect(report.sections).toEqual([
+    { title: 'Error', text: 'it broke' },
+    { title: 'Diagnosis', text: expect.stringContaining('1 x patch ConfigMap') },
+  ]);
+});
+
+it('has no value that a Secret has or once had, in any place', async () => {
+  const { api } = state;
+  const [old, current] = ['the-old-value', 'the-new-value'];
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': `{"a":"${old}"}` };
+  await api.post(configMaps, { metadata: { name: 'early' }, data: { url: `db?x=${current}` } });
+  await api.post(secrets, { metadata: { name: 's', annotations }, stringData: { a: old } });
+  await api.patch(`${secrets}/s`, 'merge', { stringData: { a: current } });
+  await api.post(configMaps, { metadata: { name: 'b', labels: { a: `${old}!` } } });
+  await api.delete(`${secrets}/s`);
+  const page = await html(`expected ${btoa(old)} to be ${current}`);
+  for (const value of [old, current, btoa(old), btoa(current)]) expect(page).not.toContain(value);
+  const { sections, runs } = readReport(page);
+  expect(sections[0].text).toBe('expected [Secret s/a] to be [Secret s/a #2]');
+  expect(runs[0].rows[2].changes[0].diff).toMatch(/- {2}a: .*s\/a].*\n\+ {2}a: .*s\/a #2]/);
+});
+
+it('keeps the console on a failure until the next reset', async () => {
+  const { api, cluster } = state;
+  await api.get(`${configMaps}/before`);
+  const viewer = await Viewer.login(await cluster.consoleLink({ title: 'a test' }));
+  await api.get(`${configMaps}/after`);
+  const read = async (isLive: boolean) => {
+    const { title, runs } = unpackReport(await viewer.json(`/report?live=${isLive}`));
+    return [title, ...runs[0].rows.map(({ name }) => name)];
+  };
+  expect(await read(false)).toEqual(['a test', 'before']);
+  expect(await read(true)).toEqual(['a test', 'before', 'after']);
+  await cluster.reset();
+  expect(await read(false)).toEqual(['Requests']);
+});
+
+it('is served as a test control, and rejects a failure without a title', async () => {
+  const post = (body) => state.api.post('/test-controls/v1/failure-report', body);
+  expect(readReport((await post({ title: '</script>' })).json.html).title).toBe('</script>');
+  expect((await post({ error: 'a' })).code).toBe(400);
+  await expect(state.cluster.failureReport('a test')).rejects.toThrow('{ title, error }');
+});

@@ -1,0 +1,55 @@
+// Tests the removal of Secret values and credentials from text and objects.
+import { expect, it } from '@jest/globals';
+import { Redactor } from '../../../console/report/redactor.js';
+
+const base64 = (text: string) => Buffer.from(text).toString('base64');
+const secret = (data: Record<string, string>) => ({
+  kind: 'Secret',
+  metadata: { name: 'db' },
+  data: Object.fromEntries(Object.entries(data).map(([key, value]) => [key, base64(value)])),
+});
+const config = 'first line of the private file\nsecond line of the private file\n';
+const first = secret({ pw: 'p@ss "word"/1', user: 'admin', pin: '7', tls: 'true', config });
+const second = secret({ pw: 'another-value' });
+const redactor = new Redactor([first, second, { stringData: { a: 'rejected-value' } }]);
+
+it.each([
+  ['login p@ss "word"/1 failed', 'login [Secret db/pw] failed'],
+  [`x${base64('p@ss "word"/1')}x`, 'x[Secret db/pw]x'],
+  [JSON.stringify(['p@ss "word"/1']), '["[Secret db/pw]"]'],
+  [`db://u:${encodeURIComponent('p@ss "word"/1')}@host`, 'db://u:[Secret db/pw]@host'],
+  ['another-\x1b[7mvalue\x1b[27m', '[Secret db/pw #2]'],
+  ['log: second line of the private file', 'log: [Secret db/config]'],
+  [`${'.'.repeat(490)}another-va`, `${'.'.repeat(490)}[Secret db/pw #2]`],
+  [base64('rejected-value'), '[Secret /a]'],
+  ['admin, cluster-admin, 7, true', '[Secret db/user], cluster-admin, 7, true'],
+  ['Authorization: Bearer abcdef.0123456789', 'Authorization: Bearer [redacted]'],
+  ['got eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhIn0.c2ln.', 'got [redacted].'],
+  ['-----BEGIN EC PRIVATE KEY-----\nMHc\n-----END EC PRIVATE KEY-----!', '[redacted]!'],
+  [`client-key-data: ${base64('-----BEGIN EC PRIVATE KEY-----')}`, 'client-key-data: [redacted]'],
+  ['helm --set db.password=x1 --token y2', 'helm --set db.password=[redacted] --token [redacted]'],
+  ['postgres://app:unknown@db/shop', 'postgres://app:[redacted]@db/shop'],
+])('redacts the text %j', (text, expected) => {
+  expect(redactor.text(text)).toBe(expected);
+});
+
+it('hides every value of a Secret, and the copies in its annotations', () => {
+  const annotations = { copy: '{"stringData":{"pin":"7"}}', owner: 'shop' };
+  expect(redactor.object({ ...secret({ pin: '7', new: 'x' }), metadata: { annotations } })).toEqual(
+    {
+      kind: 'Secret',
+      metadata: { annotations: { copy: '[redacted]', owner: 'shop' } },
+      data: { pin: '[Secret db/pin]', new: '[redacted]' },
+    },
+  );
+});
+
+it('hides fields and variables that are named like credentials, but not references', () => {
+  const env = [{ name: 'DB_PASSWORD', value: 'literal' }];
+  expect(redactor.object({ apiKey: 'k', secretName: 'db', key: 'password', env })).toEqual({
+    apiKey: '[redacted]',
+    secretName: 'db',
+    key: 'password',
+    env: [{ name: 'DB_PASSWORD', value: '[redacted]' }],
+  });
+});
