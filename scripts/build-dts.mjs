@@ -34,7 +34,7 @@ export async function buildDeclarations() {
   const flagSources = readdirSync(fromRoot(flagsDirectory), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `${flagsDirectory}/${name}`);
-  const inputs = [...new Set([...sources, ...flagSources])];
+  const inputs = [...new Set([...sources, ...flagSources, 'runtime/flag-parser.ts'])];
   const program = ts.createProgram(
     inputs.map((input) => fromRoot(input)),
     {
@@ -147,6 +147,7 @@ function formatOptions(ts, checker, file, options) {
   const symbol = module && checker.tryGetMemberInModuleExports('FlagOptions', module);
   assert(symbol, `${optionsFile} does not export FlagOptions`);
   const properties = checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol));
+  assert(properties.length > 0, 'FlagOptions is empty: add the modules that it needs to `inputs`');
   const lines = properties.map((property) => {
     const type = checker.typeToString(
       checker.getTypeOfSymbol(property),
