@@ -1,7 +1,8 @@
 // Runs the programs of a check: the user's command, Helm, or a controller.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
+import { delimiter, resolve as resolvePath } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
@@ -47,6 +48,17 @@ export class Interruption extends Error {
 
 /** Returns the exit code that a shell reports for a process that the signal ended. */
 export const exitCodeFor = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
+
+/** Returns the absolute path of the executable file that a command on Linux or macOS would run. */
+export function findProgram(program: string): string | undefined {
+  const directories = program.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
+  return directories
+    .map((directory) => resolvePath(directory, program))
+    .find((path) => {
+      const stats = readOr(undefined, () => statSync(path));
+      return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
+    });
+}
 
 const maxLineLength = 500;
 /** A process that has left the group can keep the output pipes open. */

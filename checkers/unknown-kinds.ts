@@ -2,6 +2,7 @@
 // kind gets a CRD without a schema, so that a check can go on.
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { getString } from '../apiserver/apimachinery/field-accessors.js';
+import { listBuiltInKinds } from '../apiserver/kinds/built-in-resources.js';
 import { isCrd } from '../cluster/server/initial-objects/apply-order.js';
 import { closestTo } from '../runtime/suggest.js';
 import { groupKindOf, type GroupKind } from './recorder.js';
@@ -19,7 +20,7 @@ export const standInAnnotation = 'frontdesk.test/stand-in';
  */
 export function findUnknownKinds(
   objects: readonly KubeObject[],
-  served: readonly GroupKind[],
+  served: readonly GroupKind[] = listBuiltInKinds(),
 ): UnknownKind[] {
   const knownGroups = new Set([
     ...served.map(({ group }) => group),

@@ -27,6 +27,14 @@ const yamlWorker = writeBundle({
   format: 'esm',
 });
 
+// The first program in a controller's sandbox. The standalone executable can only require() it.
+writeBundle({
+  ...nodeOptions,
+  entryPoints: ['checkers/test-controller/pod/sandbox-main.ts'],
+  outfile: 'dist/bundle/sandbox-main.cjs',
+  format: 'cjs',
+});
+
 const consolePage = buildConsole();
 buildFieldDescriptions();
 writeFileSync(fromRoot('dist/bundle/commit.txt'), describeCommit());

@@ -30,6 +30,13 @@ interface ResourceEntry {
   readonly kindVersion: string;
 }
 
+/** Lists the built-in kinds without the cost of building their descriptors. */
+export function listBuiltInKinds(): { group: string; kind: string }[] {
+  // Safe because the file ships with the package.
+  const entries = readSchemaFile('resources.json') as ResourceEntry[];
+  return entries.map(({ group = '', kind }) => ({ group, kind }));
+}
+
 function readSchemaFile(name: string): unknown {
   return JSON.parse(readFileSync(packagePath(`schemas/${name}`), 'utf8'));
 }

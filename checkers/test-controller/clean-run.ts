@@ -4,6 +4,7 @@ import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
 import { seconds, Stopwatch, type Run } from './run.js';
 import type { Step } from './scenario.js';
+import { findSetupHints } from './setup-hints.js';
 import { InconclusiveError } from './settings.js';
 
 export interface Checkpoint {
@@ -49,9 +50,7 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const [exit] = exits.slice(-1);
   const hasConnected = run.lastRequestId > 0;
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
-    const hints = log.some((line) => /address already in use|EADDRINUSE/i.test(line))
-      ? ['A port is in use. Replace each port in the command with {port}.']
-      : [];
+    const hints = findSetupHints(log, { pod: run.settings.pod, hasConnected });
     const when = hasConnected
       ? `, and has now exited ${exits.length} times`
       : ' before it connected';
@@ -60,9 +59,10 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
   }
   const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
   if (!hasConnected && stopwatch.idleMs >= limitMs)
-    throw new InconclusiveError(`the controller did not connect within ${seconds(limitMs)}`, [
-      'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.',
-    ]);
+    throw new InconclusiveError(
+      `the controller did not connect within ${seconds(limitMs)}`,
+      findSetupHints(log, { pod: run.settings.pod, hasConnected }),
+    );
 }
 
 async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly string[]) {

@@ -5,25 +5,27 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-  type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { openSelfSigned } from '../../apiserver/pki/self-signed.js';
-import { createInitialObjects } from '../../cluster/server/initial-objects/initial-objects.js';
+import { inApplyOrder, isNamespace } from '../../cluster/server/initial-objects/apply-order.js';
+import { applyManifests } from '../../cluster/server/initial-objects/initial-objects.js';
 import type { RequestLog } from '../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../cluster/test-controls/test-controls.js';
-import { isString } from '../../runtime/fields.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { startCheckedCluster, type CheckedCluster } from '../checked-cluster.js';
-import { fillPaths, reservePorts } from './placeholders.js';
-import type { Settings } from './settings.js';
+import { fillPaths, reservePorts, type Ports } from './placeholders.js';
+import { issueCertificates } from './pod/certificates.js';
+import type { PodPlan } from './pod/plan.js';
+import { StandIn, type Launch } from './pod/stand-in.js';
+import type { ServiceAccountRef, Settings } from './settings.js';
+import { inNamespace } from './setup.js';
+import { clientConfigsOf, isWebhookConfiguration, serviceOf } from './webhooks.js';
 
 export interface Environment {
   readonly cluster: CheckedCluster;
@@ -54,24 +56,26 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
   const { scenario, serviceAccount: account } = settings;
   const directory = await mkdtemp(join(settings.directory, 'run-'));
   const ports = await reservePorts([...settings.command, ...(settings.upgradeFrom ?? [])]);
+  const standIn = settings.pod && new StandIn(settings.pod, directory);
   let cluster: CheckedCluster | undefined;
   const close = async (): Promise<void> => {
+    await standIn?.close();
     await cluster?.stop();
     ports.release();
     await rm(directory, { recursive: true, force: true });
   };
   try {
-    const objects = settings.setup.map(({ object }) => cloneJson(object));
-    const services = scenario.webhooks ? redirectWebhooks(objects) : [];
-    const webhookPort = ports.webhook ?? scenario.webhooks?.port ?? defaultWebhookPort;
-    cluster = await startCluster(settings, services, webhookPort);
+    const objects = settings.setup.map(({ object }) =>
+      inNamespace(cloneJson(object), settings.namespace),
+    );
+    cluster = await startCluster(settings, await routeWebhooks(settings, objects, ports, standIn));
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
     const user = account
       ? `system:serviceaccount:${account.namespace}:${account.name}`
       : 'controller';
-    await installSetup(cluster.adminClient('frontdesk-setup'), settings, objects);
+    const launch = await installSetup(cluster, settings, objects, standIn);
     const groups = account
       ? ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`]
       : [mastersGroup];
@@ -89,14 +93,17 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       requestLog: await cluster.startRequestLog(),
       client: cluster.adminClient(stepUser),
       user,
-      command: words.slice(0, settings.command.length),
-      previousCommand: words.slice(settings.command.length),
+      command: launch.wrap(words.slice(0, settings.command.length)),
+      previousCommand: settings.upgradeFrom
+        ? launch.wrap(words.slice(settings.command.length))
+        : [],
       controllerEnv: {
         ...isolatedEnvironment(kubeconfig),
         // A killed controller cannot remove its temporary files, such as the binary of `go run`.
         TMPDIR: directory,
         // Python would buffer its output, which a kill then loses.
         PYTHONUNBUFFERED: '1',
+        ...launch.env,
       },
       stepEnv: isolatedEnvironment(stepKubeconfig),
       kubeconfigPath: stepKubeconfig,
@@ -108,15 +115,16 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
   }
 }
 
-async function startCluster(settings: Settings, services: readonly string[], webhookPort: number) {
+async function startCluster(
+  settings: Settings,
+  webhookServiceUrl: string[],
+): Promise<CheckedCluster> {
   const { simulatedNodes, podBehaviorFile, scenario } = settings;
   const options = {
     simulatedNodes,
     podBehaviorFile,
     controllers: ['*', ...scenario.disableControllers.map((name) => `-${name}`)],
-    ...(services.length > 0 && {
-      webhookServiceUrl: services.map((service) => `${service}=https://127.0.0.1:${webhookPort}`),
-    }),
+    ...(webhookServiceUrl.length > 0 && { webhookServiceUrl }),
   };
   return startCheckedCluster(options, { alwaysHasTestControls: true }).catch((error: unknown) => {
     const { line } = describeFailure(error);
@@ -125,36 +133,69 @@ async function startCluster(settings: Settings, services: readonly string[], web
 }
 
 async function installSetup(
-  client: LocalClient,
-  { setup, namespace, serviceAccount }: Settings,
+  cluster: CheckedCluster,
+  settings: Settings,
   objects: readonly KubeObject[],
-): Promise<void> {
-  const defaultNamespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } };
-  const all = [...objects.map((object) => inNamespace(object, namespace)), defaultNamespace];
-  const isDefined = objects.some(
-    ({ kind, metadata }) => kind === 'Namespace' && metadata.name === namespace,
+  standIn: StandIn | undefined,
+): Promise<Launch> {
+  const { setup, namespace, serviceAccount, pod } = settings;
+  const client = cluster.adminClient('frontdesk-setup');
+  const manifests = objects.map((object, index) => ({
+    object,
+    source: setup[index]?.source ?? '',
+  }));
+  // `helm template` does not print the release's namespace.
+  const used = pod ? objects.map(({ metadata }) => metadata.namespace ?? namespace) : [];
+  for (const name of new Set([namespace, ...used]))
+    if (!objects.some((it) => isNamespace(it) && it.metadata.name === name))
+      manifests.push({
+        object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
+        source: '--namespace',
+      });
+  if (pod === undefined || standIn === undefined) {
+    await install(client, manifests);
+    if (serviceAccount !== undefined) await checkServiceAccount(client, serviceAccount);
+    return { env: {}, wrap: (command) => [...command] };
+  }
+  manifests.push(
+    ...issueCertificates(objects).map((object) => ({ object, source: 'cert-manager' })),
   );
-  await createInitialObjects(client, {
-    crds: [],
-    objects: isDefined ? all.slice(0, -1) : all,
-  }).catch((error: unknown) => {
-    const sourceOf = (_: string, number: string): string =>
-      setup[Number(number) - 1]?.source ?? '--namespace';
-    throw new UsageError(describeFailure(error).line.replace(/^objects: object (\d+)/, sourceOf));
+  // Each replica would need a process of its own.
+  for (const object of objects)
+    if (isDeploymentOf(pod, object)) getOrCreateObject(object, 'spec')['replicas'] = 1;
+  // The webhooks come last, because nothing serves them until the Pod exists.
+  await install(
+    client,
+    manifests.filter(({ object }) => !isWebhookConfiguration(object)),
+  );
+  const launch = await standIn.prepare(cluster, client);
+  await install(
+    client,
+    manifests.filter(({ object }) => isWebhookConfiguration(object)),
+  );
+  return launch;
+}
+
+const isDeploymentOf = (pod: PodPlan, { kind, metadata }: KubeObject): boolean =>
+  kind === 'Deployment' && metadata.namespace === pod.namespace && metadata.name === pod.deployment;
+
+async function install(client: LocalClient, manifests: readonly SourceManifest[]): Promise<void> {
+  await applyManifests(client, inApplyOrder(manifests)).catch((error: unknown) => {
+    throw new UsageError(describeFailure(error).line);
   });
-  if (serviceAccount === undefined) return;
+}
+
+async function checkServiceAccount(client: LocalClient, account: ServiceAccountRef): Promise<void> {
   await client
-    .get({ apiVersion: 'v1', kind: 'ServiceAccount', ...serviceAccount })
+    .get({ apiVersion: 'v1', kind: 'ServiceAccount', ...account })
     .catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;
-      const name = `${serviceAccount.namespace}/${serviceAccount.name}`;
+      const name = `${account.namespace}/${account.name}`;
       throw new UsageError(`--service-account: the manifests of -f have no ServiceAccount ${name}`);
     });
 }
 
-/** The server ignores the namespace of a cluster-scoped object. */
-export const inNamespace = (object: KubeObject, namespace: string): KubeObject =>
-  object.metadata.namespace ? object : { ...object, metadata: { ...object.metadata, namespace } };
+export { inNamespace };
 
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
@@ -165,29 +206,30 @@ async function saveKubeconfig(path: string, text: string, { namespace }: Setting
   );
 }
 
-/**
- * Returns the Services of all admission and conversion webhooks, as `NAMESPACE/NAME`. It removes
- * their CA bundles, without which the server accepts any certificate from a mapped Service.
- */
-function redirectWebhooks(objects: readonly KubeObject[]): string[] {
-  const fieldAt = (value: Json | undefined, ...path: string[]): Json | undefined =>
-    path.reduce((parent, name) => (isJsonObject(parent) ? parent[name] : undefined), value);
-  const configs = objects
-    .flatMap(
-      (object) => object['webhooks'] ?? fieldAt(object, 'spec', 'conversion', 'webhook') ?? [],
-    )
-    .map((webhook) => fieldAt(webhook, 'clientConfig'))
-    .filter((config): config is JsonObject => isJsonObject(fieldAt(config, 'service')));
+/** Returns the values of --webhook-service-url that lead the webhooks to the controller. */
+async function routeWebhooks(
+  { pod, scenario: { webhooks } }: Settings,
+  objects: readonly KubeObject[],
+  ports: Ports,
+  standIn: StandIn | undefined,
+): Promise<string[]> {
+  const chosenPort = ports.webhook ?? webhooks?.port;
+  const urlFor = async (service: string, port: number): Promise<string> =>
+    `${service}=https://127.0.0.1:${(await standIn?.expose(port)) ?? port}`;
+  if (pod !== undefined)
+    return Promise.all(
+      Object.entries(pod.webhookPorts).map(([service, port]) =>
+        urlFor(service, chosenPort ?? port),
+      ),
+    );
+  if (webhooks === undefined) return [];
+  const configs = objects.flatMap(clientConfigsOf);
   if (configs.length === 0)
     throw new UsageError('webhooks: no manifest of -f has a webhook that refers to a Service');
+  // Without a CA bundle, the server accepts any certificate from a mapped Service.
   for (const config of configs) delete config['caBundle'];
-  const names = configs.map((config) =>
-    ['namespace', 'name']
-      .map((name) => fieldAt(config, 'service', name))
-      .filter(isString)
-      .join('/'),
-  );
-  return [...new Set(names)];
+  const services = [...new Set(configs.map(serviceOf))];
+  return Promise.all(services.map((service) => urlFor(service, chosenPort ?? defaultWebhookPort)));
 }
 
 async function saveServingCertificate(directory: string): Promise<void> {

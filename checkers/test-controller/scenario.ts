@@ -14,7 +14,7 @@ import {
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { inApplyOrder, isCrd } from '../../cluster/server/initial-objects/apply-order.js';
+import { inApplyOrder } from '../../cluster/server/initial-objects/apply-order.js';
 import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
 import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
 import { validateInput } from '../../apiserver/schema/validate-input.js';
@@ -78,15 +78,8 @@ const defaults: Omit<Scenario, 'steps'> = {
 };
 
 /** Splits the value of a repeated flag. The name of an existing file may contain a comma. */
-const splitPaths = (value: string): string[] => (existsSync(value) ? [value] : value.split(','));
-
-export async function loadSetup(filename: string | undefined): Promise<SourceManifest[]> {
-  const manifests = filename === undefined ? [] : await loadSources(splitPaths(filename));
-  // kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones.
-  return manifests.filter(
-    ({ object }) => !isCrd(object) || (isJsonObject(object['spec']) && 'group' in object['spec']),
-  );
-}
+export const splitPaths = (value: string): string[] =>
+  existsSync(value) ? [value] : value.split(',');
 
 export async function scenarioFromSamples(samples: string): Promise<Scenario> {
   const steps = [startStep()];

@@ -1,5 +1,7 @@
 // The settings that all runs of a sweep share.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import type { Note } from '../report.js';
+import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
 
 export interface ServiceAccountRef {
@@ -13,6 +15,10 @@ export interface Settings {
   /** The command of the version to upgrade from. */
   readonly upgradeFrom?: readonly string[] | undefined;
   readonly setup: readonly SourceManifest[];
+  /** Defined if the command stands in for a container. */
+  readonly pod?: PodPlan | undefined;
+  /** The notes about the set-up, for the report. */
+  readonly setupNotes?: readonly Note[];
   readonly scenario: Scenario;
   readonly namespace: string;
   readonly serviceAccount: ServiceAccountRef | undefined;

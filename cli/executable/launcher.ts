@@ -32,5 +32,8 @@ function unpack(): string {
 }
 
 process.argv[1] = process.execPath;
+// The sandbox of `test-controller` starts this executable in place of `node SCRIPT`.
+const [, , script = ''] = process.argv;
+const isSandbox = script.endsWith('/dist/bundle/sandbox-main.cjs');
 // The main script of an executable cannot use import(), but a file that it loads can.
-createRequire(process.execPath)(join(unpack(), 'start.cjs'));
+createRequire(process.execPath)(isSandbox ? script : join(unpack(), 'start.cjs'));

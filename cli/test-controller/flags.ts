@@ -2,6 +2,7 @@
 // server.
 import { dayMs } from '../../runtime/time-units.js';
 import {
+  boolean,
   durationIn,
   integerIn,
   list,
@@ -35,6 +36,26 @@ export const testControllerFlags = {
     help: 'Manifests to install before the controller starts, such as CRDs and RBAC. Repeatable.',
     isRepeated: true,
     parse: nonEmpty,
+  },
+  kustomize: {
+    shorthand: 'k',
+    value: 'DIR',
+    default: undefined,
+    help: 'Kustomization to render and install, such as config/default. Needs kubectl or kustomize.',
+    parse: nonEmpty,
+  },
+  'as-pod': {
+    value: '',
+    default: undefined,
+    help: "Run the command in place of the Deployment's container, with its ServiceAccount, arguments, variables, volumes and webhooks. With several Deployments, use --as-pod=NAMESPACE/NAME.",
+    parse: (text: string): string | boolean =>
+      ['true', 'false'].includes(text) ? boolean(text) : nonEmpty(text),
+  },
+  webhooks: {
+    value: '',
+    default: 'false',
+    help: 'Without --as-pod, send the webhooks of the manifests to the command, on port 9443 or {port:webhook}.',
+    parse: boolean,
   },
   sample: {
     value: 'FILE|DIR',

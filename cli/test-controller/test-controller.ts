@@ -23,11 +23,12 @@ import { formatters } from '../../checkers/test-controller/report.js';
 import { seconds } from '../../checkers/test-controller/run.js';
 import {
   loadScenario,
-  loadSetup,
+  splitPaths,
   scenarioFromSamples,
   type Scenario,
 } from '../../checkers/test-controller/scenario.js';
 import { InconclusiveError, type Settings } from '../../checkers/test-controller/settings.js';
+import { checkProgram, loadSetup } from '../../checkers/test-controller/setup.js';
 import { Sweep, type SweepOptions } from '../../checkers/test-controller/sweep.js';
 
 type Flags = FlagValues<typeof testControllerFlags>;
@@ -62,7 +63,10 @@ async function run(argv: readonly string[]): Promise<number> {
   const options: SweepOptions = {
     faults: requireFlag(flags, 'faults'),
     replay: flags.replay,
-    parallel: chooseParallelism(flags, command, inputs.scenario),
+    parallel:
+      inputs.pod?.sandbox.isAvailable === true
+        ? (flags.parallel ?? 8)
+        : chooseParallelism(flags, command, inputs.scenario),
     replayCommand: (id) => formatReplayCommand(ownArgs, id, command),
     keepsFailedRun: keepMs > 0,
     onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
@@ -126,16 +130,33 @@ async function readInputs(
   const source = sample ?? path;
   if (source === undefined)
     throw new UsageError('name the objects to test with: --sample FILE or --scenario FILE');
-  const scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
+  let scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
+  if (flags.webhooks === true)
+    scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
   const namespace = requireFlag(flags, 'namespace');
-  if (scenario.optionalPermissions.length > 0 && account === undefined)
+  const { manifests, pod, notes } = await loadSetup({
+    files: flags.filename === undefined ? [] : splitPaths(flags.filename),
+    kustomization: flags.kustomize,
+    asPod: flags['as-pod'],
+    hasWebhooks: scenario.webhooks !== undefined,
+    namespace,
+    command,
+  });
+  checkProgram(command);
+  if (pod !== undefined && account !== undefined)
+    throw new UsageError('--as-pod and --service-account cannot be combined');
+  const podAccount = pod && { namespace: pod.namespace, name: pod.serviceAccount };
+  if (scenario.optionalPermissions.length > 0 && (podAccount ?? account) === undefined)
     throw new UsageError(`${source}: optionalPermissions needs --service-account`);
   return {
     command,
-    setup: await loadSetup(flags.filename),
+    setup: manifests,
+    pod,
+    setupNotes: notes,
     scenario,
     namespace,
-    serviceAccount: account && { namespace: account.namespace ?? namespace, name: account.name },
+    serviceAccount:
+      podAccount ?? (account && { namespace: account.namespace ?? namespace, name: account.name }),
     simulatedNodes: requireFlag(flags, 'simulated-nodes'),
     podBehaviorFile: flags['pod-behavior-file'],
     quietMs: requireFlag(flags, 'quiet-period'),

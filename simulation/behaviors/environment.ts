@@ -63,7 +63,7 @@ function resolve(pod: Pod, { envFrom = [], env = [] }: Container, cluster?: Clus
   return lookUp;
 }
 
-function readField({ metadata, spec }: Pod, path: string): string | undefined {
+export function readField({ metadata, spec }: Pod, path: string): string | undefined {
   const [, map, key = ''] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path) ?? [];
   // Until a Pod is bound, controllers and webhooks can still add the key.
   const absent = spec.nodeName === undefined ? undefined : '';

@@ -3,6 +3,7 @@ import { findUnknownKinds, standInCrd } from '../../checkers/unknown-kinds.js';
 
 const served = [
   { group: '', kind: 'Service' },
+  { group: 'apiextensions.k8s.io', kind: 'CustomResourceDefinition' },
   { group: 'apps', kind: 'StatefulSet' },
   { group: 'networking.k8s.io', kind: 'Ingress' },
   { group: 'networking.k8s.io', kind: 'NetworkPolicy' },

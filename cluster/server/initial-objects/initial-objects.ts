@@ -37,8 +37,8 @@ export async function createInitialObjects(
     forOption('crds', loadCrds(crds)),
     forOption('objects', loadSources(objects)),
   ]);
-  await forOption('crds', applyAll(client, definitions, signal));
-  await forOption('objects', applyAll(client, inApplyOrder(others), signal));
+  await forOption('crds', applyManifests(client, definitions, signal));
+  await forOption('objects', applyManifests(client, inApplyOrder(others), signal));
 }
 
 /** Attributes a failure to the option that caused it. */
@@ -58,10 +58,11 @@ async function loadCrds(sources: readonly ManifestSource[]): Promise<SourceManif
   return crds;
 }
 
-async function applyAll(
+/** Creates or updates the objects in the given order. An error names the manifest's source. */
+export async function applyManifests(
   client: LocalClient,
   manifests: readonly SourceManifest[],
-  signal: AbortSignal | undefined,
+  signal?: AbortSignal,
 ): Promise<void> {
   for (const batch of batchesOf(manifests)) {
     const outcomes = await Promise.allSettled(batch.map((manifest) => applyOne(client, manifest)));

@@ -1,0 +1,35 @@
+// The first program inside the sandbox. It opens the relays, runs the controller and exits as it
+// does. The build bundles it as dist/bundle/sandbox-main.cjs, and its last argument is its input.
+import { spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { constants } from 'node:os';
+import { startRelay } from './relay.js';
+
+export interface SandboxInput {
+  /** The API server's port, which is the same inside and outside. */
+  readonly api: { readonly port: number; readonly socket: string };
+  /** The controller's ports that are reached from outside. */
+  readonly exposed: readonly { readonly port: number; readonly socket: string }[];
+  readonly command: readonly string[];
+}
+
+async function main({ api, exposed, command }: SandboxInput): Promise<void> {
+  await startRelay({ host: '127.0.0.1', port: api.port }, { path: api.socket });
+  for (const { port, socket } of exposed) {
+    // A process that was killed has left its socket behind.
+    rmSync(socket, { force: true });
+    await startRelay({ path: socket }, { host: '127.0.0.1', port });
+  }
+  const [program = '', ...args] = command;
+  spawn(program, args, { stdio: 'inherit' })
+    .on('error', ({ message }) => {
+      process.stderr.write(`${message}\n`);
+      process.exit(127);
+    })
+    .on('exit', (code, signal) =>
+      process.exit(code ?? 128 + constants.signals[signal ?? 'SIGKILL']),
+    );
+}
+
+// Safe because stand-in.ts writes the argument.
+void main(JSON.parse(process.argv.at(-1) ?? '') as SandboxInput);

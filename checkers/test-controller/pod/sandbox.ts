@@ -1,0 +1,121 @@
+// Builds the bubblewrap command that gives a controller a Pod's surroundings: its own mounts,
+// processes and loopback interface. The rest of the host's files stay visible and writable, so this
+// protects against accidents, and not against a hostile program.
+import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
+import { Command, findProgram } from '../../command.js';
+
+export type Sandbox =
+  { readonly isAvailable: true } | { readonly isAvailable: false; readonly reason: string };
+
+export interface Mount {
+  readonly source: string;
+  readonly target: string;
+}
+
+/** The process ID namespace ends all descendants with bubblewrap, which ends with this process. */
+const isolation = [
+  ...['bwrap', '--unshare-user', '--unshare-net', '--unshare-pid', '--die-with-parent'],
+  ...['--cap-drop', 'ALL', '--cap-add', 'CAP_NET_BIND_SERVICE'],
+];
+/** These start empty, as in a container. They also hold the sockets of the host's services. */
+const privateDirectories = ['/tmp', '/run'];
+const systemPaths = /^\/(?:(?:usr|s?bin|lib\w*|proc|sys|dev)(?:\/|$)|etc(?:$|\/ld\.so))/;
+
+export async function probeSandbox(): Promise<Sandbox> {
+  const unavailable = (reason: string): Sandbox => ({ isAvailable: false, reason });
+  if (process.platform !== 'linux') return unavailable('the sandbox needs Linux');
+  const probe = [...isolation, '--dev-bind', '/', '/', '--proc', '/proc', 'bwrap', '--version'];
+  const end = await new Command(probe, { env: process.env, output: { type: 'capture' } }).ended;
+  if (end.type === 'not-started')
+    return unavailable('bubblewrap is not installed (apt-get install bubblewrap)');
+  if (end.exitCode === 0) return { isAvailable: true };
+  return unavailable(
+    `this system does not let bubblewrap create namespaces (${end.stderr.trim()})`,
+  );
+}
+
+const contains = (directory: string, path: string): boolean =>
+  `${path}/`.startsWith(posix.join(directory, '/'));
+
+/** Follows the links in the part of the path that exists, such as /var/run. */
+function resolveLinks(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path));
+}
+
+/** Returns why a manifest may not mount a volume there: it must not change which code runs. */
+export function findMountObstacle(
+  mountPath: string,
+  command: readonly string[],
+): string | undefined {
+  const target = resolveLinks(posix.resolve('/', mountPath));
+  if (privateDirectories.includes(target)) return undefined;
+  if (target === '/' || systemPaths.test(target)) return "it would hide the system's own files";
+  const program = findProgram(command[0] ?? '') ?? process.execPath;
+  const paths = (process.env['PATH'] ?? '').split(delimiter).map((path) => resolve(path));
+  const used = [process.cwd(), homedir(), program, process.execPath, ...paths].map(resolveLinks);
+  const overlap = used.find(
+    (path) => contains(target, path) || (contains(path, target) && !isSharedRoot(path)),
+  );
+  return overlap === undefined ? undefined : `it overlaps ${overlap}, which the command uses`;
+}
+
+const isSharedRoot = (path: string): boolean => path === '/' || privateDirectories.includes(path);
+
+export interface SandboxOptions {
+  /** In the order in which to mount them. */
+  readonly mounts: readonly Mount[];
+  /** The sandbox has an entry of /tmp or /run only if one of these texts mentions it. */
+  readonly mentions: readonly string[];
+}
+
+/** Returns the words that precede a command. Nothing is created or changed outside `mounts`. */
+export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
+  const resolved = mounts.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
+  const isMentioned = (path: string): boolean => mentions.some((text) => text.includes(path));
+  const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
+  // A mount point needs a directory of the sandbox's own, in which the host's entries are bound.
+  const rebuild = (directory: string): string[] =>
+    readEntries(directory).flatMap((entry) => {
+      const path = join(directory, entry.name);
+      const isPrivate = privateDirectories.includes(directory) && directory !== process.cwd();
+      if (path === '/proc' || (isPrivate && !isMentioned(path))) return [];
+      if (entry.isSymbolicLink() && directory !== '/tmp')
+        return ['--symlink', readlinkSync(path), path];
+      const mount = resolved.find(({ target }) => target === path);
+      if (privateDirectories.includes(path))
+        return [...(mount ? bind(mount) : ['--dir', path]), ...rebuild(path)];
+      if (mount !== undefined) return [];
+      const hasMounts = resolved.some(({ target }) => contains(path, target));
+      return hasMounts ? ['--dir', path, ...rebuild(path)] : ['--dev-bind-try', path, path];
+    });
+  return [
+    ...isolation,
+    ...rebuild('/'),
+    ...['--proc', '/proc'],
+    ...hideKubeconfigs(),
+    ...resolved.filter(({ target }) => !privateDirectories.includes(target)).flatMap(bind),
+    ...['--chdir', process.cwd(), '--'],
+  ];
+}
+
+function readEntries(directory: string) {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch {
+    // The command could not have read this directory either.
+    return [];
+  }
+}
+
+function hideKubeconfigs(): string[] {
+  const files = [
+    join(homedir(), '.kube/config'),
+    ...(process.env['KUBECONFIG'] ?? '').split(delimiter),
+  ];
+  const existing = files
+    .filter((path) => path !== '' && existsSync(path))
+    .map((it) => realpathSync(it));
+  return [...new Set(existing)].flatMap((path) => ['--dev-bind', '/dev/null', path]);
+}

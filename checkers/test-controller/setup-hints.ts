@@ -1,0 +1,64 @@
+// Recognizes the errors with which common frameworks fail to start outside a Pod, and names the fix.
+import { existsSync } from 'node:fs';
+import type { PodPlan } from './pod/plan.js';
+
+interface Hint {
+  readonly pattern: RegExp;
+  /** The fix for a command that runs without a sandbox. */
+  readonly fix: string;
+}
+
+const hints: readonly Hint[] = [
+  {
+    pattern: /address already in use|EADDRINUSE/i,
+    fix: 'A port is in use. Replace each port in the command with {port}.',
+  },
+  {
+    pattern: /unable to find leader election namespace|serviceaccount\/namespace: no such file/i,
+    fix: "The controller reads its Pod's namespace file. Turn leader election off, or name a namespace with the controller's own flag.",
+  },
+  {
+    pattern:
+      /in-cluster config|KUBERNETES_SERVICE_HOST|serviceaccount\/token|Service host\/port is not set/i,
+    fix: 'The controller expects to run in a Pod. If it has a flag for a kubeconfig, give it {kubeconfig}.',
+  },
+  {
+    pattern: /tls\.(?:crt|key)'?: no such file|no such file.*tls\.(?:crt|key)/i,
+    fix: 'The controller serves webhooks, and has no certificate. Add their manifests and --webhooks, and give it {cert-dir} if it has a flag for that.',
+  },
+];
+
+const kubeconfigHint =
+  'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.';
+
+/** Returns advice for a controller that has exited or has not connected. */
+export function findSetupHints(
+  log: readonly string[],
+  { pod, hasConnected }: { readonly pod: PodPlan | undefined; readonly hasConnected: boolean },
+): string[] {
+  const mentions = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
+  if (mentions(/no matches for kind|if kind is a CRD, it should be installed/))
+    return ['The controller watches a kind that the cluster lacks. Add its CRD with -f.'];
+  if (pod?.sandbox.isAvailable === true) {
+    const isOffline = mentions(
+      /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i,
+    );
+    return isOffline
+      ? [
+          'The sandbox reaches only the API server. Build the controller before the sweep, and turn off its other connections.',
+        ]
+      : [];
+  }
+  const fixes = hints.filter(({ pattern }) => mentions(pattern)).map(({ fix }) => fix);
+  if (fixes.length === 0) return hasConnected ? [] : [kubeconfigHint];
+  const sandbox = pod
+    ? `In a sandbox it would work unchanged, but ${pod.sandbox.reason}.`
+    : "Or add --as-pod and the controller's own manifests, as in -k config/default --as-pod.";
+  return [...fixes, sandbox];
+}
+
+/** Returns the command for a kubebuilder or Operator SDK project in the working directory. */
+export function suggestProjectCommand(): string | undefined {
+  if (!existsSync('PROJECT') || !existsSync('config/default/kustomization.yaml')) return undefined;
+  return 'frontdesk test-controller -k config/default --as-pod --sample config/samples -- ./bin/manager';
+}

@@ -1,0 +1,97 @@
+// Reads the manifests that each run starts with, and checks what can be checked without a cluster.
+import { existsSync } from 'node:fs';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
+import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { findProgram } from '../command.js';
+import { findKustomization, renderKustomization } from '../kustomize.js';
+import type { Note } from '../report.js';
+import { findUnknownKinds, standInCrd } from '../unknown-kinds.js';
+import { planPod, type PodPlan } from './pod/plan.js';
+import { probeSandbox } from './pod/sandbox.js';
+import { clientConfigsOf, serviceOf } from './webhooks.js';
+
+export interface SetupOptions {
+  readonly files: readonly string[];
+  readonly kustomization: string | undefined;
+  /** `true`, `DEPLOYMENT` or `NAMESPACE/DEPLOYMENT`, if the command stands in for a container. */
+  readonly asPod: string | boolean | undefined;
+  /** Whether all webhooks go to the command, although it does not stand in for a container. */
+  readonly hasWebhooks: boolean;
+  readonly namespace: string;
+  readonly command: readonly string[];
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Setup {
+  readonly manifests: readonly SourceManifest[];
+  readonly pod: PodPlan | undefined;
+  readonly notes: readonly Note[];
+}
+
+/** The server ignores the namespace of a cluster-scoped object. */
+export const inNamespace = (object: KubeObject, namespace: string): KubeObject =>
+  object.metadata.namespace ? object : { ...object, metadata: { ...object.metadata, namespace } };
+
+/** @throws UsageError if a manifest cannot be read, or `asPod` does not lead to one Deployment. */
+export async function loadSetup(options: SetupOptions): Promise<Setup> {
+  const { files, kustomization, asPod = false, namespace, command, signal } = options;
+  const rendered =
+    kustomization === undefined ? [] : await renderKustomization(kustomization, signal);
+  // kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones.
+  const loaded = (await loadSources(files)).filter(
+    ({ object }) => !isCrd(object) || getObject(object, 'spec')?.['group'] !== undefined,
+  );
+  const manifests = [...rendered, ...loaded];
+  const objects = manifests.map(({ object }) => inNamespace(object, namespace));
+  const pod =
+    asPod === false
+      ? undefined
+      : planPod(asPod, objects, { sandbox: await probeSandbox(), command });
+  const isProject = kustomization !== undefined || pod !== undefined;
+  const unknownKinds = isProject ? findUnknownKinds(objects) : [];
+  const standIns = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
+  const notes = [
+    ...(pod?.notes ?? []),
+    ...files.filter((path) => findKustomization(path) !== undefined).map(unrenderedNote),
+    ...unknownKinds.map(({ kind, group }) => ({
+      assumption: 'unknown-kind',
+      message: `no manifest defines ${kind}.${group}; assuming that the cluster has its CRD, and that its objects are valid`,
+    })),
+    ...(options.hasWebhooks && pod === undefined ? [] : uncalledWebhookNotes(objects, pod)),
+  ];
+  return { manifests: [...standIns, ...manifests], pod, notes };
+}
+
+const unrenderedNote = (path: string): Note => ({
+  assumption: 'kustomization-not-rendered',
+  message: `${path} was read as plain files, without its kustomize patches; to apply them, use -k ${shellQuote(path)}`,
+});
+
+function uncalledWebhookNotes(objects: readonly KubeObject[], pod: PodPlan | undefined): Note[] {
+  const services = new Set(objects.flatMap(clientConfigsOf).map(serviceOf));
+  const reason = pod
+    ? `it does not select the Pods of Deployment ${pod.deployment}`
+    : 'to call them, add --as-pod or --webhooks';
+  return [...services]
+    .filter((service) => pod?.webhookPorts[service] === undefined)
+    .map((service) => ({
+      assumption: 'webhook-not-called',
+      message: `the webhooks of Service ${service} do not reach the command; ${reason}`,
+    }));
+}
+
+/** @throws UsageError if the command's program cannot be run. */
+export function checkProgram([program = '']: readonly string[]): void {
+  if (process.platform === 'win32' || findProgram(program) !== undefined) return;
+  const name = JSON.stringify(program);
+  if (program.includes('/') && existsSync(program))
+    throw new UsageError(`${name} is not an executable file`);
+  const hint = /\s/.test(program) ? '; for a shell command, use sh -c "..."' : '';
+  const build = /^(?:\.\/)?bin\//.test(program) ? '; build it first, as with make build' : '';
+  throw new UsageError(`${name} not found${hint || build}`);
+}
