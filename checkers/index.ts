@@ -1,3 +1,24 @@
 // The entry point of the `frontdesk` package. The code of a checker is loaded at its first call.
+import type { TestControllerOptions, TestControllerReport } from './test-controller/types.js';
+
 export * from '../cluster/index.js';
 export type { CheckerReport, Coverage, FailOptions, Note, ObjectName, Severity } from './report.js';
+export type * from './test-controller/types.js';
+
+/**
+ * Runs a controller through a scenario, first without faults and then with one fault at a time, as
+ * `frontdesk test-controller` does. Findings do not reject the call.
+ * @throws ClusterError if an option, a manifest or the scenario is invalid.
+ * @example
+ *   const report = await testController({
+ *     filename: 'config/crd',
+ *     sample: ['small.yaml', 'large.yaml'],
+ *     command: ['node', 'operator.js'],
+ *   });
+ *   expect(report).toMatchObject({ result: 'passed', findings: [] });
+ */
+export async function testController(
+  options: TestControllerOptions,
+): Promise<TestControllerReport> {
+  return (await import('./test-controller/library.js')).testController(options);
+}

@@ -4,6 +4,9 @@ import type { Note } from '../report.js';
 import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
 
+/** kopf retries a failed handler after 60 s. */
+export const defaultTimeoutMs = 70_000;
+
 export interface ServiceAccountRef {
   readonly namespace: string;
   readonly name: string;

@@ -10,7 +10,12 @@ import type { FaultType } from './fault-types.js';
 import { formatKey } from './normalize.js';
 import { denialOf, PermissionUse } from './permissions.js';
 import { planRuns, type PlannedRun } from './plan.js';
-import { type Diagnosis, type Finding, type Report, type RunResult } from './report.js';
+import type {
+  ControllerFinding as Finding,
+  SweepDiagnosis as Diagnosis,
+  SweepRun as RunResult,
+  TestControllerReport,
+} from './types.js';
 import { Run, seconds } from './run.js';
 import { describeStep } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
@@ -24,6 +29,15 @@ export interface SweepOptions {
   readonly onProgress: (line: string) => void;
   /** Leaves the cluster of the first failed run open, as `Sweep.kept`. */
   readonly keepsFailedRun?: boolean;
+}
+
+export interface KeptRun {
+  readonly id: string;
+  readonly environment: Environment;
+}
+
+export interface SweepResult {
+  readonly report: TestControllerReport;
 }
 
 const cleanRunCount = 3;
@@ -46,7 +60,7 @@ type Outcome = Pick<RunResult, 'result' | 'reason' | 'details'>;
 
 export class Sweep {
   /** The first failed run, whose environment the caller must close. */
-  kept: { readonly id: string; readonly environment: Environment } | undefined;
+  kept: KeptRun | undefined;
   readonly #settings: Settings;
   readonly #options: SweepOptions;
   /** Its reason is the first error that ended the sweep. */
@@ -66,7 +80,7 @@ export class Sweep {
   }
 
   /** @throws UsageError if the set-up is invalid. */
-  async perform(): Promise<Report> {
+  async perform(): Promise<SweepResult> {
     const startMs = performance.now();
     const { signal, serviceAccount } = this.#settings;
     const baseline = await this.#performCleanRuns();
@@ -83,7 +97,9 @@ export class Sweep {
     const isInconclusive =
       diagnosis !== undefined || runs.some(({ result }) => result === 'inconclusive');
     const isComplete = serviceAccount && !diagnosis && this.#options.replay === undefined;
-    return {
+    const report: TestControllerReport = {
+      notes: this.#settings.setupNotes ?? [],
+      coverage: { checked: [], notChecked: [] },
       result: findings.length > 0 ? 'failed' : isInconclusive ? 'inconclusive' : 'passed',
       diagnosis,
       findings: findings.sort((a, b) => order.indexOf(a.run) - order.indexOf(b.run)),
@@ -92,6 +108,7 @@ export class Sweep {
       runs,
       durationMs: Math.round(performance.now() - startMs),
     };
+    return { report };
   }
 
   /** Calls `work` for each item, with limited concurrency. An error stops the whole sweep. */

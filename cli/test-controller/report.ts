@@ -1,43 +1,14 @@
 // The result of a sweep, which is also its JSON output, and its text and JUnit forms.
-import { formatJUnit, type JUnitCase } from '../junit.js';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
-import { excerptLog, type Evidence } from './evidence.js';
-import type { Problem } from './fault-run.js';
-import { seconds } from './run.js';
-
-export interface Finding extends Problem, Evidence {
-  /** The ID of the run. */
-  readonly run: string;
-  readonly fault: string;
-  readonly replay: string;
-}
-
-/** Explains why the sweep ended early. */
-export interface Diagnosis extends Evidence {
-  readonly message: string;
-  readonly details: readonly string[];
-}
-
-export interface RunResult {
-  readonly id: string;
-  readonly fault: string;
-  readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
-  readonly reason?: string | undefined;
-  readonly details?: readonly string[];
-  readonly durationMs: number;
-  readonly replay: string;
-}
-
-export interface Report {
-  readonly result: 'passed' | 'failed' | 'inconclusive';
-  readonly diagnosis: Diagnosis | undefined;
-  readonly findings: readonly Finding[];
-  readonly warnings: readonly { readonly message: string; readonly runs: readonly string[] }[];
-  /** Defined for a complete sweep with a ServiceAccount. */
-  readonly unusedPermissions: readonly string[] | undefined;
-  readonly runs: readonly RunResult[];
-  readonly durationMs: number;
-}
+import { excerptLog } from '../../checkers/test-controller/evidence.js';
+import { seconds } from '../../checkers/test-controller/run.js';
+import type {
+  ControllerFinding as Finding,
+  SweepDiagnosis as Diagnosis,
+  SweepRun as RunResult,
+  TestControllerReport as Report,
+} from '../../checkers/test-controller/types.js';
 
 const maxDifferences = 10;
 const maxFindingLogLines = 5;

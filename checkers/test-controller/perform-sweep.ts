@@ -1,0 +1,101 @@
+// The entry point of the engine, for the command and the library. It reads the inputs, and owns the
+// temporary directory and the time budget.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { errorMessage } from '../../runtime/error-message.js';
+import { requireFlag, type Flag } from '../../runtime/flag-parser.js';
+import { sweepFlags, type SweepFlags } from './flags.js';
+import { chooseParallelism, readInputs } from './read-inputs.js';
+import { seconds } from './run.js';
+import { InconclusiveError } from './settings.js';
+import { Sweep, type KeptRun, type SweepResult } from './sweep.js';
+
+export interface Invocation {
+  readonly flags: SweepFlags;
+  /** The arguments that the flags were parsed from. */
+  readonly args: readonly string[];
+  readonly command: readonly string[];
+}
+
+export interface SweepHooks {
+  /** Ends the sweep early, with a diagnosis. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** Receives the result before `inspectFailedRun` is called. */
+  readonly onResult?: (result: SweepResult) => Promise<void> | void;
+  /** The cluster of the first failed run stays open until this resolves. */
+  readonly inspectFailedRun?: ((kept: KeptRun) => Promise<void>) | undefined;
+}
+
+/** @throws UsageError if an input is invalid. */
+export async function performSweep(
+  invocation: Invocation,
+  hooks: SweepHooks,
+): Promise<SweepResult> {
+  const { flags, command } = invocation;
+  const { signal, onProgress = () => undefined, onResult, inspectFailedRun } = hooks;
+  const inputs = await readInputs(flags, command);
+  const options = {
+    faults: requireFlag(flags, 'faults'),
+    replay: flags.replay,
+    parallel: chooseParallelism(flags, inputs),
+    replayCommand: (id: string) => formatReplayCommand(invocation, id),
+    keepsFailedRun: inspectFailedRun !== undefined,
+    onProgress,
+  };
+  const shutdown = new AbortController();
+  const stop = (reason: string): void => {
+    shutdown.abort(new InconclusiveError(reason));
+  };
+  const onAbort = (): void => {
+    stop(`the sweep was ${errorMessage(signal?.reason)}`);
+  };
+  if (signal?.aborted === true) onAbort();
+  signal?.addEventListener('abort', onAbort);
+  const budgetMs = flags['time-budget'];
+  const budget =
+    budgetMs && setTimeout(stop, budgetMs, `the time budget of ${seconds(budgetMs)} was spent`);
+  const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  const cleanUp = (): void => {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  };
+  process.on('exit', cleanUp);
+  const sweep = new Sweep({ ...inputs, directory, signal: shutdown.signal }, options);
+  try {
+    const result = await sweep.perform();
+    await onResult?.(result);
+    if (sweep.kept !== undefined) await inspectFailedRun?.(sweep.kept);
+    return result;
+  } finally {
+    await sweep.kept?.environment.close();
+    clearTimeout(budget);
+    signal?.removeEventListener('abort', onAbort);
+    cleanUp();
+    process.off('exit', cleanUp);
+  }
+}
+
+/** These flags select runs or the output. */
+const droppedFlag = /^(?:--(?:faults|replay|output|report|time-budget)(?:=|$)|-o)/;
+
+const takesNoValue = (word: string): boolean =>
+  Object.entries<Flag<unknown>>(sweepFlags).some(
+    ([name, { value }]) => word.split('=')[0] === `--${name}` && value === '',
+  );
+
+function formatReplayCommand({ args, command }: Invocation, id: string): string {
+  const keptArgs: string[] = [];
+  for (let index = 0; index < args.length;) {
+    const word = args[index] ?? '';
+    const isSwitch = takesNoValue(word);
+    // `--flag` and `-f` are followed by their value. `--flag=value` and `-fvalue` include it.
+    const wordCount = /^(?:--[^=]+|-.)$/.test(word) && !isSwitch ? 2 : 1;
+    const pair = isSwitch ? undefined : /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1);
+    if (!droppedFlag.test(word)) keptArgs.push(...(pair ?? args.slice(index, index + wordCount)));
+    index += wordCount;
+  }
+  const words = ['frontdesk', 'test-controller', ...keptArgs, '--replay', id, '--', ...command];
+  return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
+}

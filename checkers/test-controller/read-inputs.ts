@@ -1,0 +1,76 @@
+// Turns the flags into the settings of a sweep, and rejects those that do not fit together.
+import { availableParallelism } from 'node:os';
+import { requireFlag, UsageError } from '../../runtime/flag-parser.js';
+import type { SweepFlags } from './flags.js';
+import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
+import { loadScenario, scenarioFromSamples, splitPaths } from './scenario.js';
+import { defaultTimeoutMs, type Settings } from './settings.js';
+import { checkProgram, loadSetup } from './setup.js';
+
+/** client-go renews a watch within 10 minutes. */
+const defaultStallTimeoutMs = 11 * 60_000;
+
+/** @throws UsageError */
+export async function readInputs(
+  flags: SweepFlags,
+  command: readonly string[],
+): Promise<Omit<Settings, 'directory' | 'signal'>> {
+  if (command.length === 0 || command[0] === '')
+    throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
+  const { sample, scenario: path, 'service-account': account, timeout } = flags;
+  if (sample !== undefined && path !== undefined)
+    throw new UsageError('--sample and --scenario cannot be combined');
+  const source = sample ?? path;
+  if (source === undefined)
+    throw new UsageError('name the objects to test with: --sample FILE or --scenario FILE');
+  let scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
+  if (flags.webhooks === true)
+    scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
+  const namespace = requireFlag(flags, 'namespace');
+  const { manifests, pod, notes } = await loadSetup({
+    files: flags.filename === undefined ? [] : splitPaths(flags.filename),
+    kustomization: flags.kustomize,
+    asPod: flags['as-pod'],
+    hasWebhooks: scenario.webhooks !== undefined,
+    namespace,
+    command,
+  });
+  checkProgram(command);
+  if (pod !== undefined && account !== undefined)
+    throw new UsageError('--as-pod and --service-account cannot be combined');
+  const podAccount = pod && { namespace: pod.namespace, name: pod.serviceAccount };
+  if (scenario.optionalPermissions.length > 0 && (podAccount ?? account) === undefined)
+    throw new UsageError(`${source}: optionalPermissions needs --service-account`);
+  return {
+    command,
+    setup: manifests,
+    pod,
+    setupNotes: notes,
+    scenario,
+    namespace,
+    serviceAccount:
+      podAccount ?? (account && { namespace: account.namespace ?? namespace, name: account.name }),
+    simulatedNodes: requireFlag(flags, 'simulated-nodes'),
+    podBehaviorFile: flags['pod-behavior-file'],
+    quietMs: requireFlag(flags, 'quiet-period'),
+    timeoutMs: timeout ?? defaultTimeoutMs,
+    stallTimeoutMs: timeout ?? defaultStallTimeoutMs,
+  };
+}
+
+/** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */
+export function chooseParallelism(
+  { parallel }: SweepFlags,
+  { command, pod, scenario: { webhooks } }: Pick<Settings, 'command' | 'pod' | 'scenario'>,
+): number {
+  if (pod?.sandbox.isAvailable === true) return parallel ?? 8;
+  const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
+  if (webhooks === undefined && uses('{cert-dir}'))
+    throw new UsageError('{cert-dir} needs a scenario with "webhooks: {}"');
+  if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
+    throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
+  if (webhooks === undefined || uses(webhookPortPlaceholder))
+    return parallel ?? (hasPortPlaceholder(command) ? Math.min(8, 2 * availableParallelism()) : 1);
+  if ((parallel ?? 1) === 1) return 1;
+  throw new UsageError(`--parallel with webhooks needs ${webhookPortPlaceholder} in the command`);
+}

@@ -1,0 +1,110 @@
+// The public types of `testController()`. The report is also the JSON output of the command.
+import type { CheckerReport, FailOptions } from '../report.js';
+import type { FaultType } from './fault-types.js';
+
+/**
+ * The controller's command, and one option for each flag of `frontdesk test-controller`. A duration
+ * is a string such as `1m30s`, or a number of milliseconds.
+ */
+export interface TestControllerOptions extends FailOptions {
+  /** The program and its arguments, which may have placeholders such as `{port}`. */
+  readonly command: readonly string[];
+  /** Files or directories with the manifests to install first, such as CRDs and RBAC. */
+  readonly filename?: string | readonly string[] | undefined;
+  /** A kustomization to render and install, such as `config/default`. */
+  readonly kustomize?: string | undefined;
+  /** Runs the command in place of a Deployment's container. With several, give `NAMESPACE/NAME`. */
+  readonly asPod?: boolean | string | undefined;
+  /** Without `asPod`, sends the webhooks of the manifests to the command. */
+  readonly webhooks?: boolean | undefined;
+  /** Files or directories to apply, one in each step. The last step deletes them all. */
+  readonly sample?: string | readonly string[] | undefined;
+  /** The path of a scenario file, in place of `sample`. */
+  readonly scenario?: string | undefined;
+  /** The namespace of manifests that name none. Default: `default`. */
+  readonly namespace?: string | undefined;
+  /** The controller's ServiceAccount, as `NAME` or `NAMESPACE/NAME`. Default: an administrator. */
+  readonly serviceAccount?: string | undefined;
+  /** Default: `default`. */
+  readonly faults?: FaultName | readonly FaultName[] | undefined;
+  /** The ID of the only run to perform after the clean runs. */
+  readonly replay?: string | undefined;
+  /** The warnings and notes that do not fail the sweep, each as `TYPE` or `TYPE=PATTERN`. */
+  readonly accept?: string | readonly string[] | undefined;
+  /** The number of active runs. Default: 1, unless each run can have its own ports. */
+  readonly parallel?: number | undefined;
+  /** The time after which an unfinished sweep ends as inconclusive. Default: no limit. */
+  readonly timeBudget?: string | number | undefined;
+  /** The time that the controller has to finish a step. Default: 70 seconds. */
+  readonly timeout?: string | number | undefined;
+  /** The time without a change that ends a step of a clean run. Default: 3 seconds. */
+  readonly quietPeriod?: string | number | undefined;
+  /** Default: 3. */
+  readonly simulatedNodes?: number | undefined;
+  readonly podBehaviorFile?: string | undefined;
+  /** Receives each line that the command prints on stderr. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** Ends all runs. The call then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+type FaultName = FaultType | 'default';
+
+export type ControllerFindingType =
+  | 'different-end-state'
+  | 'extra-creations'
+  | 'no-recovery'
+  | 'never-at-rest'
+  | 'writes-after-restart'
+  | 'denied-request';
+
+export interface Evidence {
+  /** The writes and rejected requests that explain the result, oldest first. */
+  readonly requests: readonly string[];
+  /** An excerpt of the controller's output. */
+  readonly log: readonly string[];
+}
+
+export interface ControllerFinding extends Evidence {
+  readonly type: ControllerFindingType;
+  readonly summary: string;
+  /** The ID of the run, or `clean`. */
+  readonly run: string;
+  readonly fault: string;
+  readonly differences: readonly string[];
+  /** The shell command that repeats the run. */
+  readonly replay: string;
+}
+
+export interface ControllerWarning {
+  readonly message: string;
+  readonly runs: readonly string[];
+}
+
+/** Explains why the sweep ended early. */
+export interface SweepDiagnosis extends Evidence {
+  readonly message: string;
+  readonly details: readonly string[];
+}
+
+export interface SweepRun {
+  readonly id: string;
+  readonly fault: string;
+  readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
+  readonly reason?: string | undefined;
+  readonly details?: readonly string[];
+  readonly durationMs: number;
+  readonly replay: string;
+}
+
+export interface TestControllerReport extends CheckerReport {
+  /** It is also `failed` for a warning or a note, if the options say so. */
+  readonly result: 'passed' | 'failed' | 'inconclusive';
+  readonly diagnosis: SweepDiagnosis | undefined;
+  readonly findings: readonly ControllerFinding[];
+  readonly warnings: readonly ControllerWarning[];
+  /** Defined for a complete sweep with a ServiceAccount. */
+  readonly unusedPermissions: readonly string[] | undefined;
+  readonly runs: readonly SweepRun[];
+  readonly durationMs: number;
+}
