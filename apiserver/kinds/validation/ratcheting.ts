@@ -63,6 +63,8 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   StatefulSet: [
     unchangedName,
     untouched(/^(spec\.(?:serviceName|volumeClaimTemplates))\b/),
+    // frontdesk 0.1.0 stored the strategy Recreate, which Kubernetes 1.36 does not have.
+    untouched(/^(spec\.updateStrategy)$/),
     { field: /^spec\.template\b/, toleratedIf: 'anyOldError', oldErrorField: /^spec\b/ },
   ],
   CronJob: [

@@ -195,3 +195,25 @@ it('validates only the status at /status, and everything except the status other
   const status = { status: { replicas: 1 } };
   await fixture.request('patch', { ...target, ...merge, subresource: 'status', body: status });
 });
+
+it('a StatefulSet that was stored with the strategy Recreate accepts other changes', async () => {
+  const target = { group: 'apps', resource: 'statefulsets', namespace: 'default' };
+  const spec = {
+    ...byLabel,
+    replicas: 1,
+    revisionHistoryLimit: 10,
+    podManagementPolicy: 'OrderedReady',
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
+    updateStrategy: { type: 'Recreate' },
+  };
+  await store(target, { spec }, 'recreated');
+  const patch = { ...target, ...merge, name: 'recreated' };
+  for (const request of [
+    { body: label },
+    { body: { spec } },
+    { body: { spec: { replicas: 2 } }, subresource: 'scale' },
+  ])
+    expect((await fixture.request('patch', { ...patch, ...request })).code).toBe(200);
+  const body = { spec: { updateStrategy: { type: 'Other' } } };
+  expect((await fixture.refusal('patch', { ...patch, body })).code).toBe(422);
+});
