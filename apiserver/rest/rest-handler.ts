@@ -4,6 +4,7 @@ import type { Resource, Verb } from '../kinds/resource.js';
 import { toApiError } from '../storage/index.js';
 import { handleConvertedRead } from './conversion/convert-reads.js';
 import { CrdChangedError } from './crd-precondition.js';
+import { warnOfOmittedDefaults } from './omitted-defaults.js';
 import { create } from './verbs/create.js';
 import { removeCollection } from './verbs/delete-collection.js';
 import { remove } from './verbs/delete.js';
@@ -45,6 +46,8 @@ export class RestHandler implements Rest {
       const observers = readVerbs.has(request.verb) ? readObservers : writeObservers;
       if (observers !== undefined && observers.size > 0)
         for (const observer of observers) observer(request, reply);
+      if (request.resource.isCustom === true && isRead(request))
+        await warnOfOmittedDefaults(request, await reply);
       return await reply;
     } catch (error) {
       const { group, version, plural } = request.resource;

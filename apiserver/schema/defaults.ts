@@ -13,19 +13,22 @@ export const smallDefaultBytes = 16 * 1024;
 interface DefaultingState {
   addedBytes: number;
   readonly maxBytes: number;
-  /** False once a default did not fit. All remaining ones are then skipped. */
-  isComplete: boolean;
+  /** The number of defaults that did not fit. A smaller one after them may still fit. */
+  omittedCount: number;
 }
 
-/** Applies defaults in place until they have added `maxBytes`. It is idempotent. */
+/** Bounds the work on a long list whose items each lack many defaults. */
+const maxOmitted = 10_000;
+
+/** Applies the defaults that fit into `maxBytes`, in place. It is idempotent. */
 export function fillDefaults(
   object: JsonObject,
   type: Type,
   maxBytes: number,
-): Readonly<DefaultingState> {
-  const state: DefaultingState = { addedBytes: 0, maxBytes, isComplete: true };
+): { readonly addedBytes: number; readonly isComplete: boolean } {
+  const state: DefaultingState = { addedBytes: 0, maxBytes, omittedCount: 0 };
   fill(object, type, state);
-  return state;
+  return { addedBytes: state.addedBytes, isComplete: state.omittedCount === 0 };
 }
 
 function fill(value: Json, { map, list }: Type, state: DefaultingState): void {
@@ -38,7 +41,7 @@ function fill(value: Json, { map, list }: Type, state: DefaultingState): void {
 
 function fillEach(values: readonly (Json | undefined)[], type: Type, state: DefaultingState): void {
   for (const value of values) {
-    if (!state.isComplete) return;
+    if (state.omittedCount >= maxOmitted) return;
     if (value !== undefined) fill(value, type, state);
   }
 }
@@ -46,8 +49,10 @@ function fillEach(values: readonly (Json | undefined)[], type: Type, state: Defa
 function fillFields(object: JsonObject, map: MapType, state: DefaultingState): void {
   for (const [name, fieldDefault] of map.defaults) {
     if (ownValue(object, name) !== undefined) continue;
-    state.isComplete &&= state.addedBytes + fieldDefault.bytes <= state.maxBytes;
-    if (!state.isComplete) return;
+    if (state.addedBytes + fieldDefault.bytes > state.maxBytes) {
+      if (++state.omittedCount >= maxOmitted) return;
+      continue;
+    }
     state.addedBytes += fieldDefault.bytes;
     setKey(object, name, cloneJson(fieldDefault.value));
   }

@@ -17,6 +17,7 @@ import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/js
 import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
+import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
 import { retryDecryption, unreadable } from './decryption-state.js';
 
 /** Describes a kind's stored and served representations. StorageDescriptor supplies the options. */
@@ -146,7 +147,7 @@ export class Codec {
     const mayChangeOnRead = repair !== undefined || fillZeros !== undefined;
     if (mayChangeOnRead) {
       const stored = parseStored(value);
-      const isRepaired = repair?.(stored, value.length) === true;
+      const isRepaired = repair?.(stored, value.length) === true || hasOmittedDefaults(stored);
       if (fillZeros?.(stored) === true || isRepaired) return this.print(stored, revision);
     }
     return this.spliceResourceVersion(value, revision);
@@ -176,7 +177,7 @@ export class Codec {
     const { kind, apiVersion, keepsVersion = false } = this.form;
     const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
     // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
-    return encodeUtf8(serialize(shaped));
+    return trackOmittedDefaults(object, encodeUtf8(serialize(shaped)));
   }
 
   /** Replaces the resourceVersion of served bytes. A DELETED event has the deletion's revision. */

@@ -12,10 +12,17 @@ import { embeddedResources } from './validate-custom-resource.js';
 /** A new default in the items of a list can multiply the size of an object. */
 const maxGrowthFactor = 16;
 
-const withOmittedDefaults = new WeakSet<JsonObject>();
+const withOmittedDefaults = new WeakSet<JsonObject | Uint8Array>();
 
-/** Returns true if `coerceStored` has omitted defaults from the object. */
-export const hasOmittedDefaults = (object: JsonObject): boolean => withOmittedDefaults.has(object);
+/** Returns true if `coerceStored` has omitted defaults from the object, or from its bytes. */
+export const hasOmittedDefaults = (object: JsonObject | Uint8Array): boolean =>
+  withOmittedDefaults.has(object);
+
+/** Returns `bytes`, which are `object` serialized, and lets `hasOmittedDefaults` recognize them. */
+export function trackOmittedDefaults(object: JsonObject, bytes: Uint8Array): Uint8Array {
+  if (withOmittedDefaults.has(object)) withOmittedDefaults.add(bytes);
+  return bytes;
+}
 
 /**
  * Mutates `object` and returns whether it changed. Memory is budgeted by `storedBytes`,

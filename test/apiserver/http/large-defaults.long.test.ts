@@ -38,9 +38,9 @@ beforeAll(async () => {
   await server.post(desks, desk('old'));
   await server.post(desks, desk('labeled'));
   const open = { type: 'object', additionalProperties: { type: 'integer' }, default: drawers };
-  const properties = { color: { type: 'string', default: 'red' }, drawers: open };
+  const properties = { drawers: open, wood: { type: 'string', default: 'oak' } };
   await mergePatch(`${crdsPath}/desks.example.com`, makeCrd(properties));
-  await until(async () => (await server.request(`${desks}/old`)).json.spec.color === 'red');
+  await until(async () => (await server.request(`${desks}/old`)).json.spec.wood === 'oak');
 });
 afterAll(() => server.stop());
 
@@ -60,7 +60,7 @@ const mergePatch = (path, patch) =>
 
 const hasAllDefaults = async (name) =>
   isDeepStrictEqual((await server.request(`${desks}/${name}`)).json.spec, {
-    color: 'red',
+    wood: 'oak',
     drawers,
   });
 
@@ -75,8 +75,15 @@ it('omitted defaults do not count as a change of the spec', async () => {
   expect(await hasAllDefaults('labeled')).toBe(true);
 });
 
+it('a get or a list that omits a default has a warning', async () => {
+  const warningOf = async (path) => (await server.request(path)).headers.warning;
+  expect(await warningOf(`${desks}/old`)).toContain('omits defaults of the CRD');
+  expect(await warningOf(desks)).toContain('omits defaults of the CRD');
+  expect(await warningOf(`${desks}/new`)).toBeUndefined();
+});
+
 it('an older object is read without that default until it is written again', async () => {
-  expect((await server.request(`${desks}/old`)).json.spec).toEqual({ color: 'red' });
+  expect((await server.request(`${desks}/old`)).json.spec).toEqual({ wood: 'oak' });
   expect((await mergePatch(`${desks}/old`, {})).code).toBe(200);
   expect(await hasAllDefaults('old')).toBe(true);
   const { metadata } = (await server.request(`${desks}/old`)).json;

@@ -1,0 +1,22 @@
+// Warns a client whose get or list lacks defaults of a CRD (see schema/structural/coerce-stored.ts).
+import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
+import { hasOmittedDefaults } from '../schema/structural/coerce-stored.js';
+import { StoredEntry } from '../storage/cache/entry.js';
+import type { RestReply, RestRequest } from './rest-request.js';
+
+const warning =
+  'the response omits defaults of the CRD that are much larger than the stored object; ' +
+  'to store them, send the object an empty merge patch in the storage version';
+
+export async function warnOfOmittedDefaults(request: RestRequest, reply: RestReply): Promise<void> {
+  const listed = reply.type === 'list' ? reply.page.entries : [];
+  for (const entry of reply.type === 'object' ? [reply.entry] : listed) {
+    if (!(entry instanceof StoredEntry)) continue;
+    // The first read of `bytes` applies the defaults. The response then reuses the result.
+    const yielded = entry.computedBytes === undefined && yieldBeforeItem(entry.sizeBytes);
+    if (yielded) await yielded;
+    if (!hasOmittedDefaults(entry.bytes)) continue;
+    request.warn(warning);
+    return;
+  }
+}
