@@ -91,11 +91,19 @@ export class Authenticator {
         ? (this.#identityFromProxyHeaders(request) ??
           ignoreCrossOriginPost(certIdentity.certificateUser, request))
         : ignoreCrossOriginPost(certIdentity, request);
-    if (identity.type === 'user') return identity;
-    const { headers } = request;
+    return identity.type === 'user'
+      ? identity
+      : (this.identifyByToken(socket, request) ?? identity);
+  }
+
+  /** Ignores the client certificate. Returns undefined if the request has no token. */
+  identifyByToken(
+    socket: TLSSocket,
+    { headers }: AuthenticationRequest,
+  ): MaybePromise<Identity> | undefined {
     // The token is undefined if there is none, and '' if a WebSocket token is malformed.
     const token = bearerToken(headers.authorization ?? '') || webSocketToken(headers);
-    if (token === undefined) return identity;
+    if (token === undefined) return undefined;
     return token === '' ? refused : this.#identityOfToken(token, socket);
   }
 

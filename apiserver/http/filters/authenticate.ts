@@ -1,6 +1,6 @@
 // The authentication filter. Identifies the user or rejects the request with 401. Requests without
 // credentials become system:anonymous where the configuration allows it.
-import { unauthorized } from '../../apimachinery/api-error.js';
+import { ApiError, unauthorized } from '../../apimachinery/api-error.js';
 import type { Authenticator, Identity } from '../../auth/authentication/authenticator.js';
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
 import { anonymous } from '../../apimachinery/user-info.js';
@@ -13,7 +13,7 @@ export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string
 export const authenticate =
   (authenticator: Authenticator, mode: AnonymousMode): Filter =>
   (context) => {
-    const identity = authenticator.identify(context.socket, context.request);
+    const identity = identify(authenticator, context);
     if (!(identity instanceof Promise)) {
       applyIdentity(context, identity, mode);
       return;
@@ -22,6 +22,24 @@ export const authenticate =
       applyIdentity(context, resolved, mode);
     });
   };
+
+/**
+ * Prevents cross-site WebSocket hijacking. A browser lets any page open a WebSocket with the user's
+ * client certificate, or with the cookie that a front proxy checks, but a page must know a token to
+ * send it. An http:// origin is not trusted, because a network attacker could forge it.
+ */
+function identify(
+  authenticator: Authenticator,
+  { socket, request, response }: RequestContext,
+): Identity | Promise<Identity> {
+  const { origin, host = '' } = request.headers;
+  if (response.upgrade === undefined || origin === undefined || origin === `https://${host}`)
+    return authenticator.identify(socket, request);
+  const identity = authenticator.identifyByToken(socket, request);
+  if (identity !== undefined) return identity;
+  const message = `an upgrade request from the Origin ${JSON.stringify(origin)} needs a bearer token`;
+  throw new ApiError(403, 'Forbidden', message);
+}
 
 function applyIdentity(context: RequestContext, identity: Identity, mode: AnonymousMode): void {
   if (identity.type === 'user') {

@@ -15,14 +15,17 @@ export function handleUpgrades(
 ): void {
   const onUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     const { url = '', headers } = request;
-    const isConnect = (connectPath.test(url) || isAggregated(url)) && canSwitch(headers);
+    const isConnect = (connectPath.test(url) || isAggregated(url)) && !hasBody(headers);
     // Do not upgrade while earlier pipelined responses are pending, because the output would
     // interleave.
-    if (activeResponse(socket) === undefined && (isWebSocketWatch(request) || isConnect)) {
+    if (activeResponse(socket) === undefined && (isWebSocketStream(request) || isConnect)) {
       socket.on('error', () => undefined); // A 'close' event follows.
       loadWebSocket().then(
         ({ WebSocketResponse }) => {
-          onRequest(request, new WebSocketResponse(request, head));
+          onRequest(
+            request,
+            new WebSocketResponse(request, head, logPath.test(url) ? 'log' : 'watch'),
+          );
         },
         () => socket.destroy(),
       );
@@ -38,27 +41,19 @@ export function handleUpgrades(
 
 const loadWebSocket = loadOnDemand(() => import('./websocket.js'));
 
-function isWebSocketWatch({ method, url = '', headers }: IncomingMessage): boolean {
+const logPath = /^\/api\/v1\/namespaces\/[^/?]+\/pods\/[^/?]+\/log(?:\?|$)/;
+
+function isWebSocketStream({ method, url = '', headers }: IncomingMessage): boolean {
   const isWatch = /[?&]watch=(1|true)(&|$)/i.test(url) || /\/watch\//.test(url);
   const isUpgrade = headers.upgrade?.toLowerCase() === 'websocket' && method === 'GET';
-  return isUpgrade && isWatch && 'sec-websocket-key' in headers && isSameOrigin(headers);
+  return isUpgrade && (isWatch || logPath.test(url)) && 'sec-websocket-key' in headers;
 }
 
 const connectPath =
   /^\/api\/v1\/(?:namespaces\/[^/?]+\/(?:pods|services)|nodes)\/[^/?]+\/(?:exec|attach|portforward|proxy)(?:[/?]|$)/;
 
-function canSwitch(headers: IncomingMessage['headers']): boolean {
-  const hasBody = Number(headers['content-length'] ?? 0) > 0 || 'transfer-encoding' in headers;
-  return !hasBody && isSameOrigin(headers);
-}
-
-/**
- * Prevents cross-site WebSocket hijacking. Browsers let any page open a WebSocket with the user's
- * client certificate, so other origins get a plain HTTP response that they cannot read. An http://
- * origin is not trusted, because a network attacker could forge it.
- */
-const isSameOrigin = ({ origin, host = '' }: IncomingMessage['headers']): boolean =>
-  origin === undefined || origin === `https://${host}`;
+const hasBody = (headers: IncomingMessage['headers']): boolean =>
+  Number(headers['content-length'] ?? 0) > 0 || 'transfer-encoding' in headers;
 
 function headersWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): Buffer {
   const lines = [`${method} ${url} HTTP/1.1`, 'Connection: close'];

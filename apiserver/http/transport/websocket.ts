@@ -1,13 +1,17 @@
-// Watches over WebSocket, which fabric8's Java client tries first. Each event is one message. The
-// filter chain sees an ordinary response. The handshake completes only when that response is a
-// successful watch, so errors are sent as plain HTTP. Other upgrade requests get this response
-// too, and take over its socket on success.
+// Watches and logs over WebSocket, which fabric8's Java client tries first. Each event is one
+// message. The filter chain sees an ordinary response. The handshake completes only when that
+// response is a successful stream, so errors are sent as plain HTTP. Other upgrade requests get
+// this response too, and take over its socket on success.
 import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Writable } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
 import type { HttpResponse, UpgradeRequest } from './types.js';
+
+/** A log is sent in binary messages, unless the client selects this subprotocol. */
+const base64Protocol = 'base64.binary.k8s.io';
+const contentTypes = { watch: 'application/json', log: 'text/plain' };
 
 const handshakes = new WebSocketServer({
   noServer: true,
@@ -17,7 +21,11 @@ const handshakes = new WebSocketServer({
   // Automatic pongs would accumulate without bound for a client that is not reading.
   autoPong: false,
   // A browser that offers subprotocols fails the connection unless one is selected.
-  handleProtocols: (offered) => offeredProtocols([...offered].join()).others[0] ?? false,
+  handleProtocols: (offered) => {
+    const { others } = offeredProtocols([...offered].join());
+    const logProtocol = others.find((name) => name === 'binary.k8s.io' || name === base64Protocol);
+    return logProtocol ?? others[0] ?? false;
+  },
 });
 
 const normalClosure = 1000;
@@ -29,11 +37,13 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   readonly socket: Socket;
   readonly upgrade: UpgradeRequest;
   headersSent = false;
+  readonly #content: keyof typeof contentTypes;
   #webSocket: WebSocket | undefined;
 
   /** `head` holds any bytes received after the request. */
-  constructor(request: IncomingMessage, head: Buffer) {
+  constructor(request: IncomingMessage, head: Buffer, content: keyof typeof contentTypes) {
     super();
+    this.#content = content;
     this.socket = request.socket;
     this.upgrade = { request, head };
     // A write fails if the client has just disconnected, which only ends this response.
@@ -46,7 +56,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
 
   writeHead(code: number, headers: OutgoingHttpHeaders): void {
     this.headersSent = true;
-    if (code === 200 && String(headers['Content-Type']).startsWith('application/json')) {
+    if (code === 200 && String(headers['Content-Type']).startsWith(contentTypes[this.#content])) {
       this.#upgrade();
       return;
     }
@@ -74,7 +84,10 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   override _write(bytes: Buffer, _: string, done: Done): void {
     if (this.socket.writableEnded || bytes.length === 0) done();
     else if (this.#webSocket === undefined) this.socket.write(bytes, done);
-    else this.#sendEvents(this.#webSocket, bytes, done);
+    else if (this.#content === 'watch') this.#sendEvents(this.#webSocket, bytes, done);
+    else if (this.#webSocket.protocol === base64Protocol)
+      this.#webSocket.send(bytes.toString('base64'), done);
+    else this.#webSocket.send(bytes, done);
   }
 
   /** Sends one message per line. A line that continues in the next write is sent in fragments. */

@@ -5,9 +5,10 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
+import { WebSocket } from 'ws';
 import type { Cluster } from '../../../../cluster/index.js';
 import { credentialsOf, start } from '../../../support/cluster-in-process.js';
-import { configMap } from '../../../support/objects.js';
+import { configMap, pod } from '../../../support/objects.js';
 import { itSlow } from '../../../support/slow.js';
 
 const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
@@ -204,9 +205,9 @@ it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade 
   };
   const unprivileged = credentialsOf(await cluster.addUser({ name: 'bob' }));
   expect(await codeOf(watchPath, unprivileged)).toBe(403);
-  // A cross-origin page could read a WebSocket, but not a plain HTTP response.
+  // A browser would present the certificate for any page.
   for (const Origin of ['https://evil.example', cluster.url.replace('https:', 'http:')])
-    expect(await codeOf(watchPath, { headers: { ...upgrade, Origin } })).toBe(200);
+    expect(await codeOf(watchPath, { headers: { ...upgrade, Origin } })).toBe(403);
   expect(await codeOf('/api/v1/pods', {})).toBe(200);
   const headers = { Connection: 'Upgrade', Upgrade: 'SPDY/3.1' };
   const exec = '/api/v1/namespaces/default/pods/none/exec?command=ls';
@@ -241,4 +242,63 @@ itSlow('survives unauthenticated clients that disconnect before the response', a
   };
   for (let round = 0; round < 10; round++) await Promise.all(Array.from({ length: 10 }, leave));
   expect(await cluster.client().list({ apiVersion: 'v1', kind: 'ConfigMap' })).toBeDefined();
+});
+
+function openSocket(cluster, path, protocols, options) {
+  const url = cluster.url.replace('https:', 'wss:') + path;
+  return new WebSocket(url, protocols, { rejectUnauthorized: false, ...options });
+}
+
+it('a request from another origin has the identity of its token, never of its certificate', async () => {
+  const cluster = await start();
+  const client = cluster.client();
+  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'page' } };
+  await client.create(account);
+  const { status } = await client
+    .subresource(account, 'token')
+    .create({ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} });
+  const origin = 'http://localhost:8001';
+  const certificate = { origin, ...credentialsOf(cluster.kubeconfig) };
+  const token = { headers: { Authorization: `Bearer ${status.token}` } };
+  const refusal = async (options) => {
+    const [, response] = await once(
+      openSocket(cluster, watchPath, [], options),
+      'unexpected-response',
+    );
+    return JSON.parse((await response.toArray()).join('')).message;
+  };
+  expect(await refusal(certificate)).toContain(`Origin "${origin}" needs a bearer token`);
+  expect(await refusal({ ...certificate, ...token })).toContain('serviceaccount:default:page');
+  await client.create({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'RoleBinding',
+    metadata: { name: 'page' },
+    roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
+    subjects: [{ kind: 'ServiceAccount', name: 'page' }],
+  });
+  await client.create(configMap('a'));
+  const socket = openSocket(cluster, watchPath, [], { origin, ...token });
+  expect(JSON.parse(String((await once(socket, 'message'))[0])).type).toBe('ADDED');
+  socket.terminate();
+});
+
+it.each([
+  [[], 'utf8'],
+  [['other', 'binary.k8s.io'], 'utf8'],
+  [['base64.binary.k8s.io'], 'base64'],
+])('sends a log with the subprotocols %j', async (protocols, encoding) => {
+  const cluster = await start({ simulatedNodes: 1, objects: [pod('web')] });
+  await cluster.advanceTime(0);
+  const path = '/api/v1/namespaces/default/pods/web/log';
+  const [plain] = await once(sendRequest(cluster, path, { headers: {} }), 'response');
+  const expected = (await plain.toArray()).join('');
+  const socket = openSocket(cluster, path, protocols, credentialsOf(cluster.kubeconfig));
+  let log = '';
+  socket.on('message', (data, isBinary) => {
+    expect(isBinary).toBe(encoding === 'utf8');
+    log += Buffer.from(String(data), encoding).toString();
+  });
+  const [code] = await once(socket, 'close');
+  expect(expected).not.toBe('');
+  expect([code, socket.protocol, log]).toEqual([1000, protocols.at(-1) ?? '', expected]);
 });
