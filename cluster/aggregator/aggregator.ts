@@ -14,7 +14,7 @@ import { stopOnAbort } from '../../controllers/framework/leader-election.js';
 import type { AggregatedVersion } from '../../apiserver/http/proxy/aggregated-documents.js';
 import { BackendError } from '../../apiserver/http/proxy/backend-request.js';
 import { identityHeaders } from '../../apiserver/http/proxy/headers.js';
-import { forward, toReply } from '../../apiserver/http/proxy/reverse-proxy.js';
+import { forward, forwardedHeaders, toReply } from '../../apiserver/http/proxy/reverse-proxy.js';
 import type { Reply, RequestContext } from '../../apiserver/http/request-context.js';
 import { textReply } from '../../apiserver/http/response/util.js';
 import { compareVersions } from '../../apiserver/kinds/resource-registry.js';
@@ -79,9 +79,7 @@ export class Aggregator implements AggregatedApis {
       for (const server of this.#servers.values())
         // The caches receive the change after this observer.
         if (path.startsWith(`${server.serviceNamespace}/`))
-          setImmediate(() => {
-            server.checkSoon();
-          });
+          setImmediate(() => void server.checkIfMoved());
     });
     stopOnAbort(signal, () => {
       unobserve();
@@ -206,7 +204,11 @@ export class Aggregator implements AggregatedApis {
     if (endpoint === undefined) return textReply(503, 'service unavailable\n');
     const { info, search, user } = context;
     const { frontProxy, rejectsRedirects } = this.#deps;
-    const headers = { ...identityHeaders(user), host: endpoint.authority };
+    const headers = {
+      ...identityHeaders(user),
+      ...forwardedHeaders(context),
+      host: endpoint.authority,
+    };
     const options = { path: info.path, search, headers, frontProxy };
     const response = await forward(context, endpoint, options).catch((error: unknown) => {
       server.checkSoon();

@@ -97,6 +97,8 @@ export class ExtensionServer {
   #connections: { readonly tls: WebhookTlsConfig; readonly agent: Agent } | undefined;
   #documents: Documents | undefined;
   #swaggerEtag: string | undefined;
+  /** What the Service resolved to in the last check. */
+  #resolved: unknown;
 
   constructor(spec: JsonObject, deps: ExtensionServerDeps) {
     this.#spec = spec;
@@ -131,6 +133,12 @@ export class ExtensionServer {
 
   checkSoon(): void {
     this.#wake.abort();
+  }
+
+  /** Checks the backend again if its Service no longer resolves to the same addresses. */
+  async checkIfMoved(): Promise<void> {
+    const resolved = await resolveService(this.#spec, this.#deps.services).catch(messageOf);
+    if (!isDeepStrictEqual(resolved, this.#resolved)) this.checkSoon();
   }
 
   /** Also ends the requests that are in flight. */
@@ -185,6 +193,7 @@ export class ExtensionServer {
     signal: AbortSignal,
   ): Promise<CheckResult | { endpoint: Endpoint; documents: Documents }> {
     const resolved = await resolveService(this.#spec, this.#deps.services);
+    this.#resolved = resolved;
     if ('reason' in resolved) return resolved;
     const problem = validateCaBundle(getString(this.#spec, 'caBundle'));
     if (problem !== undefined) throw new Error(`spec.caBundle: ${problem}`);
@@ -212,7 +221,9 @@ export class ExtensionServer {
     // OpenAPI is optional, and the last documents stay in use if it fails.
     const [openApiV3Url, swagger] = await Promise.all([
       get(endpoint, '/openapi/v3', signal)
-        .then(({ text }) => readOpenApiV3Url(parseObject(text), root))
+        .then(({ code, text }) =>
+          code === 200 ? readOpenApiV3Url(parseObject(text), root) : served.openApiV3Url,
+        )
         .catch(() => served.openApiV3Url),
       this.#fetchSwagger(endpoint, root, signal).catch(() => served.swagger),
     ]);

@@ -29,6 +29,13 @@ const lingerMs = 5_000;
 export const toRequestTarget = (path: string, search: string): string =>
   encodeURI(path).replace(/[?#]/g, encodeURIComponent) + (search === '' ? '' : `?${search}`);
 
+/** Tells a backend the URL that the client used. */
+export const forwardedHeaders = ({ request: { headers }, info }: RequestContext) => ({
+  'x-forwarded-uri': toRequestTarget(info.path, ''),
+  'x-forwarded-host': String(headers[':authority'] ?? headers.host ?? ''),
+  'x-forwarded-proto': 'https',
+});
+
 /**
  * Sends the request to the backend, and resolves when the response headers arrive.
  * @throws BackendError

@@ -12,7 +12,7 @@ import type { ProxyTarget } from '../../rest/rest-request.js';
 import { tlsOptionsFor } from '../../webhook-client/webhook-agent.js';
 import type { Reply, RequestContext } from '../request-context.js';
 import { authorityOf, BackendError, readText, send, type Backend } from './backend-request.js';
-import { forward, toReply, toRequestTarget } from './reverse-proxy.js';
+import { forward, forwardedHeaders, toReply, toRequestTarget } from './reverse-proxy.js';
 
 export interface SubresourceProxyDeps {
   readonly frontProxy: FrontProxyOptions;
@@ -66,6 +66,23 @@ async function toBackend(target: ProxyTarget, deps: SubresourceProxyDeps): Promi
   return { host, port, tls, connectTimeoutMs: deps.kubeletTimeoutMs };
 }
 
+const kubeletErrorReasons: Readonly<Record<number, ApiError['reason']>> = {
+  400: 'BadRequest',
+  404: 'NotFound',
+  429: 'TooManyRequests',
+  503: 'ServiceUnavailable',
+  504: 'Timeout',
+};
+
+/** As in kube-apiserver, a log ends normally if the kubelet drops the connection. */
+async function* untilDropped(log: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  try {
+    yield* log;
+  } catch {
+    // The client has received all that the kubelet sent.
+  }
+}
+
 /** The kubelet reports errors as text, which becomes a Status. */
 async function streamLog(
   { signal }: RequestContext,
@@ -75,10 +92,15 @@ async function streamLog(
   const path = toRequestTarget(target.path, target.search);
   const { code, message } = await send(backend, { method: 'GET', path, headers: {}, signal });
   if (code < 300)
-    return { type: 'relay', code: 200, headers: { 'Content-Type': 'text/plain' }, body: message };
+    return {
+      type: 'relay',
+      code: 200,
+      headers: { 'Content-Type': 'text/plain' },
+      body: untilDropped(message),
+    };
   const text = await readText(message, maxErrorBytes);
-  if (code === 400) throw badRequest(text);
-  if (code === 404) throw new ApiError(404, 'NotFound', text);
+  const reason = kubeletErrorReasons[code];
+  if (reason !== undefined) throw new ApiError(code, reason, text);
   // A 401 or 403 concerns this server's certificate. A client would take it for its own.
   throw internalError(code === 500 ? text : `the kubelet responded with ${code}: ${text}`);
 }
@@ -89,20 +111,16 @@ async function proxyToWorkload(
   { path, search }: ProxyTarget,
   { frontProxy }: SubresourceProxyDeps,
 ): Promise<Reply> {
-  const { info, method, request, response } = context;
+  const { info, method, response } = context;
   const prefix = toRequestTarget(info.path.slice(0, info.path.length - path.length), '');
   // Relative links in a page resolve only below a path that ends with a slash.
   if (path === '' && (method === 'GET' || method === 'HEAD') && response.upgrade === undefined) {
     const headers = { Location: prefix + toRequestTarget('/', search) };
     return { type: 'bytes', code: 301, contentType: 'text/plain', body: new Uint8Array(), headers };
   }
-  const host = String(request.headers[':authority'] ?? request.headers.host ?? '');
-  const headers = {
-    host,
-    'x-forwarded-uri': toRequestTarget(info.path, ''),
-    'x-forwarded-host': host,
-    'x-forwarded-proto': 'https',
-  };
+  const forwarded = forwardedHeaders(context);
+  const host = forwarded['x-forwarded-host'];
+  const headers = { ...forwarded, host };
   const options = { path: path || '/', search, headers, frontProxy };
   const backendResponse = await forward(context, backend, options);
   // A redirect within the backend must lead through the proxy again.

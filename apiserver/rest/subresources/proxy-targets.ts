@@ -3,7 +3,7 @@
 // addresses are never chosen. It is loaded on first use.
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
-import { badRequest, internalError } from '../../apimachinery/api-error.js';
+import { badRequest, internalError, notFound } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { getInt, getObjects, getString } from '../../apimachinery/field-accessors.js';
 import { readyEndpoints } from '../../webhook-client/service-resolver.js';
@@ -85,7 +85,8 @@ async function kubeletTarget(query: TargetQuery): Promise<ProxyTarget | undefine
   const { deps, proxy, request, object: pod, options } = query;
   const nodeName = getString(pod, 'spec', 'nodeName');
   const node = await readCore(deps, 'nodes', undefined, nodeName);
-  const address = node && (await kubeletAddress(proxy, node));
+  if (node === undefined) throw notFound({ group: '', plural: 'nodes' }, nodeName);
+  const address = await kubeletAddress(proxy, node);
   if (address === undefined) return undefined;
   const podPath = `${request.namespace ?? ''}/${request.name ?? ''}`;
   const container =

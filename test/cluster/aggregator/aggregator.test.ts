@@ -420,3 +420,36 @@ describe("a backend's documents", () => {
     expect(() => readSwagger(document, '/apis/g/v1')).toThrow('#/definitions/a is not defined');
   });
 });
+
+it('a backend learns the original URL, and is checked again only if its Service changes', async () => {
+  const { api, client, register, hasReason } = await setUp();
+  const { backend } = await startFake();
+  const { handle } = backend;
+  const index = { paths: { [prefix.slice(1)]: { serverRelativeURL: `/openapi/v3${prefix}` } } };
+  let openApi = [200, index];
+  let headers;
+  backend.handle = (request, response) => {
+    if (request.url === `${prefix}/widgets`) ({ headers } = request);
+    if (request.url !== '/openapi/v3') handle(request, response);
+    else response.writeHead(openApi[0]).end(JSON.stringify(openApi[1]));
+  };
+  const countChecks = () => backend.requests.filter(({ url }) => url === '/openapi/v3').length;
+  await register(backend.port);
+  await hasReason('Passed');
+  const checksBefore = countChecks();
+  await client.apply({ ...service({ ports: [{ port: 80 }] }), metadata: { name: 'unrelated' } });
+  await api.get(`${prefix}/widgets`);
+  expect(headers).toMatchObject({
+    'x-forwarded-uri': `${prefix}/widgets`,
+    'x-forwarded-host': expect.stringMatching(/^127\.0\.0\.1:\d+$/),
+    'x-forwarded-proto': 'https',
+  });
+  expect(countChecks()).toBe(checksBefore);
+
+  openApi = [503, { kind: 'Status', code: 503 }];
+  await client.delete(service({}));
+  await hasReason('ServiceNotFound');
+  await register(backend.port);
+  await hasReason('Passed');
+  expect(Object.keys((await api.get('/openapi/v3')).json.paths)).toContain(prefix.slice(1));
+});

@@ -89,6 +89,8 @@ describe('logs', () => {
     for (const [sent, code, message] of [
       [400, 400, 'why'],
       [404, 404, 'why'],
+      [429, 429, 'why'],
+      [503, 503, 'why'],
       [401, 500, 'Internal error occurred: the kubelet responded with 401: why'],
       [302, 500, 'Internal error occurred: the kubelet responded with 302: why'],
     ]) {
@@ -116,12 +118,19 @@ describe('logs', () => {
     await until(() => state.isClosed);
   });
 
-  it('fail for the client if the kubelet disconnects', async () => {
+  it('are not found if the Node is gone', async () => {
+    const { api, client } = await setUp();
+    await client.create(pod('lost', { nodeName: 'gone' }));
+    const { json } = await api.get(`${core}/pods/lost/log`);
+    expect(json).toMatchObject({ code: 404, message: 'nodes "gone" not found' });
+  });
+
+  it('end normally if the kubelet disconnects', async () => {
     const { api, kubelet } = await setUp();
     kubelet.handle = (_, response) => response.write('a');
     const response = await api.open('GET', `${web}/log?follow=true`);
     kubelet.stop();
-    await expect(text(response)).rejects.toThrow('aborted');
+    expect(await text(response)).toMatch(/^a?$/);
   });
 });
 
