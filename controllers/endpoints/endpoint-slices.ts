@@ -97,7 +97,7 @@ function distribute(
 }
 
 function reconcileSlices(service: Service, { cluster, now }: ReconcileContext): Result {
-  if (isTerminating(service) || isInTerminatingNamespace(service, cluster)) return {};
+  if (isInTerminatingNamespace(service, cluster)) return {};
   const existing = cluster
     .ownedBy('EndpointSlice', service)
     .filter(({ metadata }) => metadata.labels?.[managedByLabel] === manager);
@@ -149,6 +149,8 @@ function writeSlice(
     const metadata = { ...old.metadata, labels, annotations };
     return update({ ...old, metadata, ports, endpoints }, { onFailure });
   }
+  // The garbage collector may be deleting the slices, and a new one would make it start over.
+  if (isTerminating(service)) return undefined;
   const ownerReferences = [controllerReference(service)];
   const metadata = { namespace, generateName: `${name}-`, labels, annotations, ownerReferences };
   const type = { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice' };

@@ -42,6 +42,18 @@ test('EndpointSlices hold 100 endpoints, and a change rewrites only the slice th
   expect(actionsFor([])).toEqual(['update s0', 'delete s1', 'delete s2']);
 });
 
+test('a Service that is being deleted has its EndpointSlice updated, but gets no new one', () => {
+  const pods = backends(2);
+  const [{ object }] = reconcile(endpointSliceController, [web, ...pods]).writes;
+  const slice = { ...object, metadata: { ...object.metadata, name: 's' } };
+  const deletionTimestamp = '2026-01-01T00:00:00Z';
+  const deleted = { ...web, metadata: { ...web.metadata, deletionTimestamp } };
+  expect(reconcile(endpointSliceController, [deleted, slice]).writes).toMatchObject([
+    { object: { metadata: { name: 's' }, endpoints: [] } },
+  ]);
+  expect(reconcile(endpointSliceController, [deleted, ...pods]).writes).toEqual([]);
+});
+
 test('Endpoints list a port once, with all Pods that have it', () => {
   const [, first, second] = backends(3);
   const ports = [{ name: 'http', containerPort: 8080, protocol: 'TCP' }];
