@@ -94,7 +94,10 @@ function readArguments(
     const { name, text } = splitFlag(argument, table);
     const flag = Object.hasOwn(table, name) ? table[name] : undefined;
     if (flag === undefined) {
-      const suggestion = didYouMean(name, Object.keys(table), '--');
+      const names = Object.keys(table);
+      // A user who types --port is looking for --secure-port.
+      const longer = names.find((candidate) => candidate.endsWith(`-${name}`));
+      const suggestion = didYouMean(name, names, '--') || didYouMean(longer ?? '', names, '--');
       throw new UsageError(`unknown flag: ${argument.split('=')[0] ?? argument}${suggestion}`);
     }
     if (text !== undefined) setValue(name, text);

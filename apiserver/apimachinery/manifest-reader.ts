@@ -25,6 +25,8 @@ export interface SourceManifest {
   readonly object: KubeObject;
   /** The location for error messages, such as `app.yaml, document 2, line 14`. */
   readonly source: string;
+  /** Returns the location of a key in the manifest's document, if it is unambiguous. */
+  readonly sourceOfKey?: (key: string) => string | undefined;
 }
 
 /** Receives a message about input that kubectl accepts although it loses data. */

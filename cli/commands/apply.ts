@@ -10,6 +10,7 @@ import {
   nameOf,
   namespaceOf,
   reportError,
+  sourceOfError,
 } from '../../cluster/client/manifests.js';
 import { ObjectEndpoint, type WriteOptions } from '../../cluster/client/object-endpoint.js';
 import {
@@ -51,11 +52,11 @@ export async function apply(argv: readonly string[]): Promise<number> {
   let exitCode = errors.length === 0 ? 0 : 1;
   const client = await ApiClient.open(flags.kubeconfig, flags);
   const applier = new Applier(client, flags);
-  for (const { object, source } of manifests) {
+  for (const manifest of manifests) {
     try {
-      process.stdout.write(`${await applier.apply(object)}\n`);
+      process.stdout.write(`${await applier.apply(manifest.object)}\n`);
     } catch (error) {
-      reportError(error, source);
+      reportError(error, sourceOfError(error, manifest));
       exitCode = 1;
     }
   }

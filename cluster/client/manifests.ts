@@ -12,8 +12,11 @@ import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../flags/config.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
+  decodeText,
+  describeSource,
   ManifestError,
-  readManifests,
+  readDocuments,
+  toManifests,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
 
@@ -59,7 +62,17 @@ function readManifestFile(bytes: Uint8Array, name: string): SourceManifest[] {
   const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
   let manifests: SourceManifest[];
   try {
-    manifests = readManifests(bytes, name, (text) => process.stderr.write(`Warning: ${text}\n`));
+    const documents = readDocuments(bytes, name, (text) =>
+      process.stderr.write(`Warning: ${text}\n`),
+    );
+    manifests = documents.flatMap(({ value, document, line }, index) => {
+      const sourceOfKey = (key: string): string | undefined => {
+        const found = findKeyLine(bytes, key, line, documents[index + 1]?.line);
+        return found === undefined ? undefined : describeSource(name, { document, line: found });
+      };
+      const objects = toManifests(value, describeSource(name, { document, line }));
+      return objects.map((manifest) => ({ ...manifest, sourceOfKey }));
+    });
   } catch (cause) {
     // A kustomization does not need to state its apiVersion and kind.
     if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
@@ -68,6 +81,28 @@ function readManifestFile(bytes: Uint8Array, name: string): SourceManifest[] {
   if (manifests.some(({ object }) => object.apiVersion.startsWith('kustomize.config.k8s.io/')))
     throw new ManifestError(advice);
   return manifests;
+}
+
+/** Returns the line of a key, unless several lines from `start` to before `end` have it. */
+function findKeyLine(
+  bytes: Uint8Array,
+  key: string,
+  start: number,
+  end = Infinity,
+): number | undefined {
+  const pattern = new RegExp(`(?:^|[\\s{,"'])${key}["']?\\s*:`);
+  const lines = decodeText(bytes)
+    .split(/\r{0,2}\n|\r/)
+    .slice(start - 1, end - 1);
+  const found = lines.flatMap((text, index) => (pattern.test(text) ? [start + index] : []));
+  return found.length === 1 ? found[0] : undefined;
+}
+
+/** Returns the position of the first unknown field that the server names, or else of the manifest. */
+export function sourceOfError(error: unknown, { source, sourceOfKey }: SourceManifest): string {
+  const unknownField = /unknown field "(?:[^"]*\.)?([\w-]+)"|\.([\w-]+): field not declared/;
+  const [, strictKey, key = strictKey] = unknownField.exec(errorMessage(error)) ?? [];
+  return (key === undefined ? undefined : sourceOfKey?.(key)) ?? source;
 }
 
 async function* readInputs(

@@ -82,15 +82,30 @@ export class RestMapper {
       if (error instanceof ServerError && error.code === 404) return undefined;
       throw error;
     });
-    if (list === undefined)
-      throw new UsageError(`${kind}: the server has no version ${apiVersion}`);
-    const found = list.find((resource) => resource.kind === kind);
+    const found = list?.find((resource) => resource.kind === kind);
     if (found !== undefined) return found;
-    const advice = didYouMean(
+    const problem =
+      list === undefined
+        ? `${kind}: the server has no version ${apiVersion}`
+        : `no kind ${kind} in version ${apiVersion}`;
+    throw new UsageError(problem + (await this.#adviseOnKind(apiVersion, kind, list)));
+  }
+
+  async #adviseOnKind(
+    apiVersion: string,
+    kind: string,
+    siblings: readonly ServedResource[] = [],
+  ): Promise<string> {
+    const { group } = parseApiVersion(apiVersion);
+    // The group of a CRD has a dot, and another group's kind of the same name is unrelated to it.
+    const mayBeCustom = group.includes('.');
+    for await (const resource of this.#discover(mayBeCustom ? group : '', []))
+      if (resource.kind === kind) return `; did you mean apiVersion: ${resource.groupVersion}?`;
+    const similar = didYouMean(
       kind,
-      list.map((resource) => resource.kind),
+      siblings.map((resource) => resource.kind),
     );
-    throw new UsageError(`no kind ${kind} in version ${apiVersion}${advice}`);
+    return similar || (mayBeCustom ? '; if it is a custom resource, apply its CRD first' : '');
   }
 
   /** Drops the cached discovery document of a group version, so that new CRDs are found. */

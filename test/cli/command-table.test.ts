@@ -104,7 +104,17 @@ describe('apply, get, delete', () => {
       `frontdesk: ${file}, document 1, line 1: no kind Pood in version v1; did you mean Pod?\n`,
     );
     expect(await applyAndGetStderr(manifestFor('app/v1', 'Deployment'))).toBe(
-      `frontdesk: ${file}, document 1, line 1: Deployment: the server has no version app/v1\n`,
+      `frontdesk: ${file}, document 1, line 1: Deployment: the server has no version app/v1; did you mean apiVersion: apps/v1?\n`,
+    );
+    expect(await applyAndGetStderr(manifestFor('v1', 'Deployment'))).toContain(
+      'no kind Deployment in version v1; did you mean apiVersion: apps/v1?\n',
+    );
+    expect(await applyAndGetStderr(manifestFor('example.com/v1', 'Service'))).toContain(
+      'if it is a custom resource, apply its CRD first\n',
+    );
+    const misspelled = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndatta: {a: b}\n';
+    expect(await applyAndGetStderr(`${misspelled}---\n${misspelled}`)).toMatch(
+      /document 1, line 4: .*"datta".*\n.*document 2, line 9: /,
     );
     expect(await applyAndGetStderr('a:\n b: c\n  d: e\n')).toMatch(
       /^frontdesk: \S+wrong\.txt, document 1, line 3: .+\n$/,
@@ -151,6 +161,7 @@ describe('serve', () => {
     await writeFile(file, '');
     for (const [args, message] of [
       [['--nonsense'], 'unknown flag: --nonsense'],
+      [['--port=1'], 'unknown flag: --port; did you mean --secure-port?'],
       [['--secure-port=x'], 'invalid value "x" for --secure-port'],
       ...[
         ['--secure-port', port],
