@@ -29,10 +29,13 @@ import type {
   PodBehaviorRule,
   PodFailure,
 } from '../simulation/behaviors/types.js';
+import { createWaits } from './test-controls/wait-for.js';
+import type { Waits } from './test-controls/wait-types.js';
 import type { TestControls } from './test-controls/test-controls.js';
 import type {
   CommandOptions,
   CommandResult,
+  Duration,
   ExecFunction,
   ExecRule,
   ExecScriptHandle,
@@ -143,20 +146,20 @@ export interface User {
 
 /** The options of {@link Cluster.settled}. */
 export interface SettledOptions {
-  /** How long nothing may be written, in milliseconds. Default: 200. */
-  readonly quietMs?: number | undefined;
-  /** The time after which a write fails the call, in milliseconds. Default: 4000. */
-  readonly timeoutMs?: number | undefined;
+  /** How long nothing may be written. Default: 200 ms. */
+  readonly quietMs?: Duration | undefined;
+  /** The time after which a write fails the call. Default: 4 seconds. */
+  readonly timeoutMs?: Duration | undefined;
 }
 
 /** The options of {@link Cluster.advanceTime}. */
 export interface AdvanceTimeOptions {
-  /** How long the controllers may stay busy after a timer, in real milliseconds. Default: 60000. */
-  readonly timeoutMs?: number | undefined;
+  /** How long the controllers may stay busy after a timer, in real time. Default: 1 minute. */
+  readonly timeoutMs?: Duration | undefined;
 }
 
 /** A running cluster, as returned by {@link startCluster}. */
-export interface Cluster {
+export interface Cluster extends Waits {
   /** The API server's URL, such as `https://127.0.0.1:6443`. */
   readonly url: string;
   /**
@@ -198,7 +201,8 @@ export interface Cluster {
   /**
    * Resolves when nothing has been written for `quietMs` and no simulated work is due within that
    * time. Lease renewals and writes that change nothing do not count. A client that repeats a
-   * rejected write does, and so do lagging watch events. It needs no simulated nodes.
+   * rejected write does, except for AlreadyExists and a deletion's NotFound, and so do lagging watch
+   * events. It needs no simulated nodes.
    * @throws ClusterError on timeout, with a report of the writers and the objects that they change.
    * @example
    *   await cluster.client().create(website);
@@ -267,15 +271,15 @@ export interface Cluster {
    */
   failureReport(failure: TestFailure): Promise<string>;
   /**
-   * Advances the time of simulated workloads by `ms` milliseconds. CronJobs, back-off, deadlines
+   * Advances the time of simulated workloads by the duration `ms`. CronJobs, back-off, deadlines
    * and other timers fire in order, and the controllers finish their work after each. With 0, it
    * only waits for that work. `reset()` returns to the present.
    * @throws ClusterError if `ms` is invalid, the cluster has no simulated nodes, or the
    *   controllers are still busy after `timeoutMs`.
    * @example
-   *   await cluster.advanceTime(10 * 60_000);
+   *   await cluster.advanceTime('10m');
    */
-  advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void>;
+  advanceTime(ms: Duration, options?: AdvanceTimeOptions): Promise<void>;
   /**
    * Replaces the behavior of one simulated Pod, for example to move a `manual` Pod on. Resolves
    * when the controllers have reacted. A string names a Pod in the namespace `default`.
@@ -424,6 +428,13 @@ class LocalCluster implements Cluster {
   readonly #controls: TestControls;
   readonly #file: KubeconfigFile;
   #stopping: Promise<void> | undefined;
+  readonly #waits = createWaits(async (start) => {
+    this.#controls.checkRunning();
+    return start(this).result;
+  });
+  readonly until = this.#waits.until.bind(this.#waits);
+  readonly eventually = this.#waits.eventually.bind(this.#waits);
+  readonly untilGone = this.#waits.untilGone.bind(this.#waits);
 
   constructor(server: RunningServer) {
     assert(server.testControls);
@@ -506,7 +517,7 @@ class LocalCluster implements Cluster {
     return this.#server.failureReports.toHtml(checkFailure(failure));
   }
 
-  advanceTime(ms: number, options?: AdvanceTimeOptions): Promise<void> {
+  advanceTime(ms: Duration, options?: AdvanceTimeOptions): Promise<void> {
     return this.#controls.advanceTime(ms, options);
   }
 

@@ -79,6 +79,8 @@ export type FaultAction =
   | {
       readonly type: 'error';
       readonly code: 409 | 429 | 500 | 503 | 504;
+      /** The reason of a 409. `AlreadyExists` applies only to creates. Default: `Conflict`. */
+      readonly reason?: 'Conflict' | 'AlreadyExists' | undefined;
       /** Default: 1 for the code 429, and otherwise no Retry-After header. */
       readonly retryAfterSeconds?: number | undefined;
     }
@@ -111,11 +113,14 @@ export interface FaultRule {
   readonly action: FaultAction;
 }
 
+/** A number of milliseconds, or a string such as `'200ms'` or `'1m30s'`. */
+export type Duration = number | string;
+
 export interface AppliedOptions {
   /** Default: 1. */
   readonly count?: number | undefined;
-  /** In milliseconds. Default: 4000. */
-  readonly timeoutMs?: number | undefined;
+  /** Default: 4 seconds. */
+  readonly timeoutMs?: Duration | undefined;
 }
 
 /** An injected rule. */
@@ -140,6 +145,8 @@ export interface UnmatchedRule {
   readonly id: number;
   readonly rule: FaultRule;
   readonly count: 0;
+  /** Describes the requests that fail only one condition of the rule. Absent if there are none. */
+  readonly nearMatches?: readonly string[];
 }
 
 /** The result of a scripted command. Default: no output, and the exit code 0. */
@@ -190,8 +197,8 @@ export interface CommandOptions {
   /** Variables in addition to those of this process. They cannot select another cluster. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   readonly cwd?: string | undefined;
-  /** The time after which the command is killed, in milliseconds. Default: no limit. */
-  readonly timeoutMs?: number | undefined;
+  /** The time after which the command is killed. Default: no limit. */
+  readonly timeoutMs?: Duration | undefined;
 }
 
 export interface CommandResult {

@@ -1,8 +1,11 @@
 // Explains why a wait may have failed: rejected requests, and Pods that are not ready.
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { Pod } from '../../apiserver/kinds/objects.js';
-import { isRejected } from './match.js';
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { isExempt, isRejected, matchesRequest } from './match.js';
+import type {
+  RequestMatch,
+  RequestRecord,
+} from '../../apiserver/apimachinery/test-control-types.js';
 
 const maxLines = 5;
 
@@ -37,6 +40,27 @@ export function summarizeByCount(
       .sort(([, a], [, b]) => b.count - a.count)
       .map(([text, { count, last }]) => `${count} x ${text}${detailOf(last)}`),
   );
+}
+
+/** Describes the requests that fail exactly one condition of `match`, such as its verb. */
+export function describeNearMatches(
+  match: RequestMatch | undefined = {},
+  records: readonly RequestRecord[],
+): string[] {
+  // Safe because the rule has been validated.
+  const fields = Object.keys(match) as (keyof RequestMatch)[];
+  // With one condition, every request would be a near match.
+  if (fields.length < 2) return [];
+  const differences = (record: RequestRecord) =>
+    fields.filter((field) => !matchesRequest({ [field]: match[field] }, record));
+  const near = records.filter(
+    (record) =>
+      record.resource !== '' && !isExempt(match, record) && differences(record).length === 1,
+  );
+  return summarizeByCount(near, (record) => {
+    const [field = 'verb'] = differences(record);
+    return `${describeRequest(record)}, whose ${field} is ${JSON.stringify(record[field] ?? false)}`;
+  });
 }
 
 /** Clients routinely look for an object or a path that does not exist. */

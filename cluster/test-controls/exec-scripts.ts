@@ -29,6 +29,7 @@ const asFunction =
 
 interface Script {
   readonly id: number;
+  readonly source: ExecRule | ExecFunction;
   readonly run: ExecFunction;
   count: number;
 }
@@ -39,12 +40,18 @@ export class ExecScripts implements ExecScriptSource {
   readonly #fallbacks: readonly Script[];
 
   constructor(fallbacks: readonly ExecRule[]) {
-    this.#fallbacks = fallbacks.map((rule) => ({ id: 0, run: asFunction(rule), count: 0 }));
+    this.#fallbacks = fallbacks.map((rule) => ({
+      id: 0,
+      source: rule,
+      run: asFunction(rule),
+      count: 0,
+    }));
   }
 
   add(id: number, source: ExecRule | ExecFunction): ExecScriptHandle {
     const script = {
       id,
+      source,
       run: typeof source === 'function' ? source : asFunction(source),
       count: 0,
     };
@@ -66,6 +73,13 @@ export class ExecScripts implements ExecScriptSource {
 
   clear(): void {
     this.#scripts.clear();
+  }
+
+  /** A function is never reported, because it may be there only to observe commands. */
+  unusedRules(scope: 'added' | 'all'): ExecRule[] {
+    return [...this.#scripts, ...(scope === 'all' ? this.#fallbacks : [])].flatMap(
+      ({ source, count }) => (count === 0 && typeof source !== 'function' ? [source] : []),
+    );
   }
 
   get isEmpty(): boolean {

@@ -2,6 +2,7 @@
 // response is encoded, so they are the same for each media type and transport.
 import { systemClock } from '../../runtime/clock.js';
 import {
+  alreadyExists,
   ApiError,
   conflict,
   notFound,
@@ -185,6 +186,9 @@ const clientOf = ({ user, userAgent, group, resource, namespace }: RequestRecord
   JSON.stringify([user, userAgent, group, resource, namespace]);
 
 function appliesBefore(action: FaultAction, request: RestRequest): boolean {
+  // A POST to a subresource, such as an eviction, creates no object.
+  if (action.type === 'error' && action.reason === 'AlreadyExists')
+    return isStored(request) && request.subresource === undefined;
   if (action.type === 'error') return action.code !== 409 || isStored(request);
   return action.type === 'delay' || (action.type === 'hold' && action.at === 'before-commit');
 }
@@ -245,14 +249,23 @@ const failures = {
 } as const;
 
 function errorOf(
-  { code, retryAfterSeconds = code === 429 ? 1 : undefined }: FaultAction & { type: 'error' },
+  {
+    code,
+    reason,
+    retryAfterSeconds = code === 429 ? 1 : undefined,
+  }: FaultAction & { type: 'error' },
   { request, record }: LoggedRequest,
 ): ApiError {
   const retry = retryAfterSeconds === undefined ? {} : { retryAfterSeconds };
   if (code !== 409)
     return new ApiError(code, failures[code][0], failures[code][1], { details: retry });
-  const { reason, message, details } = conflict(request.resource, record.name, staleObject);
-  return new ApiError(code, reason, message, { details: { ...details, ...retry } });
+  const error =
+    reason === 'AlreadyExists'
+      ? alreadyExists(request.resource, record.generateName ?? record.name)
+      : conflict(request.resource, record.name, staleObject);
+  return new ApiError(code, error.reason, error.message, {
+    details: { ...error.details, ...retry },
+  });
 }
 
 /** Turns a get or a list into a list at an exact revision. */

@@ -41,6 +41,7 @@ export const isAfterCommit = (action: FaultAction): boolean =>
 export function verbsOf(action: FaultAction): readonly string[] {
   if (action.type.startsWith('watch-')) return ['watch'];
   if (action.type === 'stale-read') return ['get', 'list'];
+  if (action.type === 'error' && action.reason === 'AlreadyExists') return ['create'];
   const isConflict = action.type === 'error' && action.code === 409;
   return isConflict || isAfterCommit(action) ? writeVerbs : allVerbs;
 }
@@ -48,6 +49,8 @@ export function verbsOf(action: FaultAction): readonly string[] {
 /** @throws InputError if `input` is not a FaultRule. */
 export function parseFaultRule(input: unknown): FaultRule {
   const rule = copyOf(validateInput<FaultRule>('test-rules#faultRule', input));
+  if (rule.action.type === 'error' && rule.action.reason !== undefined && rule.action.code !== 409)
+    throw new InputError('invalid action.reason: it applies only to the code 409');
   const possible = verbsOf(rule.action);
   const verb = findImpossibleVerb(rule.match, possible);
   if (verb !== undefined)

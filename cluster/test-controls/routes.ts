@@ -99,7 +99,8 @@ const routes: Readonly<Record<string, Route>> = {
   },
   'POST advance-time': {
     fields: ['ms', 'timeoutMs'],
-    run: ({ controls, body }) => controls.advanceTime(required(readerOf(body), 'ms', number), body),
+    run: ({ controls, body }) =>
+      controls.advanceTime(required(readerOf(body), 'ms', anything), { ...body, ms: undefined }),
   },
   'POST set-pod-behavior': {
     fields: ['namespace', 'name', 'behavior'],
@@ -154,7 +155,12 @@ const routes: Readonly<Record<string, Route>> = {
   },
   'GET requests': { run: ({ controls, query }) => ({ items: controls.requests(queryOf(query)) }) },
   'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
-  'GET unmatched-rules': { run: ({ controls }) => ({ items: controls.unmatchedRules() }) },
+  'GET unmatched-rules': {
+    run: ({ controls }) => ({
+      items: controls.unmatchedRules(),
+      execRules: controls.unusedExecRules(),
+    }),
+  },
   'POST faults': { run: ({ controls, body }) => controls.inject(body) },
   'POST exec-rules': { run: ({ controls, body }) => ({ id: controls.scriptExec(body).id }) },
   'DELETE exec-rules/ID': {

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { fieldsOf, InputError, isRecord, isString, string } from '../../runtime/fields.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { ClusterError } from '../cluster-error.js';
-import { count } from './parse.js';
+import { toMs } from './durations.js';
 import type {
   CommandOptions,
   CommandResult,
@@ -20,7 +20,7 @@ function checkInput(program: unknown, args: unknown, options: unknown): void {
     const field = fieldsOf(options, 'set of options', ['input', 'env', 'cwd', 'timeoutMs']);
     field('input', string);
     field('cwd', string);
-    field('timeoutMs', count(1));
+    field('timeoutMs', ['a duration above 0', (value) => toMs(value) || undefined]);
     field('env', ['an object', (value) => (isRecord(value) ? value : undefined)]);
   } catch (error) {
     throw error instanceof InputError ? new ClusterError(`exec(): ${error.message}`) : error;
@@ -35,7 +35,8 @@ export function runCommand(
   { kubeconfigPath, stopped }: { readonly kubeconfigPath: string; readonly stopped: AbortSignal },
 ): Promise<CommandResult> {
   checkInput(program, args, options);
-  const { input, cwd, timeoutMs = 0 } = options;
+  const { input, cwd } = options;
+  const timeoutMs = Math.ceil(toMs(options.timeoutMs) ?? 0);
   const env = isolatedEnvironment(kubeconfigPath, { ...process.env, ...options.env });
   const limits = { timeout: timeoutMs, maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
   return new Promise((resolve, reject) => {

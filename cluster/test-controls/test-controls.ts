@@ -16,10 +16,12 @@ import type { Controls } from '../../simulation/controls.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import {
   summarizeByCount,
+  describeNearMatches,
   describeRejections,
   describeRequest,
   describeUnreadyPods,
 } from './diagnosis.js';
+import { readDurations, toMs } from './durations.js';
 import { ExecScripts } from './exec-scripts.js';
 import { FaultSet } from './fault-set.js';
 import type { Fault } from './fault.js';
@@ -56,7 +58,7 @@ export interface TestControlsDeps {
   readonly initialRules: Rules;
   readonly onWarning: (text: string) => void;
   /** Is called at a reset and at the end, for each rule that has affected nothing. */
-  readonly onUnmatched: (unmatched: UnmatchedRule) => void;
+  readonly onUnmatched: (rule: FaultRule | ExecRule) => void;
 }
 
 /** Shorter than the timeout of test frameworks, so that its report is shown. */
@@ -173,10 +175,12 @@ export class TestControls {
   }
 
   async #waitUntilApplied(fault: Fault, options: unknown): Promise<void> {
-    const { timeoutMs } = readDurations('applied', options, { timeoutMs: defaultTimeoutMs });
     const expected = validate(
       () => fieldsOf(options, 'set of options', ['count', 'timeoutMs'])('count', count(1)) ?? 1,
     );
+    // Safe because fieldsOf has accepted it as an object.
+    const durations = { ...(options as object), count: undefined };
+    const { timeoutMs } = readDurations('applied', durations, { timeoutMs: defaultTimeoutMs });
     await fault.waitForCount(expected, timeoutMs);
     if (fault.count >= expected) return;
     this.checkRunning();
@@ -194,13 +198,31 @@ export class TestControls {
 
   /** Returns the rules that were added since the last reset and have affected nothing. */
   unmatchedRules(): UnmatchedRule[] {
-    return unmatchedOf(this.#faults.all.filter(({ rule }) => !this.#initialFaults.has(rule)));
+    return this.#unmatchedOf(this.#faults.all.filter(({ rule }) => !this.#initialFaults.has(rule)));
+  }
+
+  /** Returns the exec rules that were added since the last reset and have answered nothing. */
+  unusedExecRules(): ExecRule[] {
+    return this.#execScripts.unusedRules('added');
+  }
+
+  #unmatchedOf(faults: readonly Fault[]): UnmatchedRule[] {
+    return faults
+      .filter(({ count, rule }) => count === 0 && rule.optional !== true)
+      .map(({ id, rule }) => {
+        const nearMatches = describeNearMatches(rule.match, this.#deps.requestLog.find());
+        return { id, rule, count: 0, ...(nearMatches.length > 0 && { nearMatches }) };
+      });
+  }
+
+  /** Also includes the rules that flags define. */
+  #allUnmatchedRules(): UnmatchedRule[] {
+    return [...this.unmatchedRules(), ...this.#unmatchedOf([...this.#initialFaults.values()])];
   }
 
   async diagnose(): Promise<string[]> {
     this.checkRunning();
     const { client, simulation } = this.#deps;
-    const unmatched = [...this.unmatchedRules(), ...unmatchedOf([...this.#initialFaults.values()])];
     return [
       ...describeRejections(this.#recentRequests()),
       ...summarizeByCount(
@@ -211,7 +233,11 @@ export class TestControls {
         ({ fault }) => ` (injected by rule ${fault?.id ?? ''})`,
       ),
       ...(await describeUnreadyPods(client, simulation !== undefined)),
-      ...unmatched.map(({ id, rule }) => `rule ${id} never matched: ${JSON.stringify(rule)}`),
+      ...this.#allUnmatchedRules().flatMap(({ id, rule, nearMatches = [] }) => [
+        `rule ${id} never matched: ${JSON.stringify(rule)}`,
+        ...nearMatches.map((line) => `  nearly matched: ${line}`),
+      ]),
+      ...this.unusedExecRules().map((rule) => `exec rule never matched: ${JSON.stringify(rule)}`),
     ];
   }
 
@@ -235,7 +261,8 @@ export class TestControls {
     // During shutdown the store still accepts writes, but the watch caches no longer follow it.
     this.checkRunning();
     const unmatched = this.unmatchedRules();
-    for (const rule of unmatched) onUnmatched(rule);
+    for (const { rule } of unmatched) onUnmatched(rule);
+    for (const rule of this.unusedExecRules()) onUnmatched(rule);
     this.#faults.clear();
     this.#execScripts.clear();
     try {
@@ -276,11 +303,12 @@ export class TestControls {
     }).finally(stopCounting);
   }
 
-  async advanceTime(ms: number, options: unknown = {}): Promise<void> {
+  async advanceTime(duration: unknown, options: unknown = {}): Promise<void> {
     const simulation = this.#requireSimulation('advanceTime');
-    if (!Number.isFinite(ms) || ms < 0 || ms > maxAdvanceMs)
+    const ms = toMs(duration);
+    if (ms === undefined || ms > maxAdvanceMs)
       throw new ClusterError(
-        `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(ms)}`,
+        `advanceTime() expects milliseconds from 0 to ten years, not ${formatOptionValue(duration)} (or a duration such as "10m")`,
       );
     const { timeoutMs } = readDurations('advanceTime', options, { timeoutMs: idleTimeoutMs });
     await simulation.advanceTime(ms, () => this.#waitUntilIdle(simulation, timeoutMs));
@@ -362,20 +390,25 @@ export class TestControls {
   stop(): void {
     if (this.#stopped.signal.aborted) return;
     this.#stopped.abort(new ClusterError('the cluster is stopped'));
-    const unmatched = [...this.unmatchedRules(), ...unmatchedOf([...this.#initialFaults.values()])];
-    for (const rule of unmatched) this.#deps.onUnmatched(rule);
+    for (const { rule } of this.#allUnmatchedRules()) this.#deps.onUnmatched(rule);
+    for (const rule of this.#execScripts.unusedRules('all')) this.#deps.onUnmatched(rule);
     this.#faults.clear();
   }
 }
 
-const unmatchedOf = (faults: readonly Fault[]): UnmatchedRule[] =>
-  faults
-    .filter(({ count, rule }) => count === 0 && rule.optional !== true)
-    .map(({ id, rule }) => ({ id, rule, count: 0 }));
+/** Controllers create and delete without looking first, and take these answers for success. */
+const isAlreadyDone = ({ verb, subresource, reason, fault }: RequestRecord): boolean =>
+  fault === undefined &&
+  (verb.startsWith('delete') || subresource === 'eviction'
+    ? reason === 'NotFound'
+    : reason === 'AlreadyExists');
 
 /** Leases are excluded, because a standby controller keeps failing to acquire one. */
 const isRejectedWrite = (record: RequestRecord): boolean =>
-  isRejected(record) && writeVerbs.includes(record.verb) && record.resource !== 'leases';
+  isRejected(record) &&
+  writeVerbs.includes(record.verb) &&
+  record.resource !== 'leases' &&
+  !isAlreadyDone(record);
 
 /** Returns a key that is the same for all attempts of one write. */
 const attemptOf = (record: RequestRecord): string =>
@@ -387,23 +420,4 @@ function validate<T>(parse: () => T): T {
   } catch (error) {
     throw error instanceof InputError ? new ClusterError(error.message) : error;
   }
-}
-
-/** Validates options that are all milliseconds, and fills in the defaults. */
-function readDurations<K extends string>(
-  method: string,
-  options: unknown,
-  defaults: Record<K, number>,
-): Record<K, number> {
-  if (typeof options !== 'object' || options === null)
-    throw new ClusterError(
-      `${method}() expects an options object, not ${formatOptionValue(options)}`,
-    );
-  const given = Object.entries(options).filter(
-    ([name, value]) => name in defaults && value !== undefined,
-  );
-  for (const [name, value] of given)
-    if (!Number.isFinite(value) || value < 0)
-      throw new ClusterError(`${name} must be milliseconds, not ${formatOptionValue(value)}`);
-  return { ...defaults, ...Object.fromEntries(given) };
 }

@@ -52,7 +52,7 @@ export function withFailureHook(
       const report = (all: readonly unknown[]): Promise<void> =>
         onFailure({ title, error: all.map(describeError).join('\n\n') });
       try {
-        await run();
+        await Reflect.apply(run, this, [argument]);
       } catch (error) {
         await report([...errors, error]);
         throw error;

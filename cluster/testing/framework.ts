@@ -19,39 +19,60 @@ const concurrentResetWarning =
   'frontdesk: the cluster was reset while another test was running, and its objects were deleted. Tests that run ' +
   'at the same time need testCluster({ resetBetweenTests: false }) and a namespace each: cluster.newNamespace()';
 
-/** Runs `check` after a test, unless another test is still running. */
-export function afterLastTest(
-  { beforeEach, afterEach }: Framework,
-  check: () => Promise<void>,
-): void {
-  let running = 0;
-  beforeEach?.(() => {
-    running += 1;
-  });
-  afterEach?.(async () => {
-    // A framework skips the hook above if an earlier hook has failed.
-    running = Math.max(running - 1, 0);
-    if (running === 0) await check();
-  });
+/** Registers a hook with its own timeout. */
+export function addHook(hook: Hook, timeoutMs: number, run: () => Promise<void>): void {
+  // Safe because the frameworks that take no timeout here ignore it.
+  (hook as (run: () => Promise<void>, timeoutMs: number) => unknown)(function (
+    this: { readonly timeout?: unknown } | undefined,
+  ) {
+    // Mocha sets the timeout through the hook's context.
+    if (typeof this?.timeout === 'function') Reflect.apply(this.timeout, this, [timeoutMs]);
+    return run();
+  }, timeoutMs);
 }
 
+/** The first argument of a hook: `task` in vitest, `signal` in node:test, and none in jest. */
+type TestContext =
+  | {
+      readonly task?: { readonly result?: { readonly state: string } };
+      readonly signal?: AbortSignal;
+    }
+  | undefined;
+
+const hasEnded = ({ task, signal }: TestContext = {}): boolean =>
+  (task?.result?.state ?? 'run') !== 'run' || signal?.aborted === true;
+
 /**
- * Warns once if tests overlap on a cluster that is reset between tests, because they would
- * otherwise see only a 404. Jest runs no hooks for concurrent tests, so it never resets the cluster
- * for them.
+ * Runs `afterLastTest` after a test, unless another test is still running. Warns once if tests
+ * overlap although they may not, because they would otherwise see only a 404. Jest runs no hooks
+ * for concurrent tests, so it never resets the cluster for them.
  */
-export function warnOnConcurrentTests({ beforeEach, afterEach }: Framework): void {
+export function trackTests(
+  { beforeEach, afterEach }: Framework,
+  { mayOverlap }: { readonly mayOverlap: boolean },
+  afterLastTest: () => Promise<void>,
+): void {
   if (afterEach === undefined) return;
-  let running = 0;
-  let hasWarned = false;
-  beforeEach?.(() => {
-    if (running > 0 && !hasWarned) {
-      hasWarned = true;
+  let running: TestContext[] = [];
+  let shouldWarn = !mayOverlap;
+  beforeEach?.(function () {
+    // eslint-disable-next-line prefer-rest-params -- A declared parameter changes how the hook is run.
+    const test = arguments[0] as TestContext; // Safe because all fields are optional.
+    // A framework skips the hook below if another afterEach hook has failed. A retry has the same context.
+    running = running.filter(
+      (other) => other === undefined || (other !== test && !hasEnded(other)),
+    );
+    if (running.length > 0 && shouldWarn) {
+      shouldWarn = false;
       console.warn(concurrentResetWarning);
     }
-    running += 1;
+    running.push(test);
   });
-  afterEach(() => {
-    running -= 1;
+  afterEach(async function () {
+    // eslint-disable-next-line prefer-rest-params -- See above.
+    const index = running.indexOf(arguments[0] as TestContext); // Safe as above.
+    // If a framework gives each hook a context of its own, the index -1 removes the latest test.
+    running.splice(index, 1);
+    if (running.every(hasEnded)) await afterLastTest();
   });
 }

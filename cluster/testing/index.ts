@@ -5,34 +5,20 @@ import {
   type Cluster,
   type ClusterOptions,
   type LogLine,
-  type ObjectRef,
-  type Stored,
   type TestFailure,
   type UnmatchedRule,
 } from '../index.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../server/keep-on-failure.js';
 import { readReportDirectory, writeTestReport } from '../server/report-file.js';
+import { createWaits, withDiagnosis, type Wait } from '../test-controls/wait-for.js';
 import { withFailureHook } from './failed-test.js';
-import { afterLastTest, warnOnConcurrentTests, type Framework } from './framework.js';
-import {
-  fromAssertion,
-  fromPredicate,
-  poll,
-  until,
-  untilGone,
-  withDiagnosis,
-  type Wait,
-} from './wait-for.js';
+import { addHook, trackTests, type Framework } from './framework.js';
 
 /** The options of {@link testCluster}. */
 export interface TestClusterOptions extends ClusterOptions {
   /** Whether to reset the cluster to its initial state before each test. Default: true. */
   readonly resetBetweenTests?: boolean;
 }
-
-/** The default type of an awaited object, so that `object.status` compiles without a type. */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- a test asserts the fields that it reads
-export type UntypedObject = Record<string, any>;
 
 /** A {@link Cluster} with helpers for tests, as returned by {@link testCluster}. */
 export interface TestCluster extends Cluster {
@@ -41,46 +27,13 @@ export interface TestCluster extends Cluster {
    * operator that keeps running between tests.
    */
   newNamespace(): Promise<string>;
-  /**
-   * Waits until the object exists and satisfies `predicate`, and returns it. The predicate runs
-   * after every change, and an exception or `undefined` counts as false.
-   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
-   * @throws Error on timeout, showing the object, its field managers and its Events.
-   * @example
-   *   await cluster.until(pod, ({ metadata }) => metadata.labels?.ready === 'true');
-   */
-  until<T extends object = UntypedObject>(
-    ref: ObjectRef,
-    predicate?: (object: Stored<T>) => unknown,
-    timeoutMs?: number,
-  ): Promise<Stored<T>>;
-  /**
-   * Waits until the object exists and `assertion` neither throws nor returns false, and returns it.
-   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
-   * @throws Error on timeout, with the assertion's last message and the report of `until`.
-   * @example
-   *   await cluster.eventually(website, ({ status }) => assert.equal(status.phase, 'Ready'));
-   */
-  eventually<T extends object = UntypedObject>(
-    ref: ObjectRef,
-    assertion: (object: Stored<T>) => unknown,
-    timeoutMs?: number,
-  ): Promise<Stored<T>>;
-  /**
-   * Repeats `assertion` until it neither throws nor returns false.
-   * @example
-   *   await cluster.eventually(() => assert.equal(cluster.requests({ verb: 'watch' }).length, 2));
-   */
-  eventually(assertion: () => unknown, timeoutMs?: number): Promise<void>;
-  /**
-   * Waits until the object no longer exists.
-   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
-   * @throws Error on timeout, showing the object, its field managers and its Events.
-   */
-  untilGone(ref: ObjectRef, timeoutMs?: number): Promise<void>;
 }
 
 export type { Framework };
+export type { UntypedObject } from '../test-controls/wait-types.js';
+
+/** The default timeout of a hook is five seconds in jest and two in mocha, which a busy machine exceeds. */
+const startTimeoutMs = 120_000;
 
 /**
  * Registers hooks that start a cluster before the file's tests and stop it afterwards. Call it
@@ -107,7 +60,7 @@ export function testCluster(
   const keepMs = readKeepOnFailureMs();
   const reportDirectory = readReportDirectory();
   let started: Cluster | undefined;
-  beforeAll(async () => {
+  addHook(beforeAll, startTimeoutMs, async () => {
     started = await startCluster({
       log,
       console: keepMs > 0,
@@ -115,11 +68,6 @@ export function testCluster(
       ...options,
     });
   });
-  if (resetBetweenTests) {
-    warnOnConcurrentTests(framework);
-    // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
-    beforeEach(async () => started?.reset());
-  }
   const waits: Waits = new Set();
   const onFailure = async (failure: TestFailure): Promise<void> => {
     if (started === undefined) return;
@@ -130,7 +78,7 @@ export function testCluster(
   const hooks = observesFailures
     ? withFailureHook(framework, keepMs + 60_000, onFailure)
     : framework;
-  afterLastTest(hooks, async () => {
+  trackTests(hooks, { mayOverlap: !resetBetweenTests }, async () => {
     // The framework's timeout ends a test without the report of its wait.
     const unfinished = [...waits];
     waits.clear();
@@ -138,6 +86,8 @@ export function testCluster(
       console.warn(`frontdesk: the test ended during a wait: ${await report().catch(String)}`);
     if (resetBetweenTests) failOnUnmatchedRules(started?.unmatchedRules());
   });
+  // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
+  if (resetBetweenTests) beforeEach(async () => started?.reset());
   afterAll(async () => {
     // Without resets, a rule can be meant for a later test.
     const unmatched = resetBetweenTests ? [] : started?.unmatchedRules();
@@ -156,7 +106,10 @@ type Waits = Set<Wait<unknown>>;
 function failOnUnmatchedRules(unmatched: readonly UnmatchedRule[] = []): void {
   if (unmatched.length === 0) return;
   const heading = 'these rules never matched, so no fault was tested (or set optional: true):';
-  const rules = unmatched.map(({ rule }) => JSON.stringify(rule));
+  const rules = unmatched.flatMap(({ rule, nearMatches = [] }) => [
+    JSON.stringify(rule),
+    ...nearMatches.map((line) => `  nearly matched: ${line}`),
+  ]);
   const hint = 'Rules affect only clients that use HTTPS, and so not cluster.client().';
   throw new Error(`${[heading, ...rules].join('\n  ')}\n${hint}`);
 }
@@ -174,24 +127,11 @@ function createLazyCluster(waits: Waits, cluster: () => Cluster): TestCluster {
     waits.add(wait);
     return wait.result.finally(() => waits.delete(wait));
   };
-  const eventually = (
-    ...args: [ObjectRef, (object: never) => unknown, number?] | [() => unknown, number?]
-  ): Promise<unknown> => {
-    const [refOrAssertion, assertionOrTimeoutMs, timeoutMs] = args;
-    if (typeof refOrAssertion === 'function' && typeof assertionOrTimeoutMs !== 'function')
-      return track((running) => poll(running, refOrAssertion, assertionOrTimeoutMs));
-    if (typeof refOrAssertion === 'function' || typeof assertionOrTimeoutMs !== 'function')
-      return Promise.reject(
-        new Error('expected eventually(ref, assertion) or eventually(assertion)'),
-      );
-    return track((running) =>
-      until<never>(running, refOrAssertion, fromAssertion(assertionOrTimeoutMs), timeoutMs),
-    );
-  };
   const helpers: Pick<
     TestCluster,
     'newNamespace' | 'until' | 'eventually' | 'untilGone' | 'settled'
   > = {
+    ...createWaits(track),
     newNamespace: async () => {
       const namespace = {
         apiVersion: 'v1',
@@ -200,11 +140,6 @@ function createLazyCluster(waits: Waits, cluster: () => Cluster): TestCluster {
       };
       return (await cluster().client().create(namespace)).metadata.name;
     },
-    until: (ref, predicate, timeoutMs) =>
-      track((running) => until(running, ref, fromPredicate(predicate), timeoutMs)),
-    // Safe because the function implements both overloads.
-    eventually: eventually as TestCluster['eventually'],
-    untilGone: (ref, timeoutMs) => track((running) => untilGone(running, ref, timeoutMs)),
     settled: (options) =>
       track((running) => ({
         result: running.settled(options),

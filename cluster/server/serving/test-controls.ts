@@ -108,7 +108,7 @@ async function startTestControls(
     resetPoint: inMemory && (await ResetPoint.take(inMemory, deps.caches)),
     initialRules: testRules ?? noRules,
     onWarning,
-    onUnmatched: ({ rule }) => {
+    onUnmatched: (rule) => {
       log('rule never matched', { rule: JSON.stringify(rule) });
     },
   });

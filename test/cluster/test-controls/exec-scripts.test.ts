@@ -71,6 +71,16 @@ describe('scripted exec', () => {
     expect((await t.api.post(execPath, '')).json['message']).toContain('no exec rule matches "ls"');
   });
 
+  it('reports a rule that has answered no command, until it is removed', async () => {
+    const script = t.cluster.scriptExec({ match: { command: 'pg_isready' } });
+    t.cluster.scriptExec(() => undefined);
+    expect(await t.cluster.diagnose()).toEqual([
+      expect.stringMatching(/^exec rule never matched: .*pg_isready/),
+    ]);
+    script.remove();
+    expect(await t.cluster.diagnose()).toEqual([]);
+  });
+
   it('rejects a command in a container that is not running', async () => {
     t.cluster.scriptExec({});
     await t.cluster.failPod('db');

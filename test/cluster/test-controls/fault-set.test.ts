@@ -65,6 +65,29 @@ describe('an error rule', () => {
     expect(t.cluster.requests()).toMatchObject([{ name: 'a', fault: { id: fault.id } }]);
   });
 
+  it('sends AlreadyExists to a create, and to no other request', async () => {
+    await t.api.post(configMaps, configMap('a'));
+    const action = { type: 'error', code: 409, reason: 'AlreadyExists' } as const;
+    inject(action);
+    expect((await t.api.post(configMaps, configMap('b'))).json).toMatchObject({
+      code: 409,
+      reason: 'AlreadyExists',
+      message: 'configmaps "b" already exists',
+    });
+    expect((await t.api.patch(`${configMaps}/a`, 'merge', {})).code).toBe(200);
+    expect(() => inject({ ...action, code: 500 })).toThrow('applies only to the code 409');
+    expect(() => inject(action, { match: { verb: 'update' } })).toThrow('applies to create');
+  });
+
+  it('names the requests that fail only one of its conditions, if it never matches', async () => {
+    inject({ type: 'error', code: 409 }, { match: { verb: 'update', resource: 'configmaps' } });
+    await t.api.patch(`${configMaps}/a`, 'merge', {});
+    await t.api.get('/api/v1/pods');
+    const line = expect.stringMatching(/1 x patch ConfigMap by \S+, whose verb is "patch"$/);
+    expect(t.cluster.unmatchedRules()).toMatchObject([{ nearMatches: [line] }]);
+    expect(await t.cluster.diagnose()).toContainEqual(line);
+  });
+
   it('honors skip and times', async () => {
     const fault = inject({ type: 'error', code: 500 }, { skip: 1, times: 2 });
     const codes = [];

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { startCluster } from '../../../cluster/index.js';
 import { testCluster } from '../../../cluster/testing/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
@@ -41,6 +41,38 @@ describe('settled() without simulated nodes', () => {
     );
   });
 
+  it('ignores a client that keeps creating what exists and deleting what is gone', async () => {
+    const client = cluster.client('operator', ['system:masters']);
+    await client.create(configMap('present'));
+    keepWriting(() =>
+      Promise.allSettled([
+        client.create(configMap('present')),
+        client.delete(configMap('gone')),
+        sleep(20),
+      ]),
+    );
+    await cluster.eventually(() => cluster.requests({ code: [404, 409] }).length > 4);
+    await expect(cluster.settled({ quietMs: '100ms', timeoutMs: '20s' })).resolves.toBeUndefined();
+  });
+
+  it('keeps waiting for a client that creates in a namespace that does not exist', async () => {
+    const client = cluster.client('operator', ['system:masters']);
+    const object = { ...configMap('a'), metadata: { name: 'a', namespace: 'missing' } };
+    keepWriting(() => client.create(object).catch(String));
+    await expect(cluster.settled({ quietMs: '5s', timeoutMs: 0 })).rejects.toThrow(
+      'create ConfigMap by operator: 404',
+    );
+  });
+
+  it('warns of an unknown option', async () => {
+    const warn = jest.spyOn(console, 'warn').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    await cluster.settled({ quiet: 3000 } as never);
+    expect(warn.mock.calls).toEqual([
+      ['frontdesk: settled() ignores the unknown option "quiet"; did you mean quietMs?'],
+    ]);
+  });
+
   it('ignores Lease renewals', async () => {
     const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'a' } };
     await cluster.client().create(lease);
@@ -70,6 +102,14 @@ describe('settled() with simulated nodes', () => {
     const web = await cluster.client().create(deployment('web', { replicas: 5 }));
     await cluster.settled();
     expect((await cluster.client().get(web)).status.readyReplicas).toBe(5);
+  });
+
+  it('runs the timers of a duration string', async () => {
+    const annotations = { 'frontdesk.test/behavior': 'crash-loop' };
+    const broken = await cluster.client().create(pod('broken', {}, { annotations }));
+    await cluster.advanceTime('10m');
+    const { status } = await cluster.until(broken);
+    expect(status.containerStatuses[0].restartCount).toBeGreaterThan(3);
   });
 
   it('waits only for the timers that are due within the quiet period', async () => {
@@ -106,4 +146,15 @@ describe('advanceTime() while two controllers undo each other', () => {
     await cluster.stop();
     await advancing;
   });
+});
+
+it('a cluster of startCluster has the waits of testCluster', async () => {
+  const { client, until, eventually, untilGone, stop } = await start();
+  const created = until(configMap('a'), undefined, '30s');
+  await client().create(configMap('a'));
+  expect((await created).metadata.name).toBe('a');
+  await expect(untilGone(configMap('a'), '10ms')).rejects.toThrow('still there after 0.01 s');
+  await expect(eventually(() => false, 10)).rejects.toThrow('the function returned false');
+  await stop();
+  await expect(until(configMap('a'))).rejects.toThrow('the cluster is stopped');
 });

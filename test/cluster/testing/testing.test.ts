@@ -1,6 +1,7 @@
 // Tests frontdesk/testing as its users run it, with jest's global hooks.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { trackTests } from '../../../cluster/testing/framework.js';
 import { testCluster, type Framework } from '../../../cluster/testing/index.js';
 import { ApiClient } from '../../support/api-client.js';
 import { configMap, pod } from '../../support/objects.js';
@@ -127,6 +128,24 @@ describe('testCluster warnings', () => {
       await cluster.client().create({ ...kind, metadata: { name } });
     expect(warn.mock.calls).toEqual([[expect.stringContaining('unknown field "colour"')]]);
   });
+});
+
+it('a test whose afterEach hooks were skipped does not count as running', async () => {
+  const warn = jest.spyOn(console, 'warn').mockReturnValue().mockClear();
+  const hooks = {};
+  const check = jest.fn(() => Promise.resolve());
+  const framework = {
+    beforeEach: (run) => (hooks.before = run),
+    afterEach: (run) => (hooks.after = run),
+  };
+  trackTests(framework, { mayOverlap: false }, check);
+  // These are the contexts of vitest, which skips the other hooks when one has failed.
+  const [failed, next] = [1, 2].map(() => ({ task: { result: { state: 'run' } } }));
+  hooks.before(failed);
+  failed.task.result.state = 'fail';
+  hooks.before(next);
+  await hooks.after(next);
+  expect([warn.mock.calls.length, check.mock.calls.length]).toEqual([0, 1]);
 });
 
 describe('the waits of testCluster', () => {

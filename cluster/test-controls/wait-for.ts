@@ -2,7 +2,20 @@
 // timeout error shows the cluster's diagnosis, the object, its field managers and its Events.
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { ApiError, type Cluster, type LocalClient, type ObjectRef, type Stored } from '../index.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import type {
+  LocalClient,
+  ObjectRef,
+  Stored,
+} from '../../apiserver/apimachinery/local-client-types.js';
+import { toMs } from './durations.js';
+import type { Waits } from './wait-types.js';
+
+/** The part of a cluster that the waits use. */
+interface Cluster {
+  client(): LocalClient;
+  diagnose(): Promise<string[]>;
+}
 
 /**
  * Shorter than the five-second default of test frameworks, so that this error is reported first.
@@ -12,9 +25,12 @@ const defaultTimeoutMs = 4000;
 const pollMs = 20;
 
 /** `settled` takes an options object, so callers also pass one to the other waits. */
-function deadlineIn(timeoutMs: unknown): AbortSignal {
-  if (typeof timeoutMs === 'number') return AbortSignal.timeout(timeoutMs);
-  throw new TypeError(`the timeout must be a number of milliseconds, not ${inspect(timeoutMs)}`);
+function readTimeoutMs(timeout: unknown = defaultTimeoutMs): number {
+  const ms = toMs(timeout);
+  if (ms !== undefined) return Math.ceil(ms);
+  throw new TypeError(
+    `the timeout must be a number of milliseconds, not ${inspect(timeout)} (or a duration such as "30s")`,
+  );
 }
 
 /** A running wait. `report` describes its present state, for a test that ends before it does. */
@@ -23,11 +39,36 @@ export interface Wait<T> {
   readonly report: () => Promise<string>;
 }
 
+/** Implements the waits. `run` starts each one, and resolves to its result. */
+export function createWaits(run: <T>(start: (cluster: Cluster) => Wait<T>) => Promise<T>): Waits {
+  const eventually = (
+    refOrAssertion: ObjectRef | (() => unknown),
+    assertionOrTimeout?: unknown,
+    timeout?: unknown,
+  ): Promise<unknown> =>
+    run<unknown>((cluster) => {
+      if (typeof refOrAssertion === 'function' && typeof assertionOrTimeout !== 'function')
+        return poll(cluster, refOrAssertion, readTimeoutMs(assertionOrTimeout));
+      if (typeof refOrAssertion === 'function' || typeof assertionOrTimeout !== 'function')
+        throw new Error('expected eventually(ref, assertion) or eventually(assertion)');
+      // Safe because the assertion may take any object.
+      const check = fromAssertion(assertionOrTimeout as (object: unknown) => unknown);
+      return until(cluster, refOrAssertion, check, readTimeoutMs(timeout));
+    });
+  return {
+    until: (ref, predicate, timeout) =>
+      run((cluster) => until(cluster, ref, fromPredicate(predicate), readTimeoutMs(timeout))),
+    // Safe because the function implements both overloads.
+    eventually: eventually as Waits['eventually'],
+    untilGone: (ref, timeout) => run((cluster) => untilGone(cluster, ref, readTimeoutMs(timeout))),
+  };
+}
+
 const undefinedHint =
   ': the predicate returned undefined, which counts as false (for assertions, use eventually)';
 
 /** Returns a check that resolves to true, or to the text that follows "is not as expected". */
-export const fromPredicate =
+const fromPredicate =
   <T>(predicate: (object: T) => unknown = () => true) =>
   async (object: T): Promise<true | string> => {
     const result = await predicate(object);
@@ -35,7 +76,7 @@ export const fromPredicate =
   };
 
 /** `false` fails too, so that a predicate that is passed by mistake cannot pass at once. */
-export const fromAssertion =
+const fromAssertion =
   <T>(assertion: (object: T) => unknown) =>
   async (object: T): Promise<true | string> =>
     (await assertion(object)) !== false || ': the function returned false';
@@ -45,11 +86,11 @@ const errorToReason = (error: unknown): string =>
   `: ${String(typeof error === 'object' && error !== null && 'message' in error ? error.message : error)}`;
 
 /** Resolves with the first state of the object that passes `check`. */
-export function until<T extends object>(
+function until<T extends object>(
   cluster: Cluster,
   ref: ObjectRef,
   check: (object: Stored<T>) => Promise<true | string>,
-  timeoutMs: number = defaultTimeoutMs,
+  timeoutMs: number,
 ): Wait<Stored<T>> {
   const key = toObjectKey(ref);
   let lastSeen: Stored<T> | undefined;
@@ -57,7 +98,7 @@ export function until<T extends object>(
   const report = (elapsed = '') =>
     buildReport(cluster, key, `is not as expected${elapsed}${reason}`, lastSeen);
   const run = async (): Promise<Stored<T>> => {
-    for await (lastSeen of watchStates<T>(cluster.client(), key, deadlineIn(timeoutMs))) {
+    for await (lastSeen of watchStates<T>(cluster.client(), key, AbortSignal.timeout(timeoutMs))) {
       const outcome = lastSeen === undefined ? '' : await check(lastSeen).catch(errorToReason);
       if (outcome !== true) reason = outcome;
       else if (lastSeen !== undefined) return lastSeen;
@@ -67,16 +108,12 @@ export function until<T extends object>(
   return { result: run(), report };
 }
 
-export function untilGone(
-  cluster: Cluster,
-  ref: ObjectRef,
-  timeoutMs: number = defaultTimeoutMs,
-): Wait<void> {
+function untilGone(cluster: Cluster, ref: ObjectRef, timeoutMs: number): Wait<void> {
   const key = toObjectKey(ref);
   let lastSeen: Stored<object> | undefined;
   const report = (elapsed = '') => buildReport(cluster, key, `is still there${elapsed}`, lastSeen);
   const run = async (): Promise<void> => {
-    for await (lastSeen of watchStates(cluster.client(), key, deadlineIn(timeoutMs)))
+    for await (lastSeen of watchStates(cluster.client(), key, AbortSignal.timeout(timeoutMs)))
       if (lastSeen === undefined) return;
     throw new Error(await report(` after ${timeoutMs / 1000} s`));
   };
@@ -84,16 +121,12 @@ export function untilGone(
 }
 
 /** Repeats `assertion` until it passes. It polls, because the function can depend on anything. */
-export function poll(
-  cluster: Cluster,
-  assertion: () => unknown,
-  timeoutMs: number = defaultTimeoutMs,
-): Wait<void> {
+function poll(cluster: Cluster, assertion: () => unknown, timeoutMs: number): Wait<void> {
   let reason = '';
   const report = (elapsed = '') =>
     withDiagnosis(cluster, `the assertion still fails${elapsed}${reason}`);
   const run = async (): Promise<void> => {
-    const deadline = deadlineIn(timeoutMs);
+    const deadline = AbortSignal.timeout(timeoutMs);
     for (;;) {
       const outcome = await fromAssertion(assertion)(undefined).catch(errorToReason);
       if (outcome === true) return;

@@ -1,0 +1,48 @@
+// The public types of the waits that wait-for.ts implements.
+import type { ObjectRef, Stored } from '../../apiserver/apimachinery/local-client-types.js';
+import type { Duration } from '../../apiserver/apimachinery/test-control-types.js';
+
+/** The default type of an awaited object, so that `object.status` compiles without a type. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- a test asserts the fields that it reads
+export type UntypedObject = Record<string, any>;
+
+/** The methods of a cluster that wait for a state. */
+export interface Waits {
+  /**
+   * Waits until the object exists and satisfies `predicate`, and returns it. The predicate runs
+   * after every change, and an exception or `undefined` counts as false.
+   * @param timeoutMs The time to wait. Default: 4 seconds.
+   * @throws Error on timeout, showing the object, its field managers and its Events.
+   * @example
+   *   await cluster.until(pod, ({ metadata }) => metadata.labels?.ready === 'true');
+   */
+  until<T extends object = UntypedObject>(
+    ref: ObjectRef,
+    predicate?: (object: Stored<T>) => unknown,
+    timeoutMs?: Duration,
+  ): Promise<Stored<T>>;
+  /**
+   * Waits until the object exists and `assertion` neither throws nor returns false, and returns it.
+   * @param timeoutMs The time to wait. Default: 4 seconds.
+   * @throws Error on timeout, with the assertion's last message and the report of `until`.
+   * @example
+   *   await cluster.eventually(website, ({ status }) => assert.equal(status.phase, 'Ready'));
+   */
+  eventually<T extends object = UntypedObject>(
+    ref: ObjectRef,
+    assertion: (object: Stored<T>) => unknown,
+    timeoutMs?: Duration,
+  ): Promise<Stored<T>>;
+  /**
+   * Repeats `assertion` until it neither throws nor returns false.
+   * @example
+   *   await cluster.eventually(() => assert.equal(cluster.requests({ verb: 'watch' }).length, 2));
+   */
+  eventually(assertion: () => unknown, timeoutMs?: Duration): Promise<void>;
+  /**
+   * Waits until the object no longer exists.
+   * @param timeoutMs The time to wait. Default: 4 seconds.
+   * @throws Error on timeout, showing the object, its field managers and its Events.
+   */
+  untilGone(ref: ObjectRef, timeoutMs?: Duration): Promise<void>;
+}
