@@ -66,10 +66,11 @@ export function chooseParallelism(
   if (pod?.sandbox.isAvailable === true) return parallel ?? 8;
   const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (webhooks === undefined && uses('{cert-dir}'))
-    throw new UsageError('{cert-dir} needs a scenario with "webhooks: {}"');
+    throw new UsageError('{cert-dir} needs --webhooks, or a scenario with "webhooks: {}"');
+  const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
     throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
-  if (webhooks === undefined || uses(webhookPortPlaceholder))
+  if (!hasWebhooks || uses(webhookPortPlaceholder))
     return parallel ?? (hasPortPlaceholder(command) ? Math.min(8, 2 * availableParallelism()) : 1);
   if ((parallel ?? 1) === 1) return 1;
   throw new UsageError(`--parallel with webhooks needs ${webhookPortPlaceholder} in the command`);

@@ -1,6 +1,7 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
+import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
 import type { KeptRun } from '../../checkers/test-controller/sweep.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
@@ -28,6 +29,11 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
   if (positionals[0] !== undefined && command.length > 0)
     throw new UsageError(
       `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
+    );
+  const suggestion = suggestProjectCommand();
+  if (suggestion !== undefined && flags.kustomize === undefined && flags['as-pod'] === undefined)
+    process.stderr.write(
+      `frontdesk: this looks like a kubebuilder project. To use its own manifests, run:\n  ${suggestion}\n`,
     );
   const keepMs = readKeepOnFailureMs();
   const inspectFailedRun = ({ id, environment }: KeptRun): Promise<void> => {

@@ -1,0 +1,46 @@
+import { homedir } from 'node:os';
+import { expect, it } from '@jest/globals';
+import { planPod } from '../../../../checkers/test-controller/pod/plan.js';
+import { findMountObstacle } from '../../../../checkers/test-controller/pod/sandbox.js';
+
+const deployment = (namespace, name) => ({
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { namespace, name },
+  spec: { template: { spec: { containers: [{ name }] } } },
+});
+const three = [deployment('a', 'one'), deployment('a', 'two'), deployment('b', 'two')];
+const host = { sandbox: { isAvailable: true }, command: ['node'] };
+
+it.each([
+  [true, three.slice(0, 1), 'a/one'],
+  ['one', three, 'a/one'],
+  ['b/two', three, 'b/two'],
+])('--as-pod=%s selects one Deployment', (selection, objects, expected) => {
+  const plan = planPod(selection, objects, host);
+  expect(`${plan.namespace}/${plan.deployment}`).toBe(expected);
+});
+
+it.each([
+  [true, [], 'the manifests have no Deployment; name'],
+  [true, three, 'several Deployments; use --as-pod=a/one or --as-pod=a/two or --as-pod=b/two'],
+  ['two', three, 'several Deployments'],
+  ['a/three', three, 'no Deployment a/three'],
+])('--as-pod=%s is rejected unless it leads to one Deployment', (selection, objects, message) => {
+  expect(() => planPod(selection, objects, host)).toThrow(message);
+});
+
+it.each(['/', '/usr/lib', '/etc', '/etc/ld.so.preload', '/tmp/../bin', '.', homedir()])(
+  'a manifest may not mount a volume at %s',
+  (path) => {
+    const mountPath = path === '.' ? `${process.cwd()}/main.js` : path;
+    expect(findMountObstacle(mountPath, ['node'])).toMatch(/would hide|overlaps/);
+  },
+);
+
+it.each(['/tmp', '/tmp/certs', '/etc/operator', '/config.yaml', '/var/run/secrets/a'])(
+  'a manifest may mount a volume at %s',
+  (path) => {
+    expect(findMountObstacle(path, ['node'])).toBeUndefined();
+  },
+);
