@@ -1,9 +1,23 @@
 // The entry point of the `frontdesk` package. The code of a checker is loaded at its first call.
 import type { TestControllerOptions, TestControllerReport } from './test-controller/types.js';
+import type { TryOptions, TryReport } from './try/types.js';
 
 export * from '../cluster/index.js';
 export type { CheckerReport, Coverage, FailOptions, Note, ObjectName, Severity } from './report.js';
 export type * from './test-controller/types.js';
+export type * from './try/types.js';
+
+/**
+ * Installs a project in a temporary cluster with simulated nodes, and reports what would break in a
+ * real one, as `frontdesk try` does. Findings do not reject the call.
+ * @throws ClusterError if an option is invalid, or an Error if a file or a program is missing.
+ * @example
+ *   const { findings, errors } = await tryInstall({ filename: 'deploy/', namespace: 'shop' });
+ *   expect([...findings, ...errors]).toEqual([]);
+ */
+export async function tryInstall(options: TryOptions): Promise<TryReport> {
+  return (await import('./try/run.js')).tryInstall(options);
+}
 
 /**
  * Runs a controller through a scenario, first without faults and then with one fault at a time, as

@@ -1,32 +1,32 @@
 // With --simulation-strict, a Pod waits for its Secrets and ConfigMaps. If --ignore declares that one
 // is created at run time, this file creates a placeholder for it, as that controller would.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { requiredReferences } from '../../simulation/kubelet/references.js';
 import { podOf } from './checks/subject.js';
 import {
+  findRoot,
   isPlaceholder,
   nameOf,
   placeholderAnnotation,
+  toEntry,
   type Entry,
-  type History,
 } from './history.js';
-import type { IgnorePattern } from './rules.js';
+import type { Trial } from './trial.js';
 
-export function providePlaceholders(
-  history: History,
-  client: LocalClient,
-  patterns: readonly IgnorePattern[],
-): void {
+export function providePlaceholders({ cluster, client, settings, aliasesOf }: Trial): void {
+  const get = (uid: string): Entry | undefined => {
+    const record = cluster.recorder.get(uid);
+    return record && toEntry(record);
+  };
   const provide = async (entry: Entry): Promise<void> => {
-    const [pod, root] = [podOf(entry), history.rootOf(entry)];
-    if (pod === undefined || root === undefined) return;
+    const [pod, root] = [podOf(entry), findRoot(entry, get)];
+    if (pod === undefined || root === undefined || entry.type !== 'Pod') return;
     const { namespace } = pod.metadata;
     for (const { kind, name, keys } of requiredReferences(pod)) {
       if (kind === 'PersistentVolumeClaim') continue;
       const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
       const problem = { rule, object: nameOf(root), target: { kind, namespace, name } } as const;
-      if (!patterns.some((pattern) => pattern.matches(problem, history.aliasesOf))) continue;
+      if (!settings.patterns.some((pattern) => pattern.matches(problem, aliasesOf))) continue;
       const data = Object.fromEntries(keys.map((key) => [key, '']));
       const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
       const placeholder = { apiVersion: 'v1', kind, metadata, data };
@@ -36,8 +36,8 @@ export function providePlaceholders(
       });
     }
   };
-  history.onCreate = (entry) => {
+  cluster.recorder.onWrite((record, { effect }) => {
     // If this fails, the Pod keeps waiting, and the report gives the missing object as the reason.
-    if (entry.type === 'Pod') provide(entry).catch(() => undefined);
-  };
+    if (effect === 'created') provide(toEntry(record)).catch(() => undefined);
+  });
 }

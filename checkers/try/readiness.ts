@@ -10,14 +10,7 @@ import {
 import { getBool } from '../../apiserver/apimachinery/field-accessors.js';
 import { append } from '../append.js';
 import type { Entry, History } from './history.js';
-
-export interface Readiness {
-  readonly ready: boolean;
-  /** A short summary, such as `2/3 ready`. */
-  readonly status: string;
-  /** Why the workload is not ready. */
-  readonly reasons: readonly string[];
-}
+import type { Readiness } from './types.js';
 
 type Progress = Pick<Readiness, 'ready' | 'status'>;
 type Event = Observed<CoreV1.Event>;
@@ -75,7 +68,7 @@ function progressOf({ type, object }: Entry): Progress | undefined {
   return table[type]?.(object as never);
 }
 
-/** The workloads, Pods and Warning Events of a cluster, as of the history's last refresh. */
+/** The workloads, Pods and Warning Events of a cluster. */
 export class Workloads {
   readonly #history: History;
   readonly #dependents = new Map<string, Entry[]>();

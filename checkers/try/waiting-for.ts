@@ -9,11 +9,7 @@ import {
 import { conditionsOf } from './checks/statuses.js';
 import { nameOf, type Entry, type History } from './history.js';
 import { Workloads } from './readiness.js';
-import type { ObjectName } from './rules.js';
-
-export interface AwaitedObject extends ObjectName {
-  readonly reason: string;
-}
+import type { AwaitedObject } from './types.js';
 
 const noOperatorSuffix = 'and no operator runs here to write it';
 

@@ -2,7 +2,6 @@
 import { boolean, durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
 import { clientFlags } from '../client/flags.js';
-import { parseIgnorePatterns } from '../../checkers/try/rules.js';
 
 export const tryFlags = {
   filename: clientFlags.filename,
@@ -22,12 +21,18 @@ export const tryFlags = {
     help: 'Exit with code 1 if there is a warning that --ignore does not accept.',
     parse: boolean,
   },
+  'fail-on-note': {
+    value: '',
+    default: 'false',
+    help: 'Exit with code 1 if there is a note or a warning that --ignore does not accept.',
+    parse: boolean,
+  },
   ignore: {
     value: 'RULE[:KIND/NAME]',
     default: undefined,
-    help: 'Accept the findings of a rule, for all objects or for one. Repeatable or comma-separated.',
+    help: 'Accept the findings of a rule or the notes of an assumption, for all objects or for one. Repeatable or comma-separated.',
     isRepeated: true,
-    parse: parseIgnorePatterns,
+    parse: (text: string) => text.split(','),
   },
   timeout: {
     value: 'DURATION',

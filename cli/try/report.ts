@@ -1,63 +1,29 @@
-// The result of `frontdesk try`, which is also the schema of its JSON output, and its text and
-// JUnit forms.
+// The text and JUnit forms of the report of `frontdesk try`.
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { colorize } from '../output/colors.js';
-import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
-import { printable } from '../../runtime/sanitize.js';
 import { append } from '../../checkers/append.js';
-import type { Readiness } from '../../checkers/try/readiness.js';
-import type { ObjectName, Problem } from '../../checkers/try/rules.js';
-import type { AwaitedObject } from '../../checkers/try/waiting-for.js';
-
-export interface Finding extends Problem {
-  readonly severity: 'warning' | 'error';
-  /** Whether --ignore has accepted it. */
-  readonly ignored: boolean;
-}
-
-export interface CommandResult {
-  readonly args: readonly string[];
-  readonly exitCode: number;
-  /** The objects that were not ready when the command failed. */
-  readonly waitingFor?: readonly AwaitedObject[];
-}
-
-export interface Workload extends ObjectName, Readiness {
-  /** The messages of the workload's warnings, which are also in `Report.findings`. */
-  readonly warnings: readonly string[];
-}
-
-export interface Report {
-  readonly ok: boolean;
-  readonly note: string;
-  readonly command: CommandResult | undefined;
-  /** Manifests that were rejected, and a cluster that did not settle. */
-  readonly errors: readonly string[];
-  readonly objects: readonly ObjectName[];
-  readonly workloads: readonly Workload[];
-  readonly findings: readonly Finding[];
-}
-
-export interface ReportOptions {
-  readonly failsOnWarning: boolean;
-}
-
-export const causesFailure = ({ severity, ignored }: Finding, options: ReportOptions): boolean =>
-  !ignored && (severity === 'error' || options.failsOnWarning);
-
-export const simulationNote = 'No container ran: the Pods were simulated.';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
+import {
+  causesFailure,
+  describeObject,
+  pathOf,
+  pluralize,
+  type FailOptions,
+  type ObjectName,
+  type Severity,
+} from '../../checkers/report.js';
+import type { TryCommand, TryFinding, TryReport } from '../../checkers/try/types.js';
+import { printable } from '../../runtime/sanitize.js';
+import {
+  formatCoverage,
+  formatJson,
+  formatNotes,
+  formatSeverity,
+  joinSections,
+} from '../output/checker-report.js';
+import { colorize } from '../output/colors.js';
 
 /** The names of one kind are cut off at this length, except for the first. */
 const maxNamesLength = 60;
-
-const pluralize = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? '' : 's'}`;
-
-const pathOf = ({ namespace, name }: ObjectName): string =>
-  namespace === undefined ? name : `${namespace}/${name}`;
-
-export const describeObject = (object: ObjectName | undefined): string =>
-  object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
 
 const widthOf = (texts: readonly string[]): number =>
   texts.reduce((width, { length }) => Math.max(width, length), 0);
@@ -78,9 +44,9 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
 }
 
 /** The table of workloads already shows these findings. */
-const isReadiness = ({ rule }: Finding): boolean => rule === 'workload-not-ready';
+const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-ready';
 
-function formatWorkloads({ workloads, findings }: Report): string[] {
+function formatWorkloads({ workloads, findings }: TryReport): string[] {
   if (workloads.length === 0) return [];
   const width = widthOf(workloads.map(describeObject));
   const accepted = findings
@@ -100,29 +66,30 @@ function formatWorkloads({ workloads, findings }: Report): string[] {
   return ['Workloads:', ...lines];
 }
 
-function formatFindings(findings: readonly Finding[]): string[] {
+function formatFindings(findings: readonly TryFinding[]): string[] {
   const byObject = new Map<string, string[]>();
   for (const { object, severity, rule, message, ignored } of findings) {
     if (ignored) continue;
-    const mark = colorize(severity === 'error' ? 'delete' : 'update', severity);
+    const mark = formatSeverity(severity);
     append(byObject, describeObject(object), `    ${mark}: ${printable(message)} [${rule}]`);
   }
   const lines = [...byObject].flatMap(([label, details]) => [`  ${printable(label)}`, ...details]);
   return lines.length === 0 ? [] : ['Findings:', ...lines];
 }
 
-const describeExit = ({ args, exitCode }: CommandResult): string =>
+const describeExit = ({ args, exitCode }: TryCommand): string =>
   `${shellQuote(args[0] ?? '')} exited with code ${exitCode}`;
 
-function formatAwaited(command: CommandResult | undefined): string[] {
+function formatAwaited(command: TryCommand | undefined): string[] {
   const lines = (command?.waitingFor ?? []).map((it) =>
     printable(`  ${describeObject(it)}: ${it.reason}`),
   );
   return lines.length === 0 ? [] : ['The command may have been waiting for:', ...lines];
 }
 
-function formatVerdict(report: Report, { failsOnWarning }: ReportOptions): string[] {
-  const { ok, command, errors, workloads, findings } = report;
+function formatVerdict(report: TryReport, options: FailOptions): string[] {
+  const { ok, command, errors, workloads, findings, notes } = report;
+  const noteCount = notes.filter(({ ignored }) => ignored !== true).length;
   const active = findings.filter(({ ignored }) => !ignored);
   const unready = active.filter(isReadiness).length;
   const warningCount = active.filter(({ severity }) => severity === 'warning').length;
@@ -133,7 +100,8 @@ function formatVerdict(report: Report, { failsOnWarning }: ReportOptions): strin
     errorCount > 0 && pluralize(errorCount, 'error'),
     command !== undefined && command.exitCode !== 0 && describeExit(command),
     unready > 0 && `${unready} of ${pluralize(workloads.length, 'workload')} not ready`,
-    failsOnWarning && warningCount > 0 && pluralize(warningCount, 'warning'),
+    causesFailure('warning', options) && warningCount > 0 && pluralize(warningCount, 'warning'),
+    causesFailure('note', options) && noteCount > 0 && pluralize(noteCount, 'note'),
   ];
   const passed =
     workloads.length === 0
@@ -149,7 +117,7 @@ function formatVerdict(report: Report, { failsOnWarning }: ReportOptions): strin
   ].filter((line) => line !== false);
 }
 
-function formatText(report: Report, options: ReportOptions): string {
+function formatText(report: TryReport, options: FailOptions): string {
   const errors = report.errors.flatMap((error) => error.split('\n'));
   const sections = [
     formatObjects(report.objects),
@@ -157,24 +125,35 @@ function formatText(report: Report, options: ReportOptions): string {
     formatFindings(report.findings.filter((finding) => !isReadiness(finding))),
     formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
+    formatNotes(report.notes),
+    formatCoverage(report.coverage),
     formatVerdict(report, options),
-  ].filter((lines) => lines.length > 0);
+  ];
   // An empty line separates the report from the command's output.
   const gap = report.command === undefined ? '' : '\n';
-  return `${gap}${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  return `${gap}${joinSections(sections)}`;
 }
 
-function toTestCase(finding: Finding, options: ReportOptions): JUnitCase {
-  const { rule, object, message, ignored } = finding;
-  const name = isReadiness(finding) ? describeObject(object) : `${describeObject(object)}: ${rule}`;
-  if (ignored) return { name, outcome: { type: 'skipped', message } };
-  if (causesFailure(finding, options)) return { name, outcome: { type: 'failure', message } };
-  return { name, output: `warning: ${message}` };
+function toTestCase(
+  name: string,
+  {
+    severity,
+    message,
+    ignored,
+  }: { severity: Severity; message: string; ignored?: boolean | undefined },
+  options: FailOptions,
+): JUnitCase {
+  if (ignored === true) return { name, outcome: { type: 'skipped', message } };
+  if (causesFailure(severity, options)) return { name, outcome: { type: 'failure', message } };
+  return { name, output: `${severity}: ${message}` };
 }
+
+const caseNameOf = (finding: TryFinding): string =>
+  describeObject(finding.object) + (isReadiness(finding) ? '' : `: ${finding.rule}`);
 
 function formatXml(
-  { command, errors, workloads, findings }: Report,
-  options: ReportOptions,
+  { command, errors, workloads, findings, notes }: TryReport,
+  options: FailOptions,
 ): string {
   const step = (name: string, message: string, details = message): JUnitCase => ({
     name,
@@ -185,17 +164,26 @@ function formatXml(
     const message = command.exitCode === 0 ? '' : describeExit(command);
     steps.push(step('command', message, [message, ...formatAwaited(command)].join('\n')));
   }
-  const casesOf = (list: Finding[]): JUnitCase[] => list.map((it) => toTestCase(it, options));
+  const casesOf = (list: TryFinding[]): JUnitCase[] =>
+    list.map((it) => toTestCase(caseNameOf(it), it, options));
+  const noteCases = notes.map((note) =>
+    toTestCase(
+      `${describeObject(note.object)}: ${note.assumption}`,
+      { ...note, severity: 'note' },
+      options,
+    ),
+  );
   const ready = workloads.filter((it) => it.ready).map((it) => ({ name: describeObject(it) }));
   return formatJUnit('frontdesk try', [
     { name: 'run', cases: steps },
     { name: 'workloads', cases: [...ready, ...casesOf(findings.filter(isReadiness))] },
     { name: 'findings', cases: casesOf(findings.filter((it) => !isReadiness(it))) },
+    ...(notes.length > 0 ? [{ name: 'notes', cases: noteCases }] : []),
   ]);
 }
 
 export const formatters = {
   text: formatText,
-  json: (report: Report): string => `${JSON.stringify(report, null, 2)}\n`,
+  json: formatJson,
   junit: formatXml,
 };

@@ -7,6 +7,7 @@ export interface WriteOptions {
   readonly fieldManager: string;
   readonly fieldValidation: string;
   readonly dryRun: 'none' | 'client' | 'server';
+  readonly onWarning: (text: string) => void;
 }
 
 const patchContentTypes = {
@@ -55,9 +56,9 @@ export class ObjectEndpoint {
     return this.#write('PATCH', this.#path, patchContentTypes[type], patch, force);
   }
 
-  /** Prints a warning, once per object. */
+  /** Reports a warning, once per object. */
   warn(text: string): void {
-    if (!this.#warnings.has(text)) process.stderr.write(`Warning: ${text}\n`);
+    if (!this.#warnings.has(text)) this.options.onWarning(text);
     this.#warnings.add(text);
   }
 

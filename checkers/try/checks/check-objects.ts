@@ -1,7 +1,7 @@
 // Runs every check on every object that the user created, including those that are gone.
-import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { nameOf, type History } from '../history.js';
-import type { Problem } from '../rules.js';
+import type { Problem } from '../problem.js';
+import type { Trial } from '../trial.js';
 import {
   checkAdmission,
   checkContainers,
@@ -37,26 +37,23 @@ const checks: readonly Check[] = [
   checkSubPaths,
   checkSysctls,
   checkMultiAttach,
-  checkWebhooks,
 ];
 
-export async function checkObjects(history: History, client: LocalClient): Promise<Problem[]> {
+/** Admission rejects a Pod that names a missing object of these kinds. */
+const admissionKinds = ['ServiceAccount', 'PriorityClass', 'RuntimeClass'];
+
+export async function checkObjects(
+  history: History,
+  { client, waitTimesMs }: Pick<Trial, 'client' | 'waitTimesMs'>,
+): Promise<Problem[]> {
   const problems: Problem[] = [];
   for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
     const subject = new Subject(history, entry);
-    const found = [
-      ...checks.flatMap((check) => [...check(subject)]),
-      ...(await checkAdmission(subject, client)),
-    ];
+    const found = checks.flatMap((check) => [...check(subject)]);
+    found.push(...checkWebhooks(subject, waitTimesMs));
+    if (!found.some(({ target }) => admissionKinds.includes(target?.kind ?? '')))
+      found.push(...(await checkAdmission(subject, client)));
     problems.push(...found.map((problem) => ({ object: nameOf(entry), ...problem })));
   }
-  // An Event such as `storageclass "fast" not found` only repeats a missing reference.
-  const isRepeated = ({ object, message }: Problem): boolean =>
-    problems.some(
-      ({ target, object: other }) =>
-        target !== undefined &&
-        other?.namespace === object?.namespace &&
-        message.includes(`"${target.name}" not found`),
-    );
-  return [...problems, ...[...checkEvents(history)].filter((problem) => !isRepeated(problem))];
+  return [...problems, ...checkEvents(history)];
 }

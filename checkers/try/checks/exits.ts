@@ -6,20 +6,22 @@ import {
   type BehaviorSources,
 } from '../../../simulation/behaviors/plan.js';
 import { stableRunMs } from '../../../simulation/kubelet/container.js';
-import { nameOf, type Entry, type History } from '../history.js';
-import type { Readiness } from '../readiness.js';
-import type { Problem } from '../rules.js';
+import { nameOf, type History } from '../history.js';
+import type { Readiness } from '../types.js';
+import type { Problem } from '../problem.js';
 import { podOf } from './subject.js';
 
 export function* checkExits(
   history: History,
-  results: ReadonlyMap<Entry, Readiness>,
+  results: ReadonlyMap<string, Readiness>,
   behaviors: BehaviorSources,
 ): Iterable<Problem> {
   for (const entry of history.installed) {
     const pod = podOf(entry);
     // The readiness check has reported these, or has seen them run to the end.
-    if (pod === undefined || entry.type === 'Job' || results.get(entry)?.ready === false) continue;
+    const isCovered =
+      entry.type === 'Job' || results.get(entry.object.metadata.uid)?.ready === false;
+    if (pod === undefined || isCovered) continue;
     for (const { container, role, run, startError } of planPod(pod, behaviors).containers) {
       const { exitAfterMs, exitCode, events = [] } = run;
       if (exitAfterMs === Infinity || startError !== undefined || role === 'ephemeral') continue;

@@ -14,7 +14,7 @@ import type { Rule } from '../../../simulation/behaviors/parse.js';
 import { containersOf, matchesRule } from '../../../simulation/behaviors/plan.js';
 import { isTooLargeForClientSideApply } from '../../../cluster/client/apply-object.js';
 import { nameOf, type History } from '../history.js';
-import type { Problem } from '../rules.js';
+import type { Problem } from '../problem.js';
 import { podOf } from './subject.js';
 import { formatLabels, suggest } from './suggest.js';
 

@@ -22,7 +22,7 @@ import {
   checkStart,
 } from '../../../simulation/behaviors/spec-rules.js';
 import { allocatableOf, desiredRequestsOf } from '../../../simulation/resources.js';
-import type { Problem } from '../rules.js';
+import type { Problem } from '../problem.js';
 import { dataKeysOf } from './references.js';
 import { certificateKeys } from './run-time.js';
 import type { Subject } from './subject.js';
@@ -31,6 +31,7 @@ import { suggest } from './suggest.js';
 /** Restates the kubelet's errors with the wrong value, and without the name of a single Pod. */
 function explainStartErrors(pod: Pod, container: Container): (string | undefined)[] {
   const { name, image = '', resources, command, workingDir } = container;
+  const { runAsNonRoot, runAsUser } = { ...pod.spec.securityContext, ...container.securityContext };
   const memory = resources?.limits?.['memory'] ?? '';
   const unitHint = /^\d+m?$/.test(memory) ? `; did you mean ${parseInt(memory)}Mi?` : '';
   const tagHint = /:\d\.\d+e\+\d+$/.test(image)
@@ -38,10 +39,9 @@ function explainStartErrors(pod: Pod, container: Container): (string | undefined
     : '';
   return [
     checkImage(container) && `"${image}" is not a valid image reference${tagHint}`,
-    checkConfig(pod, container, environmentOf(pod, container))?.replace(
-      /^container's runAsUser .*/,
-      'runAsUser is 0, but runAsNonRoot is true',
-    ),
+    runAsNonRoot === true && runAsUser === 0
+      ? 'runAsUser is 0, but runAsNonRoot is true'
+      : checkConfig(pod, container, environmentOf(pod, container)),
     checkStart({ name, resources }) &&
       `the memory limit ${memory} is too small to start a process${unitHint}`,
     checkStart({ name, workingDir }) && `workingDir "${workingDir ?? ''}" is not an absolute path`,
@@ -158,13 +158,21 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   yield { rule: 'volume-multi-attach', message };
 }
 
-/** A resource that no Node has, such as a GPU, is left to the target cluster. */
 function* checkRequests(subject: Subject, pod: Pod): Iterable<Problem> {
   // Safe because the list holds Nodes.
   const nodes = subject.list('Node') as Node[];
   for (const [name, amount] of desiredRequestsOf(pod)) {
     const maxAllocatable = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(name) ?? 0));
-    if (maxAllocatable === 0 || amount <= maxAllocatable) continue;
+    if (amount <= maxAllocatable) continue;
+    if (maxAllocatable === 0) {
+      const cause = { type: 'unknown-value', intended: undefined } as const;
+      yield {
+        rule: 'no-matching-node',
+        message: `its Pods request ${name}, which no Node has`,
+        cause,
+      };
+      continue;
+    }
     const format = (value: number): string =>
       name === 'cpu' ? `${value / 1000}` : `${Number((value / 2 ** 30).toFixed(2))}Gi`;
     const message = `its Pods request ${name} ${format(amount)}, but no Node has more than ${format(maxAllocatable)}`;
@@ -184,9 +192,10 @@ export async function checkAdmission(subject: Subject, client: LocalClient): Pro
     return [...checkRequests(subject, admitted)];
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    // Other checks report missing references, and the quota may be free at the scheduled time.
-    if (error.code >= 500 || /not found|was found|exceeded quota/.test(error.message)) return [];
-    const reason = error.message.replace(/^pods "[^"]*" is forbidden: /, '');
-    return [{ rule: 'pod-rejected', message: `its Jobs could not create Pods: ${reason}` }];
+    // Only the text of kube-apiserver's ResourceQuota plugin tells this rejection from others.
+    const isTemporary = error.code >= 500 || error.message.includes('exceeded quota');
+    const reason = error.message.replace(`pods "${error.details?.name ?? ''}" is forbidden: `, '');
+    const message = `its Jobs could not create Pods: ${reason}`;
+    return [{ rule: 'pod-rejected', message, cause: { type: 'pod-rejected', isTemporary } }];
   }
 }

@@ -13,13 +13,9 @@ import {
 import { closestTo } from '../../../runtime/suggest.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
 import type { AnyObject } from '../history.js';
-import type { Problem, RuleName } from '../rules.js';
-import {
-  certificateKeys,
-  findCreators,
-  isNamedAfterCustomResource,
-  namesCreatedByControllers,
-} from './run-time.js';
+import type { Problem, Target } from '../problem.js';
+import type { RuleName } from '../rules.js';
+import { certificateKeys, findControllerInputs, findCreators } from './run-time.js';
 import type { Subject } from './subject.js';
 import { closestName, suggest } from './suggest.js';
 
@@ -174,9 +170,7 @@ function* fromClaim(claim: AnyObject): Iterable<Reference> {
 function* fromExternalName(service: AnyObject): Iterable<Reference> {
   const host = getString(service, 'spec', 'externalName');
   const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc\.cluster\.local\.?$/.exec(host) ?? [];
-  // A Service of another namespace usually belongs to another installation.
-  if (namespace === service.metadata.namespace)
-    yield { kind: 'Service', name, from: 'externalName' };
+  yield { kind: 'Service', name, namespace, from: 'externalName' };
 }
 
 function* fromTokenSecret({ type, metadata }: AnyObject): Iterable<Reference> {
@@ -234,13 +228,14 @@ function* checkReference(subject: Subject, reference: Reference): Iterable<Probl
   const namespaceSuffix =
     namespace === undefined || namespace === subject.namespace ? '' : ` in namespace ${namespace}`;
   const label = `${kind.toLowerCase()} "${name}"`;
-  // A Secret that cert-manager would issue counts as existing, with the keys that it would have.
+  // The keys of a Secret that cert-manager would issue are known, and so are checked.
   const issuedKeys = kind === 'Secret' ? certificateKeys(subject, namespace, name) : [];
-  if (found === undefined && issuedKeys.length === 0) {
-    if (isProvidedElsewhere(subject, target)) return;
-    const message = `${label} not found${namespaceSuffix} (${from})${explainAbsence(subject, target)}`;
-    yield { rule, target, message };
-    return;
+  if (found === undefined) {
+    if (isNotNeeded(subject, target)) return;
+    const message = `${label} not found${namespaceSuffix} (${from})`;
+    const cause = { type: 'missing-object', subject, target } as const;
+    yield { rule, target, message, advice: explainAbsence(subject, target), cause };
+    if (issuedKeys.length === 0) return;
   }
 
   if (from === 'imagePullSecrets' && !pullSecretTypes.includes(getString(found, 'type'))) {
@@ -279,8 +274,6 @@ function explainMissingPort(
     : `; it has ${ports.join(', ') || 'none'}`;
 }
 
-type Target = NonNullable<Problem['target']> & Pick<Reference, 'kind'>;
-
 export const namesIn = (subject: Subject, { kind, namespace }: Target): string[] =>
   subject
     .list(kind, namespace)
@@ -293,55 +286,19 @@ export const namesIn = (subject: Subject, { kind, namespace }: Target): string[]
     )
     .map(({ metadata }) => metadata.name);
 
-/** A real cluster has these objects in kube-system, in addition to its controllers' accounts. */
-const systemObjects = new Set(['coredns', 'kube-dns', 'kube-proxy']);
-
-/** Whether a real cluster would have the object, or would not need it. */
-function isProvidedElsewhere(subject: Subject, target: Target): boolean {
-  const { kind, namespace, name } = target;
-  const { history } = subject;
-  if (namespace === 'kube-system' && systemObjects.has(name)) return true;
-  if (namesCreatedByControllers(subject, kind, namespace).includes(name)) return true;
-  switch (kind) {
-    case 'StorageClass':
-      // Static volumes bind by the name of a class that need not exist.
-      return subject
-        .list('PersistentVolume')
-        .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
-    case 'IngressClass':
-      // Unless the installation brings an ingress controller, the target cluster provides one.
-      return subject.list(kind).length === 0;
-    case 'ClusterRole':
-      return name.startsWith('system:openshift:');
-    case 'ServiceAccount':
-      // A binding takes effect again whenever Helm creates the hook's account.
-      if (subject.pod === undefined && history.named(kind, namespace, name).some((it) => it.isHook))
-        return true;
-      // The built-in bindings name the accounts of a real cluster's controllers.
-      return history
-        .list('ClusterRoleBinding')
-        .flatMap(({ isUserCreated, object }) =>
-          isUserCreated ? [] : getObjects(object, 'subjects'),
-        )
-        .some((each) => each['name'] === name && each['namespace'] === namespace);
-    case 'Secret':
-    case 'ConfigMap':
-      if (findCreators(subject, target).some(({ words }) => words.includes(name))) return true;
-      break;
-    case 'Service':
-      break;
-    default:
-      return false;
-  }
-  // An operator may create it, unless it existed at another time or the name looks like a typo.
-  return (
-    isNamedAfterCustomResource(subject, target) &&
-    history.named(kind, namespace, name).length === 0 &&
-    closestName(name, namesIn(subject, target)) === undefined
-  );
+/** Whether the reference works although its target does not exist. */
+function isNotNeeded(subject: Subject, { kind, namespace, name }: Target): boolean {
+  // Static volumes bind by the name of a class that need not exist.
+  if (kind === 'StorageClass')
+    return subject
+      .list('PersistentVolume')
+      .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
+  // A binding takes effect again whenever Helm creates the hook's account.
+  const isBinding = kind === 'ServiceAccount' && subject.pod === undefined;
+  return isBinding && subject.history.named(kind, namespace, name).some(({ isHook }) => isHook);
 }
 
-const confusableKinds: Partial<Record<Reference['kind'], Reference['kind']>> = {
+const confusableKinds: Partial<Record<string, string>> = {
   Role: 'ClusterRole',
   ClusterRole: 'Role',
   Secret: 'ConfigMap',
@@ -372,7 +329,7 @@ function explainAbsence(subject: Subject, target: Target): string {
 
   const names = [
     ...namesIn(subject, target),
-    ...namesCreatedByControllers(subject, kind, namespace),
+    ...findControllerInputs(subject, target).map((input) => input.name),
   ];
   // A close name in the right namespace is a better hint than the same name in another one.
   // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
@@ -386,13 +343,12 @@ function explainAbsence(subject: Subject, target: Target): string {
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
 
-  if (targetKinds[kind].rule === 'missing-class') {
+  if (kind.endsWith('Class')) {
     const advice = isTypo ? suggest(name, names) : '';
     return names.length === 0 ? '' : `; the classes are ${names.join(', ')}${advice}`;
   }
   const advice = suggest(name, names);
-  if (advice !== '' || (kind !== 'Secret' && kind !== 'ConfigMap')) return advice;
-  return explainRunTimeCreation(subject, target);
+  return advice === '' ? explainRunTimeCreation(subject, target) : advice;
 }
 
 /** Returns a message suffix if a workload may create this Secret or ConfigMap, or a similar one. */
@@ -431,15 +387,39 @@ function* checkMetricContainers(
   }
 }
 
+/** Returns the type and the object of what an autoscaler scales. */
+export function scaleTargetOf(subject: Subject, reference: JsonObject | undefined) {
+  const [kind, name] = [getString(reference, 'kind'), getString(reference, 'name')];
+  const { group } = parseApiVersion(getString(reference, 'apiVersion'));
+  const isBuiltIn = scalableKinds[kind] === group;
+  const type = isBuiltIn ? kind : `${kind}.${group}`;
+  return { type, isBuiltIn, found: subject.find(type, subject.namespace, name) };
+}
+
+/** Whether an autoscaler measures utilization for a container that requests none of the resource. */
+export function lacksRequests(subject: Subject): boolean {
+  const { spec } = subject.as('HorizontalPodAutoscaler') ?? {};
+  const { found } = scaleTargetOf(subject, spec?.scaleTargetRef);
+  const containers = ['containers', 'initContainers'].flatMap((list) =>
+    getObjects(found, 'spec', 'template', 'spec', list).filter(
+      ({ restartPolicy }) => list === 'containers' || restartPolicy === 'Always',
+    ),
+  );
+  return (spec?.metrics ?? []).some(({ resource, containerResource }) => {
+    const { name = '', target } = resource ?? containerResource ?? {};
+    const amounts = containers
+      .filter((it) => containerResource === undefined || it['name'] === containerResource.container)
+      .map((it) => getString(it, 'resources', 'requests', name));
+    return target?.type === 'Utilization' && amounts.some((it) => it === '' || it === '0');
+  });
+}
+
 export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
   const autoscaler = subject.as('HorizontalPodAutoscaler');
   if (autoscaler === undefined) return;
   const { namespace } = subject;
   const { apiVersion = '', kind, name } = autoscaler.spec.scaleTargetRef;
-  const { group } = parseApiVersion(apiVersion);
-  const isBuiltIn = scalableKinds[kind] === group;
-  const type = isBuiltIn ? kind : `${kind}.${group}`;
-  const found = subject.find(type, namespace, name);
+  const { type, isBuiltIn, found } = scaleTargetOf(subject, autoscaler.spec.scaleTargetRef);
   if (found !== undefined) {
     yield* checkMetricContainers(autoscaler, found);
     return;

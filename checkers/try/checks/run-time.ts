@@ -1,5 +1,5 @@
 // Predicts what running containers and operators would add to a real cluster. No container runs
-// here, so without these rules their results would be reported as missing.
+// here, so the assumptions rely on these predictions.
 import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import {
@@ -11,14 +11,12 @@ import {
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
 import { containersOf } from '../../../simulation/behaviors/plan.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
-import type { AnyObject } from '../history.js';
-import type { Problem } from '../rules.js';
-import { podOf, type Subject } from './subject.js';
-
-type Target = NonNullable<Problem['target']>;
+import type { AnyObject, Entry } from '../history.js';
+import type { Target } from '../problem.js';
+import { labelOf, podOf, type Subject } from './subject.js';
 
 /** Whether a role that the user has bound allows the Pod's ServiceAccount a verb on core objects. */
-export function isPodAuthorized(
+function isPodAuthorized(
   { history }: Subject,
   { metadata, spec }: Pod,
   request: { readonly verb: string; readonly resource: string; readonly namespace: string },
@@ -55,6 +53,20 @@ export function isPodAuthorized(
     .some((rule) => ruleAllows(rule, { verb, resource: target, path: '' }));
 }
 
+/** Returns the label of a workload whose Pod passes `test`, and may use one of the verbs on Pods. */
+export function findPodWithPermission(
+  subject: Subject,
+  verbs: readonly string[],
+  test: (pod: Pod) => boolean,
+): string | undefined {
+  const { history, namespace = '' } = subject;
+  const mayAct = (pod: Pod): boolean =>
+    verbs.some((verb) => isPodAuthorized(subject, pod, { verb, resource: 'pods', namespace }));
+  const pod = subject.pods(subject.namespace).find((each) => test(each) && mayAct(each));
+  const owner = history.rootOf(history.get(pod?.metadata.uid));
+  return owner && labelOf(owner.object);
+}
+
 interface Creator {
   readonly label: string;
   /** The words in the commands, arguments and literal variables of its containers. */
@@ -64,6 +76,7 @@ interface Creator {
 /** Returns the user's workloads that may create a Secret or ConfigMap in the subject's namespace. */
 export function findCreators(subject: Subject, target: Target): Creator[] {
   const { history, namespace = '' } = subject;
+  if (target.kind !== 'Secret' && target.kind !== 'ConfigMap') return [];
   const request = { verb: 'create', resource: `${target.kind.toLowerCase()}s`, namespace };
   return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet']
     .flatMap((type) => history.list(type, namespace))
@@ -128,17 +141,16 @@ const producers: Readonly<Record<string, Record<string, (object: AnyObject) => s
   ConfigMap: { 'Bundle.trust.cert-manager.io': ({ metadata }) => [metadata.name] },
 };
 
-/** Returns the names of the objects of a kind that well-known controllers would create. */
-export const namesCreatedByControllers = (
+/** Returns the objects of the target's kind that well-known controllers would create, by name. */
+export const findControllerInputs = (
   subject: Subject,
-  kind: string,
-  namespace?: string,
-): string[] =>
+  { kind, namespace }: Target,
+): { readonly name: string; readonly object: AnyObject }[] =>
   Object.entries(producers[kind] ?? {}).flatMap(([type, namesOf]) =>
     subject
       .list(type)
       .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
-      .flatMap(namesOf),
+      .flatMap((object) => namesOf(object).map((name) => ({ name, object }))),
   );
 
 /** Returns the keys that cert-manager may write to a Secret, or none if it does not manage it. */
@@ -166,29 +178,38 @@ export function certificateKeys(
   );
 }
 
-/** Custom resources whose kind has such a suffix get no objects, or only those of `producers`. */
-const configurationKinds = new RegExp(
-  `(${[
-    '(Alertmanager|Backend|Frontend|Scrape)Config|(External|Push|Sealed|Vault\\w+)Secret',
-    'Authentication|Autoscaler|Certificate|Class|Dashboard|EnvoyFilter|HTTPProxy|Issuer|KafkaTopic',
-    'Mapping|Middleware|Monitor|Policy|Probe|ReferenceGrant|Rollout|Route|Rules?|ScaledObject',
-    'ServiceEntry|Store|TargetGroupBinding|VirtualService',
-  ].join('|')})$`,
-);
+/** A custom resource of such a kind stands for servers that its operator runs. */
+const serverKind =
+  /(Cluster|Database|DB|Instance|Server|Tenant|Alertmanager|Elasticsearch|Grafana|Kafka|Keycloak|Kibana|Postgres|Prometheus|Redis|sql)$/i;
+/** So does one whose spec has such a field, unless it is a workload with a Pod template. */
+const serverFields = ['image', 'instances', 'replicas', 'storage'];
+/** A custom resource of such a kind stands for credentials. */
+const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secret|User)$/;
 
-/** Operators name what they create after their custom resource, as in `db-app` for `db`. */
-export function isNamedAfterCustomResource(
+function isLikelyCreator({ type, object }: Entry, createdKind: string): boolean {
+  // These controllers create exactly the objects that `producers` names.
+  if (Object.values(producers).some((byType) => Object.hasOwn(byType, type))) return false;
+  const spec = getObject(object, 'spec') ?? {};
+  const isWorkload = getObjects(spec, 'template', 'spec', 'containers').length > 0;
+  const isServer =
+    serverKind.test(object.kind) || (!isWorkload && serverFields.some((field) => field in spec));
+  if (createdKind === 'Secret' || createdKind === 'ConfigMap')
+    return isServer || credentialKind.test(object.kind);
+  // A Gateway can get a proxy, but nothing that the user's Pods would read.
+  return ['Pod', 'Service'].includes(createdKind) && (isServer || object.kind === 'Gateway');
+}
+
+/**
+ * Returns the custom resource for which an operator probably creates the target. Operators name what
+ * they create after their custom resource, as in `db-app` for `db`.
+ */
+export function findOperatorInput(
   subject: Subject,
   { kind, namespace, name }: Target,
-): boolean {
+): AnyObject | undefined {
   const delimit = (text: string): string => `-${text.replaceAll('.', '-')}-`;
-  return (
-    subject
-      .customResources(namespace)
-      .map(({ object }) => object)
-      .filter((owner) => !configurationKinds.test(owner.kind))
-      // A Gateway can get a proxy, but nothing that the user's Pods would read.
-      .filter((owner) => owner.kind !== 'Gateway' || kind === 'Pod' || kind === 'Service')
-      .some(({ metadata }) => delimit(name).includes(delimit(metadata.name)))
-  );
+  return subject
+    .customResources(namespace)
+    .filter(({ object }) => delimit(name).includes(delimit(object.metadata.name)))
+    .find((entry) => isLikelyCreator(entry, kind))?.object;
 }

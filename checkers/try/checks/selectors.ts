@@ -11,24 +11,16 @@ import {
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { containersOf } from '../../../simulation/behaviors/plan.js';
-import type { Problem } from '../rules.js';
-import { isNamedAfterCustomResource, isPodAuthorized } from './run-time.js';
-import type { Subject } from './subject.js';
-import {
-  closestByLabels,
-  compareLabels,
-  describeMiss,
-  formatLabels,
-  suggest,
-  type Labels,
-} from './suggest.js';
+import type { Problem } from '../problem.js';
+import { labelOf, type Subject } from './subject.js';
+import { closestByLabels, describeMiss, formatLabels, suggest, type Labels } from './suggest.js';
 
 interface PodSelector {
   readonly selector: JsonObject | undefined;
   /** Names the selector in a message, such as `podSelector`. */
   readonly fieldDescription: string;
   /** Whether the selector may be meant for Pods that something else installs. */
-  readonly mayBeExternal?: boolean;
+  readonly isPeer?: boolean;
   /** The ports that the selected Pods must have, if they are named. */
   readonly ports?: readonly JsonObject[];
 }
@@ -69,7 +61,7 @@ function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Po
         yield {
           selector: getObject(peer, 'podSelector'),
           fieldDescription: 'peer selector',
-          mayBeExternal: true,
+          isPeer: true,
         };
   }
   for (const { labelSelector } of pod?.spec.topologySpreadConstraints ?? [])
@@ -79,7 +71,7 @@ function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Po
       yield {
         selector: term.labelSelector,
         fieldDescription: 'Pod affinity selector',
-        mayBeExternal: true,
+        isPeer: true,
       };
 }
 
@@ -94,63 +86,37 @@ export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
       yield* checkNamedPorts(ports, selected);
       continue;
     }
-    const advice = explainNoMatch(subject, podSelector, pods);
-    if (advice === undefined) continue;
-    const message = `${fieldDescription} ${matcher.text} matches no Pod${describeWebhooks(subject)}${advice}`;
-    yield { rule: 'selector-matches-nothing', message };
+    const message = `${fieldDescription} ${matcher.text} matches no Pod${describeWebhooks(subject)}`;
+    yield { rule: 'selector-matches-nothing', message, ...diagnoseNoMatch(subject, podSelector) };
   }
 }
 
-/** Controllers add these labels to the Pods that they create from a template. */
-const generatedLabel =
-  /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
-
-/** Returns a message suffix, or undefined if a real cluster might have a matching Pod. */
-function explainNoMatch(
+/** Compares a selector that matches no Pod with the Pods that exist. */
+export function diagnoseNoMatch(
   subject: Subject,
-  { selector, mayBeExternal = false }: PodSelector,
-  pods: readonly Pod[],
-): string | undefined {
-  const { namespace = '', history } = subject;
+  { selector, isPeer = false }: Pick<PodSelector, 'selector' | 'isPeer'>,
+): Pick<Problem, 'advice' | 'cause'> {
+  const { history } = subject;
   const wanted = getStringMap(selector, 'matchLabels');
+  const pods = subject.pods(subject.namespace);
   // If several workloads are equally close, prefer the one that has the subject's name.
-  const sameNamedPods = pods.filter(
-    ({ metadata }) => metadata.name === subject.object.metadata.name,
-  );
-  const closest = closestByLabels(wanted, [...sameNamedPods, ...pods]);
-  const nearMiss = closest !== undefined && closest.distance > 0 ? closest : undefined;
-  const owner = nearMiss && history.rootOf(history.get(nearMiss.object.metadata.uid))?.object;
-  const hint = owner && `; ${owner.kind} ${owner.metadata.name} has ${describeMiss(nearMiss)}`;
-  // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
-  const isForOperator = Object.entries(wanted).some(
-    ([key, name]) =>
-      isNamedAfterCustomResource(subject, { kind: 'Pod', namespace, name }) &&
-      !pods.some(({ metadata }) => metadata.name === name || metadata.labels?.[key] === name),
-  );
-  // The Pods of the control plane and of cluster DNS are not simulated, and have these labels.
-  const isForSystem = namespace === 'kube-system' && ('k8s-app' in wanted || 'component' in wanted);
-  if (isForSystem || ((mayBeExternal || isForOperator) && nearMiss?.isTypo !== true))
-    return undefined;
-  const getsLabelsLater = pods.some((pod) => {
-    const { actual, absent } = compareLabels(wanted, pod.metadata.labels);
-    if (Object.keys(actual).length > 0 || absent.length === 0) return false;
-    const isUnstarted = pod.status.phase === undefined && !subject.hasPods(pod.metadata.uid);
-    if (isUnstarted && absent.every((key) => generatedLabel.test(key))) return true;
-    // A database labels the Pod that is its leader. Wholly different labels belong to other Pods,
-    // which a controller may create.
-    const verbs = absent.length < Object.keys(wanted).length ? ['patch', 'update'] : ['create'];
-    return verbs.some((verb) =>
-      isPodAuthorized(subject, pod, { verb, resource: 'pods', namespace }),
-    );
-  });
-  if (getsLabelsLater && nearMiss?.isTypo !== true) return undefined;
+  const sameNamed = pods.filter(({ metadata }) => metadata.name === subject.object.metadata.name);
+  const closest = closestByLabels(wanted, [...sameNamed, ...pods]);
+  // With a distance of 0, only the selector's expressions exclude the Pod.
+  const nearMiss = closest?.distance === 0 ? undefined : closest;
+  const isTypo = nearMiss?.isTypo ?? false;
+  const cause = { type: 'no-matching-pod', subject, wanted, isTypo, isPeer } as const;
+
   const matcher = labelSelectorFrom(selector);
-  const podInOtherNamespace = subject
-    .pods(undefined)
-    .find(({ metadata }) => matcher.matches(metadata.labels));
-  return podInOtherNamespace && nearMiss?.isTypo !== true
-    ? `; it matches Pods in namespace ${podInOtherNamespace.metadata.namespace ?? ''}`
-    : (hint ?? '');
+  const elsewhere = subject.pods(undefined).find((pod) => matcher.matches(pod.metadata.labels));
+  if (elsewhere !== undefined && !isTypo)
+    return {
+      cause,
+      advice: `; it matches Pods in namespace ${elsewhere.metadata.namespace ?? ''}`,
+    };
+  const owner = history.rootOf(history.get(nearMiss?.object.metadata.uid));
+  if (nearMiss === undefined || owner === undefined) return { cause };
+  return { cause, advice: `; ${labelOf(owner.object)} has ${describeMiss(nearMiss)}` };
 }
 
 const describeWebhooks = (subject: Subject): string =>
@@ -193,17 +159,23 @@ const otherPlatforms = [
   [`beta.kubernetes.io/${key}`]: value,
 }));
 
+/** Whether the subject's Pods would fit a Node that also had these labels. */
+function matchesSomeNode(subject: Subject, labels: Labels): boolean {
+  const { pod } = subject;
+  // Safe because the list holds Nodes.
+  return (subject.list('Node') as Node[]).some((node) => {
+    const metadata = { ...node.metadata, labels: { ...node.metadata.labels, ...labels } };
+    return pod !== undefined && matchesNodeAffinity(pod.spec, { ...node, metadata });
+  });
+}
+
+export const matchesOtherPlatform = (subject: Subject): boolean =>
+  otherPlatforms.some((labels) => matchesSomeNode(subject, labels));
+
 export function* checkNodeSelector(subject: Subject): Iterable<Problem> {
   const { spec } = subject.pod ?? {};
-  if (spec === undefined) return;
-  // Safe because the list holds Nodes.
-  const nodes = subject.list('Node') as Node[];
-  const matches = (node: Node, platform: Labels): boolean =>
-    matchesNodeAffinity(spec, {
-      ...node,
-      metadata: { ...node.metadata, labels: { ...node.metadata.labels, ...platform } },
-    });
-  if (nodes.some((node) => [{}, ...otherPlatforms].some((each) => matches(node, each)))) return;
+  if (spec === undefined || matchesSomeNode(subject, {})) return;
+  const nodes = subject.list('Node');
   const nearMiss = closestByLabels(spec.nodeSelector ?? {}, nodes);
   const affinityTerms = (
     spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
@@ -214,5 +186,5 @@ export function* checkNodeSelector(subject: Subject): Iterable<Problem> {
       ? `the required node affinity ${affinityTerms.join(' or ')} matches no Node`
       : `nodeSelector ${formatLabels(spec.nodeSelector ?? {})} matches no Node; ` +
         `${nearMiss.object.metadata.name} has ${describeMiss(nearMiss)}`;
-  yield { rule: 'no-matching-node', message };
+  yield { rule: 'no-matching-node', message, cause: { type: 'no-matching-node', subject } };
 }

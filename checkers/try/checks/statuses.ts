@@ -1,26 +1,32 @@
 // Finds problems that the controllers have reported in a status or in a Warning Event.
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../cluster/server/initial-objects/apply-order.js';
 import { append } from '../../append.js';
 import { nameOf, type AnyObject, type Entry, type History } from '../history.js';
-import { Workloads, type Readiness } from '../readiness.js';
-import type { Problem } from '../rules.js';
-import type { Subject } from './subject.js';
+import { Workloads } from '../readiness.js';
+import type { Problem } from '../problem.js';
+import type { Readiness } from '../types.js';
+import { scaleTargetOf } from './references.js';
+import { Subject } from './subject.js';
 
 /** `results` has the workloads that remain. One that is gone is reported only if it had failed. */
 export function* checkWorkloads(
   history: History,
-  results: ReadonlyMap<Entry, Readiness>,
+  results: ReadonlyMap<string, Readiness>,
 ): Iterable<Problem> {
   const workloads = new Workloads(history);
   for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
-    const readiness = results.get(entry) ?? workloads.readinessOf(entry.object.metadata.uid);
+    const { uid } = entry.object.metadata;
+    const readiness = results.get(uid) ?? workloads.readinessOf(uid);
     if (readiness === undefined || readiness.ready) continue;
     const object = nameOf(entry);
     const message = [readiness.status, ...readiness.reasons].join('; ');
-    if (results.has(entry))
-      yield { rule: 'workload-not-ready', severity: 'error', object, message };
+    if (results.has(uid)) yield { rule: 'workload-not-ready', severity: 'error', object, message };
     else if (readiness.status === 'failed')
       yield { rule: 'deleted-workload-failed', object, message };
   }
@@ -56,11 +62,7 @@ const never = (): boolean => false;
 const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObject) => boolean>> = {
   DaemonSet: never,
   Deployment: never,
-  // The simulation has no custom metrics, and cannot scale custom resources. Other checks explain
-  // why Pods have no metrics.
-  HorizontalPodAutoscaler: (autoscaler, event) =>
-    hasFalseCondition(autoscaler, event) &&
-    !/simulated|no metrics|did not receive metrics/.test(getString(event, 'message')),
+  HorizontalPodAutoscaler: hasFalseCondition,
   Job: never,
   PersistentVolume: (volume) => getString(volume, 'status', 'phase') === 'Failed',
   PersistentVolumeClaim: (claim) => getString(claim, 'status', 'phase') !== 'Bound',
@@ -88,12 +90,27 @@ export function* checkEvents(history: History): Iterable<Problem> {
     const root =
       history.rootOf(entry) ?? (entry?.type === 'PersistentVolumeClaim' ? entry : undefined);
     if (entry === undefined || root === undefined || entry.isGone) continue;
+    const subject = new Subject(history, entry);
     for (const event of currentWarnings(entry, events)) {
+      if (repeatsMissingReference(subject, event)) continue;
       const source = root === entry ? '' : `${entry.object.kind} ${entry.object.metadata.name}: `;
-      const message = `${source}${getString(event, 'reason')}: ${getString(event, 'message')}`;
-      yield { rule: 'warning-event', object: nameOf(root), message };
+      const reason = getString(event, 'reason');
+      const message = `${source}${reason}: ${getString(event, 'message')}`;
+      const isAboutMetrics =
+        entry.type === 'HorizontalPodAutoscaler' && reason.startsWith('FailedGet');
+      const cause = isAboutMetrics ? ({ type: 'no-metrics', subject, event } as const) : undefined;
+      yield { rule: 'warning-event', object: nameOf(root), message, cause };
     }
   }
+}
+
+/** The checks of references report a missing class or scale target, with a better message. */
+function repeatsMissingReference(subject: Subject, { reason }: AnyObject): boolean {
+  const { object } = subject;
+  if (reason === 'FailedGetScale')
+    return scaleTargetOf(subject, getObject(object, 'spec', 'scaleTargetRef')).found === undefined;
+  const className = getString(object, 'spec', 'storageClassName');
+  return reason === 'ProvisioningFailed' && !subject.find('StorageClass', undefined, className);
 }
 
 function currentWarnings({ type, object }: Entry, events: AnyObject[]): Iterable<AnyObject> {

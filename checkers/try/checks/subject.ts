@@ -2,8 +2,8 @@
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { AnyObject, Entry, History } from '../history.js';
-import type { Problem } from '../rules.js';
+import { isUserRequest, type AnyObject, type Entry, type History } from '../history.js';
+import type { Problem } from '../problem.js';
 
 export type Check = (subject: Subject) => Iterable<Problem>;
 
@@ -16,6 +16,8 @@ const templatePaths: Readonly<Record<string, readonly string[]>> = {
   ReplicationController: ['template'],
   StatefulSet: ['template'],
 };
+
+export const labelOf = ({ kind, metadata }: AnyObject): string => `${kind} ${metadata.name}`;
 
 /** Returns the Pod itself, or the Pod that a workload's template describes, under its name. */
 export function podOf({ type, object }: Entry): Pod | undefined {
@@ -32,6 +34,8 @@ export function podOf({ type, object }: Entry): Pod | undefined {
   const merged = { ...metadata, ...identity } as Pod['metadata'];
   return { apiVersion: 'v1', kind: 'Pod', metadata: merged, spec, status: {} };
 }
+
+const sharedPods = new WeakMap<History, Map<string | undefined, Pod[]>>();
 
 export class Subject {
   readonly history: History;
@@ -73,18 +77,23 @@ export class Subject {
 
   /** Returns the objects that the subject can use, as they were at the end of its interval. */
   list(type: string, namespace?: string): AnyObject[] {
-    return this.history
-      .list(type, namespace)
-      .filter((entry) => this.canUse(entry))
-      .map(({ object, versions }) =>
-        versions.some(({ atMs }) => atMs > this.#untilMs)
-          ? (versions.findLast(({ atMs }) => atMs <= this.#untilMs)?.object ?? object)
-          : object,
-      );
+    return this.#usable(this.history.list(type, namespace));
   }
 
   find(type: string, namespace: string | undefined, name: string): AnyObject | undefined {
-    return this.list(type, namespace).findLast(({ metadata }) => metadata.name === name);
+    return this.#usable(this.history.named(type, namespace, name)).at(-1);
+  }
+
+  #usable(entries: readonly Entry[]): AnyObject[] {
+    return entries
+      .filter((entry) => this.canUse(entry))
+      .map(({ object, writes }) => {
+        if (this.#untilMs === Infinity) return object;
+        const firstLater = writes.findIndex(
+          ({ request }) => request.endedAtMs > this.#untilMs && isUserRequest(request),
+        );
+        return writes[firstLater - 1]?.object ?? object;
+      });
   }
 
   /** Whether the controller of the workload with this UID has ever created a Pod. */
@@ -96,8 +105,7 @@ export class Subject {
   }
 
   customResources(namespace: string | undefined): Entry[] {
-    return this.history.customTypes
-      .flatMap((type) => this.history.list(type))
+    return this.history.customResources
       .filter((entry) => this.canUse(entry))
       .filter(({ object }) => (object.metadata.namespace ?? namespace) === namespace);
   }
@@ -107,6 +115,16 @@ export class Subject {
    * workload with no replicas has none yet. A custom resource such as a Rollout also counts.
    */
   pods(namespace: string | undefined): Pod[] {
+    // All subjects that keep running see the same Pods, so they share the list.
+    const isShared = this.#fromMs === Infinity && this.#untilMs === Infinity;
+    if (!isShared) return this.#listPods(namespace);
+    const lists = sharedPods.get(this.history) ?? new Map<string | undefined, Pod[]>();
+    const pods = lists.get(namespace) ?? this.#listPods(namespace);
+    sharedPods.set(this.history, lists.set(namespace, pods));
+    return pods;
+  }
+
+  #listPods(namespace: string | undefined): Pod[] {
     const builtIn = [...Object.keys(templatePaths), 'Pod']
       .flatMap((type) => this.history.list(type, namespace))
       .filter((entry) => entry.isUserCreated || entry.type === 'Pod')

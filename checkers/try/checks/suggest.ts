@@ -31,14 +31,18 @@ export function findIntendedSpelling(value: string, names: readonly string[]): s
   );
 }
 
+/** A name with the same start is a weaker sign, so it counts only if there is just one. */
+export function likelyName(name: string, names: readonly string[]): string | undefined {
+  const related = [...new Set(names)].filter(
+    (other) => other.startsWith(`${name}-`) || name.startsWith(`${other}-`),
+  );
+  return closestName(name, names) ?? (related.length === 1 ? related[0] : undefined);
+}
+
 /** Returns a message suffix with the closest name. If none is close, it lists them after `intro`. */
 export function suggest(name: string, names: readonly string[], intro?: string): string {
   const unique = [...new Set(names)];
-  // A name with the same start is a weaker sign, so it counts only if there is just one.
-  const related = unique.filter(
-    (other) => other.startsWith(`${name}-`) || name.startsWith(`${other}-`),
-  );
-  const closest = closestName(name, names) ?? (related.length === 1 ? related[0] : undefined);
+  const closest = likelyName(name, names);
   if (closest !== undefined) return `; did you mean "${closest}"?`;
   if (intro === undefined || unique.length === 0) return '';
   const more = unique.length > maxListed ? ` and ${unique.length - maxListed} more` : '';

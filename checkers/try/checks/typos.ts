@@ -1,5 +1,5 @@
-// Finds misspelled topology keys, Namespace labels, subdomains and data sources. The target cluster
-// may provide these, so an unknown value is reported only if it is close to one that exists.
+// Finds topology keys, Namespace labels, subdomains and data sources that match nothing. The user's
+// cluster may provide them, so each problem says whether an existing value is close to it.
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   getObject,
@@ -9,14 +9,20 @@ import {
   getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { AnyObject } from '../history.js';
-import type { Problem } from '../rules.js';
+import type { Problem } from '../problem.js';
 import { namesIn } from './references.js';
 import { affinityTermsOf, peersOf } from './selectors.js';
 import type { Subject } from './subject.js';
-import { findIntendedSpelling, suggest } from './suggest.js';
+import { findIntendedSpelling, likelyName } from './suggest.js';
 
 const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
   objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
+
+/** `intended` is the existing value that the unknown one probably misspells. */
+const unknownValue = (intended: string | undefined): Pick<Problem, 'advice' | 'cause'> => ({
+  cause: { type: 'unknown-value', intended },
+  advice: intended === undefined ? '' : `; did you mean "${intended}"?`,
+});
 
 export function* checkTopologyKeys(subject: Subject): Iterable<Problem> {
   const { pod } = subject;
@@ -29,9 +35,8 @@ export function* checkTopologyKeys(subject: Subject): Iterable<Problem> {
     const intended =
       findIntendedSpelling(key, keys) ??
       keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
-    if (intended === undefined) continue;
-    const message = `no Node has the label "${key}" (topologyKey); did you mean "${intended}"?`;
-    yield { rule: 'no-matching-node', message };
+    const message = `no Node has the label "${key}" (topologyKey)`;
+    yield { rule: 'no-matching-node', message, ...unknownValue(intended) };
   }
 }
 
@@ -46,11 +51,11 @@ export function* checkNamespaceSelectors(subject: Subject): Iterable<Problem> {
   ]);
   for (const [key, value] of wanted) {
     const values = namespaces.map((each) => getString(each, 'metadata', 'labels', key));
+    if (values.includes(value)) continue;
     const intended =
       findIntendedSpelling(key, labelKeysOf(namespaces)) ?? findIntendedSpelling(value, values);
-    if (intended === undefined) continue;
-    const message = `no Namespace has the label ${key}=${value} (namespaceSelector); did you mean "${intended}"?`;
-    yield { rule: 'selector-matches-nothing', message };
+    const message = `no Namespace has the label ${key}=${value} (namespaceSelector)`;
+    yield { rule: 'selector-matches-nothing', message, ...unknownValue(intended) };
   }
 }
 
@@ -59,9 +64,9 @@ export function* checkSubdomain(subject: Subject): Iterable<Problem> {
   const name = pod?.spec.subdomain ?? '';
   if (name === '' || subject.find('Service', namespace, name) !== undefined) return;
   const target = { kind: 'Service', namespace, name } as const;
-  const advice = suggest(name, namesIn(subject, target));
-  const message = `service "${name}" not found (subdomain)${advice}`;
-  if (advice !== '') yield { rule: 'missing-service', target, message };
+  const intended = likelyName(name, namesIn(subject, target));
+  const message = `service "${name}" not found (subdomain)`;
+  yield { rule: 'missing-service', target, message, ...unknownValue(intended) };
 }
 
 const claimsOf = ({ entry, object, pod }: Subject): (JsonObject | undefined)[] => [
@@ -82,9 +87,14 @@ export function* checkDataSources(subject: Subject): Iterable<Problem> {
       .list(group === '' ? kind : `${kind}.${group}`, namespace)
       .filter(({ metadata }) => metadata.uid !== subject.object.metadata.uid)
       .map(({ metadata }) => metadata.name);
+    if (names.includes(name)) continue;
     const intended = findIntendedSpelling(name, names);
-    if (intended === undefined) continue;
-    const message = `${kind.toLowerCase()} "${name}" not found (dataSource); did you mean "${intended}"?`;
-    yield { rule: 'missing-volume', target: { kind, namespace, name }, message };
+    const message = `${kind.toLowerCase()} "${name}" not found (dataSource)`;
+    yield {
+      rule: 'missing-volume',
+      target: { kind, namespace, name },
+      message,
+      ...unknownValue(intended),
+    };
   }
 }

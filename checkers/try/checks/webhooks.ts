@@ -1,24 +1,25 @@
 // Finds requests that a real cluster would reject because a webhook's server is not running yet.
-// Simulated Pods are ready at once, so the order of the requests decides, and not their timing.
+// The order of the requests decides, and not their timing, so a pause is not a wait.
 import {
   isAdmissionConfigResource,
   matchedResource,
   parseMatchCriteria,
 } from '../../../apiserver/admission/matching.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import {
+  labelSelectorFrom,
+  parseLabelSelector,
+} from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
 import {
   getObject,
   getObjects,
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { RecordedRequest } from '../../recorder.js';
 import { nameOf, type Entry } from '../history.js';
-import type { Problem } from '../rules.js';
-import type { Subject } from './subject.js';
-
-/** A command that pauses for this long is taken to have waited for the Pods. */
-const minPauseMs = 5000;
+import type { Problem } from '../problem.js';
+import { labelOf, type Subject } from './subject.js';
 
 /** Whether the webhook is called when the object is created. */
 function intercepts(subject: Subject, webhook: JsonObject, { resource, object }: Entry): boolean {
@@ -46,36 +47,70 @@ function serversOf(subject: Subject, webhook: JsonObject): Entry[] {
     .filter((pod) => subject.canUse(pod) && selector.matches(pod.object.metadata.labels));
 }
 
-export function* checkWebhooks(subject: Subject): Iterable<Problem> {
+/** Whether a client can learn from the request whether the webhook's server is ready. */
+function readsServer({ history }: Subject, server: Entry, request: RecordedRequest): boolean {
+  const { verb, resource, query } = request;
+  const { namespace } = server.object.metadata;
+  if (!['get', 'list', 'watch'].includes(verb) || resource.isCustom === true) return false;
+  if ((request.namespace ?? namespace) !== namespace) return false;
+  if (resource.kind === 'Endpoints' || resource.kind === 'EndpointSlice') return true;
+  const read = [server, history.rootOf(server)].find((it) => it?.type === resource.kind)?.object;
+  const name =
+    request.name ?? /metadata\.name==?([^,]*)/.exec(query.get('fieldSelector') ?? '')?.[1];
+  return (
+    read !== undefined &&
+    (name ?? read.metadata.name) === read.metadata.name &&
+    parseLabelSelector(query.get('labelSelector') ?? '').matches(read.metadata.labels)
+  );
+}
+
+/** `waitTimesMs` are the times at which the run itself had waited for the cluster. */
+export function* checkWebhooks(
+  subject: Subject,
+  waitTimesMs: readonly number[],
+): Iterable<Problem> {
   const { entry, history } = subject;
   if (!entry.type.endsWith('WebhookConfiguration')) return;
   for (const webhook of getObjects(subject.object, 'webhooks')) {
-    // Match conditions need the whole request, so such a webhook is assumed not to match.
-    if (webhook['failurePolicy'] === 'Ignore' || getObjects(webhook, 'matchConditions').length > 0)
-      continue;
     const servers = serversOf(subject, webhook);
     const [first] = servers;
-    if (first === undefined) continue;
+    if (first === undefined || webhook['failurePolicy'] === 'Ignore') continue;
     const name = getString(webhook, 'name');
+    const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
+    const cause = { type: 'webhook', hasMatchConditions } as const;
     if (servers.every((pod) => intercepts(subject, webhook, pod))) {
-      const message =
-        `webhook ${name} must admit its own Pods, so none can start while none is ready; ` +
-        'exclude them with a namespaceSelector or an objectSelector';
-      yield { rule: 'webhook-blocks-own-pods', message };
+      const message = `webhook ${name} must admit its own Pods, so none can start while none is ready`;
+      const advice = '; exclude them with a namespaceSelector or an objectSelector';
+      yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
     }
-    // The server counts as ready once the user has checked readiness, or has paused for long
-    // enough.
+
     const startMs = (history.rootOf(first) ?? first).createdAtMs;
-    const waitMs = history.waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity;
-    const readyMs = Math.min(waitMs, startMs + minPauseMs);
+    const reads = history.requests
+      .filter(({ startedAtMs, error }) => startedAtMs > startMs && error === undefined)
+      .filter((request) => servers.some((server) => readsServer(subject, server, request)));
+    // A watch is a wait. A get or a list may be one, and so may a hook's Job, for which Helm waits.
+    const readyMs = Math.min(
+      reads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity,
+      waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity,
+    );
+    const hook = history.list('Job').find((job) => job.isHook && job.createdAtMs > startMs);
+    const findPossibleWait = (atMs: number): string | undefined => {
+      if (reads.some(({ endedAtMs }) => endedAtMs < atMs)) return 'the earlier read of its status';
+      return hook && hook.createdAtMs < atMs ? `the hook ${labelOf(hook.object)}` : undefined;
+    };
     for (const other of history.entries) {
       const { isUserCreated, createdAtMs } = other;
       const isEarly = createdAtMs > entry.createdAtMs && createdAtMs < readyMs;
       if (!isUserCreated || !isEarly || !intercepts(subject, webhook, other)) continue;
-      const message =
-        `it was created before webhook ${name} had a ready Pod, so a real cluster rejects it; ` +
-        'wait for the webhook first, or create it in a later step';
-      yield { rule: 'webhook-not-ready', object: nameOf(other), target: nameOf(entry), message };
+      yield {
+        rule: 'webhook-not-ready',
+        object: nameOf(other),
+        target: nameOf(entry),
+        message: `it was created before webhook ${name} had a ready Pod`,
+        advice:
+          ', so a real cluster rejects it; wait for the webhook first, or create it in a later step',
+        cause: { ...cause, possibleWait: findPossibleWait(createdAtMs) },
+      };
     }
   }
 }

@@ -10,83 +10,28 @@ import {
   deployment,
   disruptionBudget,
   job,
-  podTemplate,
   service,
   statefulSet,
   volume,
 } from '../../support/workloads.js';
+import {
+  account,
+  accountWith,
+  app,
+  binding,
+  configMap,
+  crd,
+  custom,
+  http,
+  ingress,
+  networkPolicy,
+  nightly,
+  object,
+  secret,
+  template,
+  usesSecret,
+} from './objects.js';
 import { runTry, write, writeFiles } from './run-try.js';
-
-const object =
-  (apiVersion, kind) =>
-  (name, fields = {}, metadata = {}) => ({
-    apiVersion,
-    kind,
-    metadata: { name, ...metadata },
-    ...fields,
-  });
-const secret = object('v1', 'Secret');
-const configMap = object('v1', 'ConfigMap');
-const account = object('v1', 'ServiceAccount');
-const rbac = 'rbac.authorization.k8s.io';
-const ingress = object('networking.k8s.io/v1', 'Ingress');
-const networkPolicy = object('networking.k8s.io/v1', 'NetworkPolicy');
-
-const template = (name, container = {}, spec = {}) =>
-  podTemplate(name, { containers: [{ name: 'app', image: 'nginx', ...container }], ...spec });
-const app = (name, container = {}, spec = {}) =>
-  deployment(name, { template: template(name, container, spec) });
-const nightly = (name, container = {}, spec = {}) =>
-  cronJob(name, {
-    schedule: '0 0 1 1 *',
-    jobTemplate: {
-      spec: { template: template(name, container, { restartPolicy: 'Never', ...spec }) },
-    },
-  });
-const binding = (name, kind, role, ...subjects) =>
-  object(`${rbac}/v1`, 'RoleBinding')(name, {
-    roleRef: { apiGroup: rbac, kind, name: role },
-    subjects,
-  });
-const accountWith = (name, verb, resource) => [
-  account(name),
-  object(`${rbac}/v1`, 'Role')(name, {
-    rules: [{ apiGroups: [''], verbs: [verb], resources: [resource] }],
-  }),
-  binding(name, 'Role', name, { kind: 'ServiceAccount', name }),
-];
-const crd = (group, kind, description = '') =>
-  object('apiextensions.k8s.io/v1', 'CustomResourceDefinition')(
-    `${kind.toLowerCase()}s.${group}`,
-    {
-      spec: {
-        group,
-        scope: 'Namespaced',
-        names: { kind, plural: `${kind.toLowerCase()}s` },
-        versions: [
-          {
-            name: 'v1',
-            served: true,
-            storage: true,
-            schema: {
-              openAPIV3Schema: {
-                type: 'object',
-                description,
-                'x-kubernetes-preserve-unknown-fields': true,
-              },
-            },
-          },
-        ],
-      },
-    },
-    { annotations: { 'api-approved.kubernetes.io': 'unapproved, for a test' } },
-  );
-const custom = (group, kind, name, spec = {}) => [
-  crd(group, kind),
-  object(`${group}/v1`, kind)(name, { spec }),
-];
-const usesSecret = (name) => ({ envFrom: [{ secretRef: { name } }] });
-const http = { ports: [{ name: 'http', containerPort: 8080 }] };
 
 async function findingsOf(...objects) {
   const { errors, lines } = await runTry('-f', write(...objects.flat()));

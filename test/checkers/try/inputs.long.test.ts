@@ -219,6 +219,13 @@ describe('frontdesk try -- kubectl', () => {
     expect(report.objects).toContainEqual(expect.objectContaining({ kind: 'Pool' }));
   });
 
+  it('takes neither an unrelated read nor a pause for a wait', async () => {
+    const script = `$KUBECTL apply -f "$1"; $KUBECTL get pods -n kube-public; sleep 1
+      $KUBECTL create secret generic late`;
+    const report = await runScript(script, fixture('inputs/silent-excuses/webhook.yaml'));
+    expect(report.lines).toEqual(startingWith('webhook-not-ready Secret/late'));
+  });
+
   it('names a workload that became ready only after the command gave up', async () => {
     const script = '$KUBECTL apply -f "$1"; $KUBECTL rollout status deployment/web --timeout=1s';
     const report = await runScript(script, write(deployment('web', { minReadySeconds: 300 })));

@@ -2,12 +2,15 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { tryInstall } from '../../../checkers/index.js';
+import { assumptions } from '../../../checkers/try/assumptions.js';
 import { ruleNames } from '../../../checkers/try/rules.js';
 import { readPage } from '../../docs/pages.js';
 import { pod } from '../../support/reconcile.js';
 import { until } from '../../support/until.js';
-import { deployment, podTemplate } from '../../support/workloads.js';
+import { deployment, podTemplate, service } from '../../support/workloads.js';
 import { input, runCli } from '../../cli/in-process.js';
+import { fixture } from './run-try.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-try-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -123,11 +126,50 @@ describe('frontdesk try', () => {
     ]);
   });
 
-  it('has each rule in the table of its manual page', () => {
-    const rows = readPage('docs/guides/check-a-chart.md').matchAll(
-      /^\| `([a-z-]+)` +\| (?:Error|Warning)/gm,
+  it('has each rule and each assumption in the reference', () => {
+    const rows = readPage('docs/reference/try.md').matchAll(/^\| `([a-z-]+)` +\|/gm);
+    const names = [...ruleNames, ...assumptions.map(({ name }) => name)];
+    expect([...rows].map(([, name]) => name)).toEqual(expect.arrayContaining(names));
+  });
+
+  const excuses = (...names) =>
+    names.flatMap((it) => ['-f', fixture(`inputs/silent-excuses/${it}.yaml`)]);
+
+  it('keeps its warnings beside an unrelated custom resource', async () => {
+    const { stdout } = await runCli(['try', ...excuses('app', 'cr-PodMonitoring'), '-o', 'json']);
+    const { findings, notes, coverage } = JSON.parse(stdout);
+    expect(findings.map(({ target }) => target.name)).toEqual([
+      'shop-db',
+      'shop-settings',
+      'shop-frontend',
+    ]);
+    expect(notes).toEqual([]);
+    expect(coverage.notChecked).toContain('what operators do with PodMonitoring');
+  });
+
+  it('prints a note, and fails on it with --fail-on-note', async () => {
+    const { code, stdout } = await runCli([
+      'try',
+      ...excuses('operator', 'operator-rbac'),
+      '--fail-on-note',
+    ]);
+    expect(stdout).toMatch(
+      /^ {2}note: Service default\/manager-metrics: .*\[pod-labels-itself\]$/m,
     );
-    expect([...rows].map(([, name]) => name)).toEqual(ruleNames);
+    expect(stdout).toMatch(/^Checked:\n.*\nNot checked:\n[^]*^Failed: 1 note\./m);
+    expect(code).toBe(1);
+  });
+
+  it('gives each JUnit test case its own name', async () => {
+    const { stdout } = await runCli([
+      'try',
+      '-f',
+      fixture('inputs/junit-names.yaml'),
+      '-o',
+      'junit',
+    ]);
+    const cases = stdout.match(/<testcase classname="findings" name="[^"]*"/g);
+    expect([cases.length, new Set(cases).size]).toEqual([4, 4]);
   });
 
   it('gives the command a kubeconfig and its own flags, and fails if it fails', async () => {
@@ -161,5 +203,34 @@ describe('frontdesk try', () => {
   ])('rejects %j', async (args, code, message) => {
     const result = await runCli(['try', ...args]);
     expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+  });
+});
+
+describe('tryInstall', () => {
+  it('resolves to the report, also for more Services than a /24 holds', async () => {
+    const services = Array.from({ length: 260 }, (_, at) =>
+      service(`s${at}`, { selector: undefined }),
+    );
+    const filename = [write(...services, service('web'))];
+    const report = await tryInstall({ filename, failOnWarning: true });
+    expect(report).toMatchObject({
+      ok: false,
+      errors: [],
+      findings: [{ object: { name: 'web' } }],
+    });
+  });
+
+  it.each([
+    [undefined, 'tryInstall expects an options object'],
+    [{}, 'nothing to try'],
+    [{ filenam: 'a' }, 'unknown option: filenam; did you mean filename?'],
+    [{ command: 'helm install' }, 'for command: expected an array of strings'],
+    [{ filename: 'a', timeout: 'soon' }, 'invalid value "soon" for timeout'],
+    [{ filename: 'a', ignore: ['nothing'] }, 'unknown rule "nothing"'],
+  ])('rejects %j', async (options, message) => {
+    await expect(tryInstall(options)).rejects.toMatchObject({
+      name: 'ClusterError',
+      message: expect.stringContaining(message),
+    });
   });
 });

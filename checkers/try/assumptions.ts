@@ -1,0 +1,153 @@
+// The assumptions under which a problem is only a note. Their names are a public interface, and
+// docs/reference/try.md explains each one. The first one that applies wins.
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { Assumption } from '../assumptions.js';
+import { lacksRequests, namesIn } from './checks/references.js';
+import {
+  findControllerInputs,
+  findCreators,
+  findOperatorInput,
+  findPodWithPermission,
+} from './checks/run-time.js';
+import { matchesOtherPlatform } from './checks/selectors.js';
+import { closestName, compareLabels } from './checks/suggest.js';
+import { labelOf } from './checks/subject.js';
+import type { Cause, Problem } from './problem.js';
+
+type CauseOf<Type> = Extract<Cause, { type: Type }>;
+/** For each type of cause that it knows, returns the words that follow "assuming that". */
+type Explainers = {
+  [Type in Cause['type']]?: (cause: CauseOf<Type>) => string | false | undefined;
+};
+
+/** A real cluster has these objects in kube-system, in addition to its controllers' accounts. */
+const systemObjects = new Set(['coredns', 'kube-dns', 'kube-proxy']);
+
+/** Controllers add these labels to the Pods that they create from a template. */
+const generatedLabel =
+  /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
+
+const table: Readonly<Record<string, Explainers>> = {
+  'system-object': {
+    'missing-object': ({ subject, target: { kind, namespace, name } }) => {
+      // The built-in bindings name the accounts of a real cluster's controllers.
+      const isBound = subject.history
+        .list('ClusterRoleBinding')
+        .flatMap(({ isUserCreated, object }) =>
+          isUserCreated ? [] : getObjects(object, 'subjects'),
+        )
+        .some((it) => it['kind'] === kind && it['name'] === name && it['namespace'] === namespace);
+      const isSystem =
+        isBound ||
+        (namespace === 'kube-system' && systemObjects.has(name)) ||
+        (kind === 'ClusterRole' && name.startsWith('system:openshift:'));
+      return isSystem && 'it is part of your cluster';
+    },
+    'no-matching-pod': ({ subject, wanted }) =>
+      subject.namespace === 'kube-system' &&
+      ('k8s-app' in wanted || 'component' in wanted) &&
+      'it selects system Pods, which are not simulated',
+  },
+  'controller-creates-object': {
+    'missing-object': ({ subject, target }) => {
+      const input = findControllerInputs(subject, target).find(({ name }) => name === target.name);
+      return input && `the controller of ${labelOf(input.object)} creates it`;
+    },
+  },
+  'container-creates-object': {
+    'missing-object': ({ subject, target }) => {
+      const creator = findCreators(subject, target).find((it) => it.words.includes(target.name));
+      return creator && `${creator.label}, which names it and may create it, does so`;
+    },
+  },
+  'operator-creates-object': {
+    'missing-object': ({ subject, target }) => {
+      const { kind, namespace, name } = target;
+      const input = findOperatorInput(subject, target);
+      const hasExisted = subject.history.named(kind, namespace, name).length > 0;
+      if (input === undefined || hasExisted) return undefined;
+      const isTypo = closestName(name, namesIn(subject, target)) !== undefined;
+      return !isTypo && `the operator of ${labelOf(input)} creates it`;
+    },
+    'no-matching-pod': ({ subject, wanted, isTypo }) => {
+      const { namespace } = subject;
+      const pods = subject.pods(namespace);
+      // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
+      const [input] = Object.entries(wanted)
+        .filter(([key, value]) =>
+          pods.every(({ metadata }) => metadata.name !== value && metadata.labels?.[key] !== value),
+        )
+        .flatMap(([, name]) => findOperatorInput(subject, { kind: 'Pod', namespace, name }) ?? []);
+      return !isTypo && input && `the operator of ${labelOf(input)} creates such Pods`;
+    },
+  },
+  'controller-adds-label': {
+    'no-matching-pod': ({ subject, wanted, isTypo }) => {
+      const template = subject.pods(subject.namespace).find(({ metadata, status }) => {
+        const { actual, absent } = compareLabels(wanted, metadata.labels);
+        const lacksOnlyGenerated =
+          Object.keys(actual).length === 0 &&
+          absent.some(Boolean) &&
+          absent.every((key) => generatedLabel.test(key));
+        return lacksOnlyGenerated && status.phase === undefined && !subject.hasPods(metadata.uid);
+      });
+      return !isTypo && template && `it selects a future Pod of ${template.metadata.name}`;
+    },
+  },
+  'pod-labels-itself': {
+    'no-matching-pod': ({ subject, wanted, isTypo }) => {
+      const owner = findPodWithPermission(subject, ['patch', 'update'], ({ metadata }) => {
+        const { actual, absent } = compareLabels(wanted, metadata.labels);
+        const hasSome = absent.length > 0 && absent.length < Object.keys(wanted).length;
+        return hasSome && Object.keys(actual).length === 0;
+      });
+      return !isTypo && owner && `a Pod of ${owner}, which may change Pods, labels itself`;
+    },
+  },
+  'container-creates-pods': {
+    'no-matching-pod': ({ subject, wanted, isTypo }) => {
+      const owner = findPodWithPermission(subject, ['create'], ({ metadata }) => {
+        const { absent } = compareLabels(wanted, metadata.labels);
+        return absent.length > 0 && absent.length === Object.keys(wanted).length;
+      });
+      return !isTypo && owner && `${owner}, which may create Pods, creates such Pods`;
+    },
+  },
+  'cluster-provides': {
+    'missing-object': ({ subject, target: { kind, namespace } }) => {
+      // An installation that brings an ingress controller means that controller's class.
+      const isClass = kind === 'IngressClass' && subject.list(kind).length === 0;
+      const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
+      return (isClass || isAlias) && 'your cluster has it';
+    },
+    'no-matching-pod': ({ isPeer, isTypo }) => isPeer && !isTypo && 'your cluster has such Pods',
+    'unknown-value': ({ intended }) => intended === undefined && 'your cluster has it',
+  },
+  'other-platform': {
+    'no-matching-node': ({ subject }) =>
+      matchesOtherPlatform(subject) && 'it is meant for Nodes of another platform',
+  },
+  'rejection-is-temporary': {
+    'pod-rejected': ({ isTemporary }) => isTemporary && 'this has passed at the scheduled time',
+  },
+  'metrics-available': {
+    'no-metrics': ({ subject, event }) =>
+      !(getString(event, 'reason').endsWith('ResourceMetric') && lacksRequests(subject)) &&
+      'your cluster can measure and scale the target',
+  },
+  'webhook-does-not-match': {
+    webhook: ({ hasMatchConditions }) =>
+      hasMatchConditions && 'its matchConditions exclude the request',
+  },
+  'installer-waits': {
+    webhook: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
+  },
+};
+
+export const assumptions: readonly Assumption<Problem, undefined>[] = Object.entries(table).map(
+  ([name, explainers]) => ({
+    name,
+    // Safe because each function gets only causes of its type.
+    explain: ({ cause }) => (cause && explainers[cause.type]?.(cause as never)) || undefined,
+  }),
+);

@@ -1,0 +1,40 @@
+// What a check yields. The verdict turns each problem into a finding or a note.
+import type { AnyObject } from './history.js';
+import type { Subject } from './checks/subject.js';
+import type { Labels } from './checks/suggest.js';
+import type { TryFinding } from './types.js';
+
+export type Target = NonNullable<TryFinding['target']>;
+
+/** The facts from which an assumption decides whether it excuses a problem. */
+export type Cause =
+  | { readonly type: 'missing-object'; readonly subject: Subject; readonly target: Target }
+  | {
+      readonly type: 'no-matching-pod';
+      readonly subject: Subject;
+      readonly wanted: Labels;
+      /** Whether some Pod's labels differ from the wanted ones only by typing mistakes. */
+      readonly isTypo: boolean;
+      /** Whether the selector names the subject's peers, which may belong to anything. */
+      readonly isPeer: boolean;
+    }
+  | { readonly type: 'no-matching-node'; readonly subject: Subject }
+  /** The value is one that a cluster can provide, and `intended` is an existing one close to it. */
+  | { readonly type: 'unknown-value'; readonly intended: string | undefined }
+  | { readonly type: 'pod-rejected'; readonly isTemporary: boolean }
+  | { readonly type: 'no-metrics'; readonly subject: Subject; readonly event: AnyObject }
+  | {
+      readonly type: 'webhook';
+      readonly hasMatchConditions: boolean;
+      /** What the installer did before the request that may have been a wait for the webhook. */
+      readonly possibleWait?: string | undefined;
+    };
+
+export interface Problem extends Pick<TryFinding, 'rule' | 'message' | 'object' | 'target'> {
+  /** The default is `warning`. */
+  readonly severity?: TryFinding['severity'];
+  /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */
+  readonly advice?: string;
+  /** Without a cause, no assumption applies. */
+  readonly cause?: Cause | undefined;
+}

@@ -1,0 +1,79 @@
+// The options and the report of `tryInstall`. These types are public, and the report is also the
+// shape of the JSON output.
+import type { CheckerReport, FailOptions, ObjectName } from '../report.js';
+import type { RuleName } from './rules.js';
+
+/** The options of {@link tryInstall}. Each has the meaning of the flag of `frontdesk try`. */
+export interface TryOptions extends FailOptions {
+  /** Manifests to apply, as with `-f`: files, directories, globs or URLs. */
+  readonly filename?: string | readonly string[] | undefined;
+  /** Whether to read the subdirectories of a directory of manifests. Default: false. */
+  readonly recursive?: boolean | undefined;
+  /** A program and its arguments. It runs after the manifests are applied, with `KUBECONFIG` set. */
+  readonly command?: readonly string[] | undefined;
+  /** A namespace to create first, and to make the default. */
+  readonly namespace?: string | undefined;
+  /** The findings and notes to accept, each as `RULE[:KIND/[NAMESPACE/]NAME]`. */
+  readonly ignore?: readonly string[] | undefined;
+  /** How long the cluster may take to settle: `30s`, or milliseconds. Default: one minute. */
+  readonly timeout?: string | number | undefined;
+  /** Default: 3. */
+  readonly simulatedNodes?: number | undefined;
+  /** Whether a missing Secret or ConfigMap blocks its Pod, and a simulated webhook fails. */
+  readonly simulationStrict?: boolean | undefined;
+  /** A file of rules that choose the behavior of simulated Pods. */
+  readonly podBehaviorFile?: string | undefined;
+  /** Receives each line of progress, and of the command's output. Default: they are dropped. */
+  readonly onProgress?: ((line: string) => void) | undefined;
+  /** Ends the run and its command. The call then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface TryFinding {
+  readonly rule: RuleName;
+  readonly severity: 'warning' | 'error';
+  /** Undefined if the finding concerns the whole run. */
+  readonly object?: ObjectName | undefined;
+  /** The object that a wrong reference names. */
+  readonly target?: Omit<ObjectName, 'apiVersion'> | undefined;
+  readonly message: string;
+  /** Whether `ignore` has accepted it. */
+  readonly ignored: boolean;
+}
+
+export interface AwaitedObject extends ObjectName {
+  readonly reason: string;
+}
+
+export interface TryCommand {
+  readonly args: readonly string[];
+  readonly exitCode: number;
+  /** The objects that were not ready when the command failed. */
+  readonly waitingFor?: readonly AwaitedObject[];
+}
+
+export interface Readiness {
+  readonly ready: boolean;
+  /** A short summary, such as `2/3 ready`. */
+  readonly status: string;
+  /** Why the workload is not ready. */
+  readonly reasons: readonly string[];
+}
+
+export interface TryWorkload extends ObjectName, Readiness {
+  /** The messages of the workload's warnings, which are also among the findings. */
+  readonly warnings: readonly string[];
+}
+
+export interface TryReport extends CheckerReport {
+  /** The verdict. `frontdesk try` exits with code 1 if it is false. */
+  readonly ok: boolean;
+  /** A reminder that no container ran. */
+  readonly note: string;
+  readonly command: TryCommand | undefined;
+  /** Manifests that were rejected, and a cluster that did not settle. */
+  readonly errors: readonly string[];
+  readonly objects: readonly ObjectName[];
+  readonly workloads: readonly TryWorkload[];
+  readonly findings: readonly TryFinding[];
+}

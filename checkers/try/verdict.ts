@@ -1,0 +1,57 @@
+// Turns the problems of a run into findings and notes. It is a pure function of its arguments.
+import { applyAssumptions } from '../assumptions.js';
+import { causesFailure, type FailOptions, type Note } from '../report.js';
+import { assumptions } from './assumptions.js';
+import type { IgnorePattern } from './ignore.js';
+import type { Problem } from './problem.js';
+import type { TryFinding } from './types.js';
+
+export interface VerdictOptions extends FailOptions {
+  readonly patterns: readonly IgnorePattern[];
+  /** Returns the other names that kubectl accepts for a kind. */
+  readonly aliasesOf: (kind: string) => string[];
+}
+
+export interface Verdict {
+  readonly ok: boolean;
+  readonly findings: TryFinding[];
+  readonly notes: Note[];
+  /** The patterns that accepted nothing. */
+  readonly unusedPatterns: IgnorePattern[];
+}
+
+export function judge(problems: readonly Problem[], options: VerdictOptions): Verdict {
+  const { patterns, aliasesOf } = options;
+  const used = new Set<IgnorePattern>();
+  const isIgnored = (problem: Problem, assumption?: string): boolean => {
+    const matching = patterns.filter((it) => it.matches({ ...problem, assumption }, aliasesOf));
+    for (const pattern of matching) used.add(pattern);
+    return matching.length > 0;
+  };
+  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, undefined);
+  const findings = standing.map((problem) => {
+    const { rule, severity = 'warning', object, target, advice = '' } = problem;
+    const message = `${problem.message}${advice}`;
+    return { rule, severity, object, target, message, ignored: isIgnored(problem) };
+  });
+  const notes = excused.map(({ finding, assumption, explanation }) => ({
+    assumption,
+    object: finding.object,
+    message: `${finding.message}; ${explanation}`,
+    ignored: isIgnored(finding, assumption),
+  }));
+  const fails =
+    findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||
+    (causesFailure('note', options) && notes.some(({ ignored }) => !ignored));
+  return { ok: !fails, findings, notes, unusedPatterns: patterns.filter((it) => !used.has(it)) };
+}
+
+/** Merges the equal problems of an object that was created or checked repeatedly. */
+function distinct(problems: readonly Problem[]): Problem[] {
+  const first = new Map<string, Problem>();
+  for (const problem of problems) {
+    const key = JSON.stringify([problem.rule, problem.object, problem.message]);
+    if (!first.has(key)) first.set(key, problem);
+  }
+  return [...first.values()];
+}

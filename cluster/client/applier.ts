@@ -1,0 +1,140 @@
+// Applies a set of manifests as `kubectl apply` does.
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  isJsonObject,
+  parseApiVersion,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import { UsageError } from '../flags/config.js';
+import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/apply-order.js';
+import { ServerError, type ApiClient } from './api-client.js';
+import { applyClientSide, applyServerSide } from './apply-object.js';
+import { dryRunSuffixes, nameOf, namespaceOf } from './manifests.js';
+import { ObjectEndpoint, type WriteOptions } from './object-endpoint.js';
+import { formatObjectName, resourcePath, RestMapper, type ServedResource } from './rest-mapper.js';
+
+const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' };
+const crdTimeoutMs = 30_000;
+const crdPollIntervalMs = 25;
+
+/** Each option has the meaning of kubectl's flag of that name. */
+export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
+  readonly namespace?: string | undefined;
+  readonly dryRun?: WriteOptions['dryRun'] | undefined;
+  readonly validate?: keyof typeof fieldValidations | undefined;
+  readonly serverSide?: boolean | undefined;
+  readonly forceConflicts?: boolean | undefined;
+  readonly fieldManager?: string | undefined;
+}
+
+interface AppliedObject {
+  readonly object: KubeObject;
+  readonly endpoint: ObjectEndpoint;
+}
+
+/** Applies the objects of one set, and remembers the Namespaces and CRDs that later ones need. */
+export class Applier {
+  readonly #client: ApiClient;
+  readonly #options: ApplierOptions;
+  readonly #writeOptions: WriteOptions;
+  readonly #resources: RestMapper;
+  readonly #crds: AppliedObject[] = [];
+  readonly #createdNamespaces = new Set<string | undefined>();
+
+  constructor(client: ApiClient, options: ApplierOptions) {
+    const { fieldManager = 'frontdesk', validate = 'strict', dryRun = 'none', onWarning } = options;
+    const fieldValidation = fieldValidations[validate];
+    this.#client = client;
+    this.#options = options;
+    this.#writeOptions = { fieldManager, fieldValidation, dryRun, onWarning };
+    this.#resources = new RestMapper(client);
+  }
+
+  /** Resolves to the line to print. */
+  async apply(manifest: KubeObject): Promise<string> {
+    const { dryRun } = this.#writeOptions;
+    if (manifest.metadata.name === undefined && manifest.metadata.generateName !== undefined)
+      throw new UsageError('cannot use generateName with apply: set metadata.name');
+    const name = nameOf(manifest);
+    const resource = await this.#resourceOf(manifest);
+    if (resource === undefined) {
+      const defined = { groupVersion: manifest.apiVersion, singular: manifest.kind.toLowerCase() };
+      return this.#skipInDryRun(formatObjectName(defined, name), 'CRD');
+    }
+    const namespaces = { flag: this.#options.namespace, context: this.#client.namespace };
+    const namespace = namespaceOf(manifest, resource, namespaces);
+    const object = { ...manifest, metadata: { ...manifest.metadata } };
+    if (namespace === undefined) delete object.metadata.namespace;
+    else object.metadata.namespace = namespace;
+    const label = formatObjectName(resource, name);
+    const path = resourcePath(resource, namespace, name);
+    const endpoint = new ObjectEndpoint(this.#client, path, this.#writeOptions);
+    let result: string;
+    try {
+      result = await this.#applyObject(endpoint, object);
+    } catch (error) {
+      const isNotFound = error instanceof ServerError && error.code === 404;
+      if (!isNotFound || dryRun === 'none' || !this.#createdNamespaces.has(namespace)) throw error;
+      return this.#skipInDryRun(label, 'namespace');
+    }
+    if (isCrd(object)) this.#crds.push({ object, endpoint });
+    if (isNamespace(object) && result === 'created') this.#createdNamespaces.add(name);
+    if (this.#options.serverSide === true) result = 'serverside-applied';
+    return `${label} ${result}${dryRunSuffixes[dryRun]}`;
+  }
+
+  #applyObject(endpoint: ObjectEndpoint, object: KubeObject): Promise<string> {
+    const { fieldManager: manager, forceConflicts: force } = this.#options;
+    // Scripts use these two flags without --server-side and rely on field ownership.
+    const isServerSide = this.#options.serverSide ?? (manager ?? force) !== undefined;
+    if (!isServerSide) return applyClientSide(endpoint, object);
+    const adoptsFromKubectl = this.#options.serverSide === true && manager === undefined;
+    return applyServerSide(endpoint, object, { force: force ?? false, adoptsFromKubectl });
+  }
+
+  /** A dry run stores no Namespace or CRD, so the server cannot check the objects that need one. */
+  #skipInDryRun(label: string, missing: string): string {
+    if (this.#writeOptions.dryRun === 'server')
+      this.#options.onWarning(`${label} was not validated: its ${missing} does not exist yet`);
+    return `${label} created${dryRunSuffixes.client}`;
+  }
+
+  /** Waits for a kind that this set defines. In a dry run, resolves to undefined instead. */
+  async #resourceOf(object: KubeObject): Promise<ServedResource | undefined> {
+    const deadline = Date.now() + crdTimeoutMs;
+    for (;;) {
+      try {
+        return await this.#resources.resolveKind(object.apiVersion, object.kind);
+      } catch (error) {
+        const crd = this.#crds.find((applied) => servesKindOf(applied.object, object));
+        if (!(error instanceof UsageError) || crd === undefined) throw error;
+        if (this.#writeOptions.dryRun !== 'none') return undefined;
+        const conflict = namesConflictOf((await crd.endpoint.get()) ?? crd.object);
+        if (conflict !== undefined) throw new Error(conflict, { cause: error });
+        if (Date.now() > deadline) {
+          // Other objects of this kind fail at once.
+          this.#crds.splice(this.#crds.indexOf(crd), 1);
+          throw error;
+        }
+        await delay(crdPollIntervalMs);
+        this.#resources.invalidate(object.apiVersion);
+      }
+    }
+  }
+}
+
+/** Whether a CRD serves the object's kind in the object's version. */
+function servesKindOf({ spec }: KubeObject, { apiVersion, kind }: KubeObject): boolean {
+  if (!isJsonObject(spec)) return false;
+  const { group, version } = parseApiVersion(apiVersion);
+  const { names, versions } = spec;
+  return (
+    spec['group'] === group &&
+    isJsonObject(names) &&
+    names['kind'] === kind &&
+    Array.isArray(versions) &&
+    versions.some(
+      (entry) => isJsonObject(entry) && entry['name'] === version && entry['served'] === true,
+    )
+  );
+}
