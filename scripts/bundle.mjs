@@ -2,7 +2,7 @@
 // takes less than half the startup time of loading the modules one by one. Dynamic imports become
 // separate chunks, so they still load on first use.
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { buildCommonJs } from './build-cjs.mjs';
 import { buildConsole } from './build-console.mjs';
 import { buildDeclarations } from './build-dts.mjs';
@@ -53,6 +53,11 @@ if (!process.argv.includes('--assets-only')) {
       js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url);",
     },
   });
+
+  // The README adds this directory to PATH.
+  mkdirSync(fromRoot('dist/bin'), { recursive: true });
+  const launcher = '#!/bin/sh\nexec node "${0%/*}/../bundle/frontdesk/main.js" "$@"\n';
+  writeFileSync(fromRoot('dist/bin/frontdesk'), launcher, { mode: 0o755 });
 
   buildLicenses([esModules, yamlWorker, buildCommonJs(), consolePage], descriptionPackages);
   await buildDeclarations();

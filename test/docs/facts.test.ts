@@ -30,6 +30,7 @@ it('each flag that a page mentions exists', () => {
     'force',
     'grace-period',
     'help',
+    'leader-elect',
     'no-headers',
     'prune',
     'short',

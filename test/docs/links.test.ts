@@ -35,7 +35,12 @@ it('each relative link points to an existing file and heading', () => {
   expect(broken).toEqual([]);
 });
 
-it('the README links to each page of the manual', () => {
-  const pages = allPages.filter((page) => /^docs\/[^/]+$/.test(page));
-  expect(linksOf('README.md')).toEqual(expect.arrayContaining(pages));
+it('the index links to each page of the manual', () => {
+  const pages = allPages.filter((page) => /^docs\/(?!README|lessons\/|examples\/)/.test(page));
+  const linked = linksOf('docs/README.md').map((link) => `docs/${link.split('#')[0]}`);
+  expect(pages.filter((page) => !linked.includes(page))).toEqual([]);
+});
+
+it('the README has at most 150 lines', () => {
+  expect(readPage('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(150);
 });

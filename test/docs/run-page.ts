@@ -15,11 +15,12 @@ export const pageTimeoutMs = 240_000;
 /** The ports that pages use. Each is replaced by a free port, so that tests can run in parallel. */
 const documentedPorts = [2379, 2380, 2381, 2382, 2383, 6443, 6451, 6452, 6453, 12379, 12380];
 
-/** Removes what differs between runs or kubectl versions: ages, column widths and namespaces. */
+/** Removes what differs between runs or kubectl versions: ages, revisions, widths and namespaces. */
 const normalize = (output: string): string =>
   output
     .trimEnd()
-    .replace(/\b(\d+m)?\d+s$/gm, 'AGE')
+    .replace(/\b(\d+m)?\d+s( +\d+)?$/gm, 'AGE')
+    .replace(/revision \d+/g, 'revision')
     .replace(/ from \S+ namespace$/gm, '')
     .replace(/ {2,}/g, ' ');
 
@@ -68,11 +69,36 @@ export async function runScript(script: string, directory: string): Promise<void
   if (shell.exitCode !== 0) throw new Error(`the page's commands failed:\n${output.slice(-4000)}`);
 }
 
+/** Returns the script for one `$` line and its output, and adds that output to `expected`. */
+function toScript(step: string, expected: { command: string; output: string }[]): string {
+  const [command = '', ...lines] = step.trimEnd().split('\n');
+  const file = `.output-${expected.length}`;
+  if (/^frontdesk watch /.test(command)) {
+    expected.push({ command, output: normalize(lines.join('\n')) });
+    // The reader ends a watch with Ctrl-C, unless it runs in the background.
+    const args = command.replace(/^frontdesk | &$/g, '');
+    const end = command.endsWith('&') ? '' : '; kill $!';
+    return `node "$PROGRAM" ${args} > ${file} 2>&1 & wait_for_lines ${file} ${lines.length}${end}`;
+  }
+  // A watch in the background prints its events after the output of the command that causes them.
+  const watchIndex = expected.findLastIndex((it) => it.command.endsWith('&'));
+  const events = watchIndex === -1 ? [] : lines.filter((line) => /^(MODIFIED|DELETED) /.test(line));
+  const own = lines.filter((line) => !events.includes(line));
+  expected.push({ command, output: normalize(own.join('\n')) });
+  // A console block can show an error, so only its output is checked.
+  const script = `{ ${command}\n} > ${file} 2>&1 || true`;
+  if (events.length === 0) return script;
+  const watch = expected[watchIndex];
+  watch.output += `\n${normalize(events.join('\n'))}`;
+  return `${script}\nwait_for_lines .output-${watchIndex} ${watch.output.split('\n').length}`;
+}
+
 /** Fails if a command of the page fails, or if it prints something else than the page shows. */
 export async function runPage(path: string): Promise<void> {
   const directory = await createProject();
   try {
-    await symlink(join(root, 'manifests'), join(directory, 'manifests'));
+    for (const name of ['manifests', 'dist'])
+      await symlink(join(root, name), join(directory, name));
     const script: string[] = [];
     const expected: { command: string; output: string }[] = [];
     for (const block of blocksOf(path)) {
@@ -83,12 +109,7 @@ export async function runPage(path: string): Promise<void> {
         script.push(code);
         continue;
       }
-      for (const step of code.split(/^\$ /m).slice(1)) {
-        const [command = '', ...lines] = step.split('\n');
-        // A console block can show an error, so only its output is checked.
-        script.push(`{ ${command}\n} > .output-${expected.length} 2>&1 || true`);
-        expected.push({ command, output: normalize(lines.join('\n')) });
-      }
+      for (const step of code.split(/^\$ /m).slice(1)) script.push(toScript(step, expected));
     }
     expect(script).not.toEqual([]);
     await runScript(script.join('\n'), directory);

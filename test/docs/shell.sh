@@ -39,6 +39,14 @@ stop_server() {
   done
 }
 
+# Usage: wait_for_lines FILE COUNT
+wait_for_lines() {
+  until [[ -f $1 && $(wc -l < "$1") -ge $2 ]]; do
+    kill -0 $! || { cat "$1" >&2; return 1; }
+    sleep 0.05
+  done
+}
+
 stop_servers() { stop_server ''; }
 
 start_server() {
