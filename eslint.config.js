@@ -241,6 +241,7 @@ export const mayImport = {
     'cluster/cluster-error',
     'cluster/keep-process-alive',
     'simulation',
+    'apiserver/schema/validate-input',
     'apiserver/storage',
     'apiserver/kinds',
     'apiserver/auth',
@@ -256,6 +257,8 @@ export const mayImport = {
     'cluster/index',
     'cluster/server/keep-on-failure',
     'cluster/server/report-file',
+    'cluster/test-controls/wait-for',
+    'cluster/test-controls/wait-types',
   ],
   checkers: ['cluster', 'simulation', 'controllers', 'apiserver', 'runtime'],
   cli: [

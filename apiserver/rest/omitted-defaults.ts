@@ -1,7 +1,7 @@
 // Warns a client whose get or list lacks defaults of a CRD (see schema/structural/coerce-stored.ts).
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { hasOmittedDefaults } from '../schema/structural/coerce-stored.js';
-import { StoredEntry } from '../storage/cache/entry.js';
+import type { StoredEntry } from '../storage/index.js';
 import type { RestReply, RestRequest } from './rest-request.js';
 
 const warning =
@@ -11,9 +11,10 @@ const warning =
 export async function warnOfOmittedDefaults(request: RestRequest, reply: RestReply): Promise<void> {
   const listed = reply.type === 'list' ? reply.page.entries : [];
   for (const entry of reply.type === 'object' ? [reply.entry] : listed) {
-    if (!(entry instanceof StoredEntry)) continue;
+    // Safe because the fields are optional. Only the entries of the watch cache have them.
+    const { computedBytes, sizeBytes } = entry as Partial<StoredEntry>;
     // The first read of `bytes` applies the defaults. The response then reuses the result.
-    const yielded = entry.computedBytes === undefined && yieldBeforeItem(entry.sizeBytes);
+    const yielded = computedBytes === undefined && yieldBeforeItem(sizeBytes);
     if (yielded) await yielded;
     if (!hasOmittedDefaults(entry.bytes)) continue;
     request.warn(warning);
