@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { formatLicenseSection, formatPackageLicenses } from './build-licenses.mjs';
 import { writeBundle } from './esbuild.mjs';
@@ -160,6 +160,18 @@ const usesSharedLibraries = Object.entries(process.config.variables).some(
 );
 if (usesSharedLibraries)
   fail(`${process.execPath} needs shared libraries. Build with a binary from nodejs.org.`);
+
+// Slim container images have only the C and C++ runtimes. Node.js 26 also needs libatomic.
+const baseLibrary = /^(?:linux-\w+|ld-[\w-]+|lib(?:c|m|dl|rt|pthread|stdc\+\+|gcc_s|nss_\w+))[.-]/;
+const { sharedObjects } = /** @type {{ sharedObjects: string[] }} */ (process.report.getReport());
+const extraLibraries = sharedObjects
+  .map((path) => basename(path))
+  .filter((name) => !baseLibrary.test(name));
+if (process.platform === 'linux' && extraLibraries.length > 0)
+  fail(
+    `Node.js ${process.versions.node} needs ${extraLibraries.join(', ')}, which slim container ` +
+      'images lack. Build with Node.js 24 from nodejs.org.',
+  );
 
 fs.rmSync(outdir, { recursive: true, force: true });
 fs.mkdirSync(scratch, { recursive: true });

@@ -17,6 +17,17 @@ ROOT = Path(__file__).resolve().parent.parent
 BUILT = ROOT / "dist" / "executable"
 EXECUTABLE = BUILT / ("frontdesk.exe" if sys.platform == "win32" else "frontdesk")
 LICENSES = ("LICENSE", "NOTICE", "THIRD_PARTY_LICENSES")
+DESCRIPTION = """\
+frontdesk is a Kubernetes API server in one process. It needs no containers and no Node.js.
+
+This package has the `frontdesk` command and a pytest plugin. A test that names the `cluster`
+fixture gets a cluster in its initial state, which Kubernetes clients reach by default:
+
+```python
+def test_settings(cluster):
+    settings = cluster.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}})
+    cluster.until(settings)
+```"""
 
 
 def platform_tag() -> str:
@@ -26,12 +37,8 @@ def platform_tag() -> str:
         return f"macosx_14_0_{machine}"
     if platform.libc_ver()[0] != "glibc":
         return re.sub(r"[-.]", "_", sysconfig.get_platform())
-    binaries = [EXECUTABLE, *ROOT.glob("node_modules/@*/*/*.glibc.node")]
-    minor = max(
-        int(found)
-        for path in binaries
-        for found in re.findall(rb"GLIBC_2\.(\d+)", path.read_bytes())
-    )
+    # lmdb needs a newer glibc, but only a server with its data on disk loads it.
+    minor = max(int(found) for found in re.findall(rb"GLIBC_2\.(\d+)", EXECUTABLE.read_bytes()))
     return f"manylinux_2_{minor}_{machine}"
 
 
@@ -53,6 +60,9 @@ def main() -> None:
         *(f"License-File: {name}" for name in LICENSES),
         "Classifier: Framework :: Pytest",
         "Requires-Python: >=3.10",
+        "Description-Content-Type: text/markdown",
+        "",
+        DESCRIPTION,
     ]
     wheel = ["Wheel-Version: 1.0", "Generator: frontdesk", "Root-Is-Purelib: false", f"Tag: {tag}"]
     info = f"{prefix}.dist-info"

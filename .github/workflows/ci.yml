@@ -43,10 +43,10 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
-      # The executable embeds this runtime, so it must be the current LTS release.
+      # The executable embeds this runtime, and Node.js 26 needs libatomic, which slim images lack.
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 24
       - uses: actions/setup-python@v6
         with:
           python-version: '3.12'

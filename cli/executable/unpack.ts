@@ -6,6 +6,7 @@ import {
   lstatSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -13,26 +14,44 @@ import {
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
+/** Lists the unpacked files, one on each line. */
+const indexName = 'files.txt';
+
 /**
- * Returns the directory `name` in `parent`, and fills it first if it does not exist.
+ * Returns the directory `name` in `parent`, and fills it first if any of its files is missing.
  * @throws If `parent` cannot be written, or is not private to the user.
  */
 export function ensureUnpacked(parent: string, name: string, readArchive: () => Buffer): string {
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   assertPrivate(parent);
   const target = join(parent, name);
-  if (existsSync(target)) return target;
-  // The rename makes the directory appear complete or not at all.
+  if (isComplete(target)) return target;
   const temporary = mkdtempSync(`${target}.partial-`);
   try {
-    extract(gunzipSync(readArchive()), temporary);
-    renameSync(temporary, target);
+    const paths = extract(gunzipSync(readArchive()), temporary);
+    writeFileSync(join(temporary, indexName), paths.join('\n'));
+    // Each file appears whole, and the directory stays, because other processes may be using it.
+    for (const path of [...paths, indexName]) {
+      const file = join(target, path);
+      if (path !== indexName && existsSync(file)) continue;
+      mkdirSync(dirname(file), { recursive: true });
+      renameSync(join(temporary, path), file);
+    }
   } catch (error) {
+    // On Windows, a rename fails if a concurrent process finished first and has the file open.
+    if (!isComplete(target)) throw error;
+  } finally {
     rmSync(temporary, { recursive: true, force: true });
-    // The rename fails if a concurrent process finished first.
-    if (!existsSync(target)) throw error;
   }
   return target;
+}
+
+/** Programs that clean caches and temporary directories delete single files. */
+function isComplete(directory: string): boolean {
+  const index = join(directory, indexName);
+  if (!existsSync(index)) return false;
+  const paths = readFileSync(index, 'utf8').split('\n');
+  return paths.every((path) => path !== '' && existsSync(`${directory}/${path}`));
 }
 
 /** The contents are executed, so no other user may be able to change them. */
@@ -45,7 +64,8 @@ function assertPrivate(directory: string): void {
     throw new Error(`${directory} is not a directory that only this user can access`);
 }
 
-function extract(archive: Buffer, directory: string): void {
+/** Returns the paths of the files. */
+function extract(archive: Buffer, directory: string): string[] {
   let offset = archive.indexOf('\n') + 1;
   // Safe because the build wrote the archive.
   const files = JSON.parse(archive.toString('utf8', 0, offset)) as [path: string, bytes: number][];
@@ -55,4 +75,5 @@ function extract(archive: Buffer, directory: string): void {
     writeFileSync(file, archive.subarray(offset, offset + bytes));
     offset += bytes;
   }
+  return files.map(([path]) => path);
 }

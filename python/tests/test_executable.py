@@ -101,6 +101,21 @@ def test_concurrent_first_runs_unpack_one_private_directory(tmp_path):
     assert "Node.js" in (unpacked / "THIRD_PARTY_LICENSES").read_text("utf-8")
 
 
+def test_files_that_vanish_from_the_cache_are_unpacked_again(tmp_path):
+    env = {**os.environ, "XDG_CACHE_HOME": str(tmp_path)}
+    expected = run("version", env=env)
+    [main] = tmp_path.glob("frontdesk/executable/*/dist/bundle/frontdesk/main.js")
+    main.unlink()
+    assert run("version", env=env) == expected
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs ldd")
+def test_the_executable_does_not_need_libatomic():
+    libraries = subprocess.run(["ldd", FRONTDESK], capture_output=True, text=True).stdout
+    assert "libc." in libraries
+    assert "libatomic" not in libraries
+
+
 @posix_only
 def test_a_directory_that_others_can_write_is_not_used(tmp_path):
     shared = [
