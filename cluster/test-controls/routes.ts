@@ -153,6 +153,7 @@ const routes: Readonly<Record<string, Route>> = {
       return { object };
     },
   },
+  'POST apply': { run: async ({ controls, body }) => ({ object: await controls.apply(body) }) },
   'GET requests': { run: ({ controls, query }) => ({ items: controls.requests(queryOf(query)) }) },
   'GET diagnosis': { run: async ({ controls }) => ({ lines: await controls.diagnose() }) },
   'GET unmatched-rules': {

@@ -325,6 +325,13 @@ export class TestControls {
     }
   }
 
+  /** Creates or updates an object without passing the faults and the request log. */
+  apply(object: object): Promise<KubeObject> {
+    // Safe because the client validates the object.
+    const manifest = object as KubeObject;
+    return this.#deps.client.apply(manifest, { force: true, fieldValidation: 'Strict' });
+  }
+
   async setPodBehavior(pod: ObjectRef | string, behavior: PodBehavior): Promise<void> {
     await this.#simulationControls('setPodBehavior').setPodBehavior(pod, behavior);
   }

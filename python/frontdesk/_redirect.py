@@ -1,17 +1,22 @@
 """Makes Kubernetes clients and child processes reach the test's cluster instead of the user's."""
 
+from __future__ import annotations
+
 import gc
 import importlib
 import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import reduce
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
+
+from ._server import ClusterError
 
 # Clients and Helm prefer these variables to KUBECONFIG, and kopf tries the first kind before it.
 OVERRIDING_PREFIXES = ("KUBERNETES_SERVICE_", "HELM_KUBE", "KUBERNETES_MASTER", "HELM_NAMESPACE")
@@ -37,20 +42,37 @@ def redirect_clients(url: str, kubeconfig: Path) -> Iterator[None]:
         for package in OFFICIAL_CLIENTS:
             _forget_defaults(patch, package, kubeconfig)
         # kr8s reuses the first client that it created.
-        if kr8s := sys.modules.get("kr8s._api"):
-            patch.setattr(kr8s.Api, "_instances", {})
+        if "kr8s" in sys.modules:
+            _replace(patch, "kr8s._api", "Api._instances", {})
         if official is not None:
             official.config.load_kube_config(str(kubeconfig), persist_config=False)
+            if official.client.Configuration.get_default_copy().host != url:
+                raise _redirect_error("kubernetes", "it ignores the test's kubeconfig")
         yield
 
 
 def _forget_defaults(patch: pytest.MonkeyPatch, package: str, kubeconfig: Path) -> None:
-    for name in (f"{package}.config", f"{package}.config.kube_config"):
-        if module := sys.modules.get(name):
-            patch.setattr(module, "KUBE_CONFIG_DEFAULT_LOCATION", str(kubeconfig), raising=False)
+    # Only some versions have the attributes that are set with raising=False.
+    if config := sys.modules.get(f"{package}.config"):
+        location = "KUBE_CONFIG_DEFAULT_LOCATION"
+        _replace(patch, f"{package}.config.kube_config", location, str(kubeconfig))
+        patch.setattr(config, location, str(kubeconfig), raising=False)
     if client := sys.modules.get(f"{package}.client"):
-        patch.setattr(client.Configuration, "_default", None, raising=False)
+        _replace(patch, f"{package}.client", "Configuration._default", None)
         patch.setattr(client.ApiClient, "_default", None, raising=False)
+
+
+def _replace(patch: pytest.MonkeyPatch, module: str, path: str, value: object) -> None:
+    """Fails if a client has renamed an attribute, because it could reach the user's cluster."""
+    *parents, name = path.split(".")
+    try:
+        patch.setattr(reduce(getattr, parents, sys.modules[module]), name, value)
+    except (AttributeError, KeyError):
+        raise _redirect_error(module.split(".")[0], f"it has no {module}.{path}") from None
+
+
+def _redirect_error(package: str, reason: str) -> ClusterError:
+    return ClusterError(f"cannot point this version of {package} at the test's cluster: {reason}")
 
 
 def find_existing_clients() -> list[str]:

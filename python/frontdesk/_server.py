@@ -9,7 +9,7 @@ import ssl
 import subprocess
 import threading
 from collections.abc import Sequence
-from http.client import HTTPSConnection
+from http.client import HTTPException, HTTPSConnection
 from importlib import metadata
 from pathlib import Path
 from typing import Any
@@ -17,6 +17,8 @@ from urllib.parse import urlsplit
 
 START_TIMEOUT_SECONDS = 120
 STOP_TIMEOUT_SECONDS = 10
+REQUEST_TIMEOUT_SECONDS = 120
+MAX_WAIT_SECONDS = 24 * 3600
 MAX_LOG_LINES = 20
 # Other FRONTDESK_ variables are meant for the user's own server, and can name its store or files.
 IGNORED_VARIABLE = re.compile("FRONTDESK_(?!SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_)")
@@ -52,6 +54,8 @@ class Server:
 
     def __init__(self, directory: Path, flags: Sequence[str], cwd: Path) -> None:
         self.directory = directory
+        self.removed_fault_counts: dict[int, int] = {}
+        """The final count of each fault rule that the server no longer has, by its ID."""
         self._log = directory / "server.log"
         command = [
             find_executable(),
@@ -88,16 +92,20 @@ class Server:
             self.stop()
             raise
 
-    def request(self, method: str, path: str, body: object = None) -> Any:
-        """Returns the decoded response. It uses no proxy, whatever the environment says."""
-        connection = HTTPSConnection(urlsplit(self.url).netloc, context=self._tls)
+    def request(self, method: str, path: str, body: object = None, wait: float = 0) -> Any:
+        """Returns the decoded response. It uses no proxy, whatever the environment says.
+
+        `wait` is the time for which the request asks the server to wait.
+        """
+        timeout = REQUEST_TIMEOUT_SECONDS + min(wait, MAX_WAIT_SECONDS)
+        connection = HTTPSConnection(urlsplit(self.url).netloc, timeout=timeout, context=self._tls)
         headers = {"Content-Type": "application/json", "User-Agent": "frontdesk-pytest"}
         content = None if body is None else json.dumps(body)
         try:
             connection.request(method, path, content, headers)
             response = connection.getresponse()
             result = json.loads(response.read())
-        except OSError as error:
+        except (OSError, HTTPException) as error:
             raise ClusterError(f"cannot reach frontdesk: {error}\n{self._read_log()}") from None
         finally:
             connection.close()

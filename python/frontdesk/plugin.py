@@ -1,5 +1,9 @@
 """The pytest plugin: fixtures, settings and failure reports. It starts nothing until it is used."""
 
+# pytest loads this module in every run, also in versions that lack the types in the annotations.
+from __future__ import annotations
+
+import importlib
 import json
 import os
 import re
@@ -11,6 +15,7 @@ from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
+from weakref import WeakKeyDictionary
 
 import pytest
 
@@ -30,7 +35,7 @@ KEEP_VARIABLE = "FRONTDESK_KEEP_ON_FAILURE"
 REPORT_VARIABLE = "FRONTDESK_REPORT_DIR"
 SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
-_cluster_key = pytest.StashKey[Cluster]()
+_clusters: WeakKeyDictionary[pytest.Item, Cluster] = WeakKeyDictionary()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -48,13 +53,23 @@ def pytest_configure(config: pytest.Config) -> None:
     _read_keep_seconds()
 
 
+def _read_setting(config: pytest.Config, name: str) -> Any:
+    try:
+        return config.getini(name)
+    except (TypeError, pytest.UsageError):
+        # In native TOML, pytest allows one type for a setting, but these take those of the marker.
+        toml = importlib.import_module("tomllib" if sys.version_info >= (3, 11) else "tomli")
+        document = toml.loads(Path(config.inipath or "").read_text("utf-8"))
+        return document.get("tool", document)["pytest"][name]
+
+
 class _Servers:
     """The server for the configured settings, and the one for the most recent marker."""
 
     def __init__(self, config: pytest.Config, directories: pytest.TempPathFactory) -> None:
         self._root = config.rootpath
         self._directories = directories
-        self._defaults = {name: config.getini(f"frontdesk_{name}") for name in SETTINGS}
+        self._defaults = {name: _read_setting(config, f"frontdesk_{name}") for name in SETTINGS}
         self._running: dict[bool, tuple[Mapping[str, Any], Server]] = {}
 
     def get(self, overrides: Mapping[str, Any]) -> Server:
@@ -135,10 +150,12 @@ def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Ite
     server = _frontdesk_servers.get(_read_markers(request.node))
     cluster = Cluster(server)
     cluster.reset()
-    request.node.stash[_cluster_key] = cluster
+    _clusters[request.node] = cluster
     with redirect_clients(server.url, server.kubeconfig):
         yield cluster
-    for rule in cluster.unmatched_rules() if server.is_running() else []:
+    for rule in (
+        cluster.unmatched_rules() + cluster.unused_exec_rules() if server.is_running() else []
+    ):
         message = f"a rule never matched a request: {json.dumps(rule)}"
         warnings.warn(pytest.PytestWarning(message), stacklevel=1)
 
@@ -147,12 +164,13 @@ def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Ite
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report = (yield).get_result()
     # Only the items of test functions have `funcargs`.
-    cluster = item.stash.get(_cluster_key, getattr(item, "funcargs", {}).get("session_cluster"))
+    cluster = _clusters.get(item, getattr(item, "funcargs", {}).get("session_cluster"))
     if not report.failed or report.when == "teardown" or not isinstance(cluster, Cluster):
         return
     try:
         if lines := cluster.diagnosis():
-            report.sections.append(("frontdesk", "\n".join(lines)))
+            # The captured output, such as an operator's log, can be very long.
+            report.sections.insert(0, ("frontdesk", "\n".join(lines)))
         if directory := os.environ.get(REPORT_VARIABLE):
             path = item.config.invocation_params.dir / directory
             outcome = write_report(path, cluster, item.nodeid, report.longreprtext)

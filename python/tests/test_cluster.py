@@ -1,12 +1,14 @@
 """The controls of the `cluster` fixture, against the installed executable."""
 
+import asyncio
+import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from kubernetes import client
 from kubernetes.stream import stream
 
-from frontdesk import ClusterError
+from frontdesk import ClusterError, _server
 
 SETTINGS = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}}
 POD = {
@@ -72,6 +74,83 @@ def test_a_held_write_is_committed_when_it_is_released(cluster):
         assert cluster.get(SETTINGS) is None
         fault.release()
         assert creating.result().metadata.name == "settings"
+
+
+def test_a_reset_removes_a_fault_that_is_still_in_use(cluster):
+    with cluster.inject({"match": CREATES, "action": {"type": "delay", "ms": 1}}) as fault:
+        create_settings()
+        cluster.reset()
+        fault.release()
+    assert fault.count == 1
+    with pytest.raises(ClusterError, match="1 of 2 times before it was removed"):
+        fault.applied(2)
+
+
+def test_the_asynchronous_waits_let_other_tasks_run(cluster):
+    async def while_waiting(wait, act):
+        waiting = asyncio.ensure_future(wait)
+        await asyncio.sleep(0.05)
+        assert not waiting.done()
+        act()
+        return await waiting
+
+    async def scenario():
+        fault = cluster.inject({"match": {"verb": "delete"}, "action": {"type": "delay", "ms": 1}})
+        found = await while_waiting(cluster.until_async(SETTINGS), create_settings)
+        assert found["metadata"]["name"] == "settings"
+        waits = asyncio.gather(cluster.until_gone_async(SETTINGS), fault.applied_async())
+        api = client.CoreV1Api()
+        await while_waiting(waits, lambda: api.delete_namespaced_config_map("settings", "default"))
+        await while_waiting(cluster.settled_async(quiet=0.5), lambda: None)
+
+    asyncio.run(scenario())
+
+
+def test_until_rejects_an_asynchronous_predicate(cluster):
+    with pytest.raises(TypeError, match="cannot be async"):
+        cluster.until(SETTINGS, asyncio.sleep)
+
+
+def test_apply_creates_updates_and_validates(cluster):
+    created = cluster.apply({**SETTINGS, "data": {"a": "1"}})
+    assert cluster.apply({**created, "data": {"b": "2"}})["data"] == {"b": "2"}
+    with pytest.raises(ClusterError, match="datta"):
+        cluster.apply({**SETTINGS, "datta": {}})
+    with pytest.raises(ClusterError, match="apiVersion"):
+        cluster.apply({})
+
+
+def test_the_objects_of_clients_stand_for_manifests(cluster):
+    import kr8s.objects
+
+    metadata = client.V1ObjectMeta(name="reader", namespace="default")
+    rule = client.V1PolicyRule(api_groups=[""], resources=["pods"], verbs=["get"])
+    role = cluster.apply(client.V1Role(metadata=metadata, rules=[rule]))
+    assert role["rules"][0]["apiGroups"] == [""]
+    [listed] = client.RbacAuthorizationV1Api().list_namespaced_role("default").items
+    assert cluster.until(listed) == cluster.apply(listed) == role
+    assert cluster.until(create_settings()) == cluster.get(kr8s.objects.ConfigMap(SETTINGS))
+
+
+def test_a_timeout_starts_with_the_diagnosis(cluster):
+    cluster.inject({"match": CREATES, "action": {"type": "error", "code": 500}})
+    with pytest.raises(client.ApiException):
+        create_settings()
+    with pytest.raises(ClusterError, match=r"does not exist\n  1 x create ConfigMap by .*: 500"):
+        cluster.until(SETTINGS, timeout=0)
+
+
+def test_errors_have_the_names_of_python(cluster):
+    with pytest.raises(ClusterError, match=r"fail_pod\(\) requires .* frontdesk_simulated_nodes"):
+        cluster.fail_pod("web")
+
+
+def test_a_request_that_gets_no_response_times_out(cluster, monkeypatch):
+    with socket.create_server(("127.0.0.1", 0)) as silent, monkeypatch.context() as patch:
+        patch.setattr(_server, "REQUEST_TIMEOUT_SECONDS", 0.05)
+        patch.setattr(cluster._server, "url", f"https://127.0.0.1:{silent.getsockname()[1]}")
+        with pytest.raises(ClusterError, match="timed out"):
+            cluster.get(SETTINGS)
 
 
 def test_an_invalid_rule_names_its_field(cluster):

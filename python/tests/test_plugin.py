@@ -98,6 +98,41 @@ def test_variables_for_the_users_own_server_are_ignored(pytester, run, monkeypat
     assert own.read_text() == "unchanged"
 
 
+def test_a_client_that_cannot_be_redirected_fails_the_test(run):
+    result = run(
+        """
+        from kr8s._api import Api
+        del Api._instances
+
+        def test_fixture(cluster): pass
+        """
+    )
+    result.assert_outcomes(errors=1)
+    result.stdout.fnmatch_lines(["E *cannot point this version of kr8s at the test's cluster*"])
+
+
+def test_native_toml_settings_have_the_types_of_the_marker(pytester, run):
+    pytester.makefile(".yaml", objects="{apiVersion: v1, kind: Secret, metadata: {name: a}}")
+    pytester.makepyprojecttoml(
+        """
+        [tool.pytest]
+        frontdesk_simulated_nodes = 1
+        frontdesk_objects = "objects.yaml"
+        frontdesk_flags = ["--event-ttl=0"]
+        """
+    )
+    result = run(
+        """
+        def test_objects(cluster):
+            cluster.until({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node-1"}})
+            cluster.until({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}})
+            cluster.script_exec({"stdout": "unused"})
+        """
+    )
+    result.assert_outcomes(passed=1)
+    result.stdout.fnmatch_lines(["*never matched*unused*"])
+
+
 def test_a_directory_named_kubernetes_is_not_taken_for_the_client(pytester, run):
     pytester.mkdir("kubernetes")
     # This hides the installed client, which would otherwise take precedence.
