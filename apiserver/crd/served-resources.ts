@@ -213,8 +213,8 @@ function buildStorage(
   const path = customPath(definition);
   const { group, acceptedNames, typeKind } = definition;
   // Only the webhook may change the version of an object, if the CRD has one.
-  const keepsVersion = definition.conversion !== undefined;
-  const repair = (object: KubeObject, storedBytes: number): boolean => {
+  const isConvertedByWebhook = definition.conversion !== undefined;
+  const pruneAndDefault = (object: KubeObject, storedBytes: number): boolean => {
     // The writer may have omitted apiVersion.
     const { version: storedVersion } = parseApiVersion(getString(object, 'apiVersion'));
     const storedSchema = customSchemaName(group, storedVersion, typeKind);
@@ -225,13 +225,13 @@ function buildStorage(
       types,
       storedBytes,
     );
-    if (isOtherKnownVersion && keepsVersion) return isRepaired;
+    if (isOtherKnownVersion && isConvertedByWebhook) return isRepaired;
     if (isOtherKnownVersion) prune(object, typeOf(schema, types));
     object.apiVersion = apiVersionOf(group, version.name);
     return isRepaired || storedSchema !== schema;
   };
   const fromStored = (object: KubeObject, storedBytes: number): KubeObject => {
-    repair(object, storedBytes);
+    pruneAndDefault(object, storedBytes);
     return object;
   };
   const toStored = (object: KubeObject): KubeObject => {
@@ -239,7 +239,7 @@ function buildStorage(
     prune(stored, typeOf(customSchemaName(group, storage.name, typeKind), types));
     return stored;
   };
-  const trim = (object: KubeObject): void => {
+  const pruneOtherVersions = (object: KubeObject): void => {
     prune(object, typeOf(schema, types), { keepsNulls: true });
   };
   return {
@@ -247,10 +247,12 @@ function buildStorage(
     kubernetesPath: kubernetesPath(path),
     apiVersion: apiVersionOf(group, storage.name),
     kind: acceptedNames.kind,
-    completesNew:
+    hasStatusDefault:
       version.hasStatus && version.schema?.properties?.['status']?.default !== undefined,
-    ...(definition.versions.length > 1 && { trim }),
-    ...(version === storage ? { repair, keepsVersion } : { conversion: { fromStored, toStored } }),
+    ...(definition.versions.length > 1 && { pruneOtherVersions }),
+    ...(version === storage
+      ? { pruneAndDefault, isConvertedByWebhook }
+      : { conversion: { fromStored, toStored } }),
   };
 }
 

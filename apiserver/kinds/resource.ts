@@ -9,7 +9,7 @@ import type {
   KubeObject,
 } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import type { Allocation } from '../storage/storage-types.js';
+import type { Allocation, StorageHooks } from '../storage/storage-types.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
@@ -50,7 +50,7 @@ export interface Column {
  * Describes how a resource is stored: its key prefix, storage version and conversions. Keys end in
  * `<namespace>/<name>` or `<name>`.
  */
-export interface StorageDescriptor {
+export interface StorageDescriptor extends StorageHooks {
   /**
    * The key prefix under /registry in the default layout. It is the plural name, such as
    * `services`.
@@ -64,35 +64,6 @@ export interface StorageDescriptor {
   /** The group version that is written to the store. */
   readonly apiVersion: string;
   readonly kind: string;
-  /** Set only if the served version differs from the storage version. */
-  readonly conversion?: {
-    readonly fromStored: (object: KubeObject, storedBytes: number) => KubeObject;
-    readonly toStored: (object: KubeObject) => KubeObject;
-  };
-  /** Converts an object that kube-apiserver stored in a version other than `apiVersion`. */
-  readonly upgrade?: (object: KubeObject) => KubeObject;
-  /**
-   * Normalizes an object in place when it is read in the storage version. Returns true if it
-   * changed.
-   */
-  readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
-  /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
-  readonly fillZeros?: (object: KubeObject) => boolean;
-  /**
-   * Prunes, in place, fields that exist only in other versions. Admission may have processed the
-   * object in one of those.
-   */
-  readonly trim?: (object: KubeObject) => void;
-  /**
-   * If true, an object stored in another version is read as is, because only a webhook can convert
-   * it.
-   */
-  readonly keepsVersion?: boolean;
-  /**
-   * True if `repair` also changes a newly created object. Its status is dropped on create, so the
-   * default of `status` is applied only when the object is read.
-   */
-  readonly completesNew?: boolean;
 }
 
 /** The field paths of the scale subresource, each with a leading dot (`.spec.replicas`). */
@@ -172,11 +143,8 @@ export interface Resource {
   readonly hasGeneration: boolean;
   /** If true, an immediate DELETE responds with the object instead of a Status. */
   readonly returnsDeletedObject?: boolean;
-  /**
-   * If set, a DELETE without a propagation policy orphans the dependents. A non-empty value is
-   * returned as a warning.
-   */
-  readonly orphansByDefault?: string;
+  /** If set, a DELETE without a propagation policy orphans the dependents, and gets the warning. */
+  readonly orphansByDefault?: { readonly warning?: string };
   /** Sent as a Warning header in the response to every request for this version. */
   readonly deprecationWarning?: string;
   /** Defined by a CustomResourceDefinition. */

@@ -18,39 +18,15 @@ import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
+import type { StorageHooks } from './storage-types.js';
 import { retryDecryption, unreadable } from './decryption-state.js';
 
-/** Describes a kind's stored and served representations. StorageDescriptor supplies the options. */
-export interface ObjectForm {
+/** Describes a kind's stored and served representations. */
+export interface ObjectForm extends StorageHooks {
   readonly apiVersion: string;
   readonly kind: string;
   readonly storedApiVersion: string;
   readonly storedKind: string;
-  /** Set if the served version differs from the storage version, as for autoscaling/v1. */
-  readonly fromStored?: (object: KubeObject, storedBytes: number) => KubeObject;
-  readonly toStored?: (object: KubeObject) => KubeObject;
-
-  // Built-in kinds:
-  /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
-  readonly upgrade?: (object: KubeObject) => KubeObject;
-  /**
-   * Adds, in place, the fields that Go serializes even when they are unset, on which generated
-   * clients rely. Returns whether any was missing.
-   */
-  readonly fillZeros?: (object: KubeObject) => boolean;
-
-  // Custom resources:
-  /** Prunes and defaults a stored object in place. Returns whether it changed the object. */
-  readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
-  /** Removes, in place, the fields that only other versions have. */
-  readonly trim?: (object: KubeObject) => void;
-  /** Serves objects in the version they were stored in, for the caller to convert by webhook. */
-  readonly keepsVersion?: boolean;
-  /**
-   * True if the schema has a default for `status`. A create stores no status, so its response needs
-   * a `repair` to match a later read.
-   */
-  readonly completesNew?: boolean;
 }
 
 export class Codec {
@@ -70,7 +46,7 @@ export class Codec {
     this.form = form;
     this.#storedHead = Buffer.from(headOf(form.storedKind, form.storedApiVersion));
     this.#servedHead = Buffer.from(headOf(form.kind, form.apiVersion));
-    this.#isSameForm = form.fromStored === undefined && this.#storedHead.equals(this.#servedHead);
+    this.#isSameForm = form.conversion === undefined && this.#storedHead.equals(this.#servedHead);
   }
 
   /** Returns the offset of the first metadata field in served bytes. */
@@ -80,9 +56,9 @@ export class Codec {
       : metadataSpans(bytes).metadata[0] + 1;
   }
 
-  /** Only where `keepsVersion` is set may served bytes be of another version. */
+  /** Only where `isConvertedByWebhook` is set may served bytes be of another version. */
   isServedForm(bytes: Uint8Array): boolean {
-    return this.form.keepsVersion !== true || startsWith(bytes, this.#servedHead);
+    return this.form.isConvertedByWebhook !== true || startsWith(bytes, this.#servedHead);
   }
 
   /**
@@ -94,10 +70,15 @@ export class Codec {
   }
 
   encode(object: KubeObject): Uint8Array {
-    const { toStored, trim, storedKind, storedApiVersion } = this.form;
+    const { conversion, pruneOtherVersions, storedKind, storedApiVersion } = this.form;
     // The `toStored` of a custom resource prunes to the storage version's schema itself.
-    if (toStored === undefined) trim?.(object);
-    const stored = ordered(toStored?.(object) ?? object, storedKind, storedApiVersion, undefined);
+    if (conversion === undefined) pruneOtherVersions?.(object);
+    const stored = ordered(
+      conversion?.toStored(object) ?? object,
+      storedKind,
+      storedApiVersion,
+      undefined,
+    );
     return Buffer.from(serialize(stored));
   }
 
@@ -105,7 +86,7 @@ export class Codec {
   decode(value: Uint8Array, revision: number, storedBytes = value.length): KubeObject {
     const stored = this.#upgraded(parseStored(value));
     const object = this.#isSameForm ? stored : this.#fromStored(stored, storedBytes);
-    this.form.repair?.(object, storedBytes);
+    this.form.pruneAndDefault?.(object, storedBytes);
     this.form.fillZeros?.(object);
     object.metadata.resourceVersion = String(revision);
     return object;
@@ -124,14 +105,18 @@ export class Codec {
    * changes the object. The result shares its values with `object` and must not be mutated.
    */
   toServedObject(object: KubeObject, revision: number): KubeObject | undefined {
-    const { kind, apiVersion, repair, toStored } = this.form;
-    const isVerbatim = this.#isSameForm && repair === undefined && toStored === undefined;
+    const { kind, apiVersion, pruneAndDefault, conversion } = this.form;
+    const isVerbatim =
+      this.#isSameForm && pruneAndDefault === undefined && conversion === undefined;
     return isVerbatim ? ordered(object, kind, apiVersion, revision) : undefined;
   }
 
   /** Adds read-time defaults to a new object in place. Returns whether it changed the object. */
   completeNew(object: KubeObject, storedBytes: number): boolean {
-    return this.form.completesNew === true && this.form.repair?.(object, storedBytes) === true;
+    return (
+      this.form.hasStatusDefault === true &&
+      this.form.pruneAndDefault?.(object, storedBytes) === true
+    );
   }
 
   /**
@@ -140,14 +125,15 @@ export class Codec {
    * older values are checked for them.
    */
   toServedBytes(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
-    const { repair } = this.form;
+    const { pruneAndDefault } = this.form;
     // A value in any other form is decoded by spliceResourceVersion, which adds the zero values too.
     const mayLackZeros = !isRecent && this.#isSameForm && startsWith(value, this.#servedHead);
     const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
-    const mayChangeOnRead = repair !== undefined || fillZeros !== undefined;
+    const mayChangeOnRead = pruneAndDefault !== undefined || fillZeros !== undefined;
     if (mayChangeOnRead) {
       const stored = parseStored(value);
-      const isRepaired = repair?.(stored, value.length) === true || hasOmittedDefaults(stored);
+      const isRepaired =
+        pruneAndDefault?.(stored, value.length) === true || hasOmittedDefaults(stored);
       if (fillZeros?.(stored) === true || isRepaired) return this.print(stored, revision);
     }
     return this.spliceResourceVersion(value, revision);
@@ -174,8 +160,13 @@ export class Codec {
   }
 
   print(object: KubeObject, revision: number | undefined): Uint8Array {
-    const { kind, apiVersion, keepsVersion = false } = this.form;
-    const shaped = ordered(object, kind, keepsVersion ? object.apiVersion : apiVersion, revision);
+    const { kind, apiVersion, isConvertedByWebhook = false } = this.form;
+    const shaped = ordered(
+      object,
+      kind,
+      isConvertedByWebhook ? object.apiVersion : apiVersion,
+      revision,
+    );
     // The watch cache retains the result, so it must not be a slice of Node's buffer pool.
     return trackOmittedDefaults(object, encodeUtf8(serialize(shaped)));
   }
@@ -200,9 +191,9 @@ export class Codec {
   }
 
   #fromStored(stored: KubeObject, storedBytes: number): KubeObject {
-    const object = this.form.fromStored?.(stored, storedBytes) ?? stored;
+    const object = this.form.conversion?.fromStored(stored, storedBytes) ?? stored;
     object.kind = this.form.kind;
-    if (this.form.keepsVersion !== true) object.apiVersion = this.form.apiVersion;
+    if (this.form.isConvertedByWebhook !== true) object.apiVersion = this.form.apiVersion;
     return object;
   }
 }

@@ -79,7 +79,7 @@ export function dryRunResult(
 ): WriteResult {
   const { codec } = cache.kind;
   const object = storageVersion.usesWebhook ? mutation.object : codec.roundTrip(mutation.object);
-  codec.form.trim?.(object);
+  codec.form.pruneOtherVersions?.(object);
   if (current === undefined) codec.completeNew(object, 0);
   const revision = current?.revision;
   const bytes = codec.print(object, revision);

@@ -38,7 +38,7 @@ export const replicationController: Kind = {
   categories: ['all'],
   hasGeneration: true,
   // Pods are orphaned by default. The empty string means that no warning is returned.
-  orphansByDefault: '',
+  orphansByDefault: {},
   kubernetesPath: 'controllers',
   columns: [
     ...replicaColumns,

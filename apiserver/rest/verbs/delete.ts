@@ -35,8 +35,8 @@ export function warnOfOrphans(
   { resource, warn }: RestRequest,
   { propagation, orphanDependents }: DeleteOptions,
 ): void {
-  const { orphansByDefault: text = '' } = resource;
-  if (text !== '' && propagation === undefined && orphanDependents === undefined) warn(text);
+  const text = resource.orphansByDefault?.warning;
+  if (text !== undefined && propagation === undefined && orphanDependents === undefined) warn(text);
 }
 
 export interface Removal {

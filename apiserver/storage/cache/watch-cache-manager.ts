@@ -1,8 +1,9 @@
 // Runs one store watch over the whole registry and dispatches its events to a WatchCache per served
 // kind. All caches are at the same revision, so one number tracks their freshness.
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
-import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { Codec } from '../codec.js';
+import type { StorageHooks } from '../storage-types.js';
 import { RevisionFetcher } from './revision-fetcher.js';
 import {
   decodeKey,
@@ -33,18 +34,7 @@ export interface CachedResource extends KeyedResource {
   readonly version: string;
   readonly plural: string;
   readonly kind: string;
-  readonly storage: StoredKind & {
-    readonly conversion?: {
-      readonly fromStored: (object: KubeObject, storedBytes: number) => KubeObject;
-      readonly toStored: (object: KubeObject) => KubeObject;
-    };
-    readonly upgrade?: (object: KubeObject) => KubeObject;
-    readonly repair?: (object: KubeObject, storedBytes: number) => boolean;
-    readonly fillZeros?: (object: KubeObject) => boolean;
-    readonly trim?: (object: KubeObject) => void;
-    readonly keepsVersion?: boolean;
-    readonly completesNew?: boolean;
-  };
+  readonly storage: StoredKind & StorageHooks;
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
 }
 
@@ -307,17 +297,11 @@ const idOf = ({ group, version, plural }: CachedResource): string =>
 export function codecFor(resource: CachedResource): Codec {
   const { storage } = resource;
   return new Codec({
+    ...storage,
     kind: resource.kind,
     apiVersion: apiVersionOf(resource.group, resource.version),
     storedKind: storage.kind,
     storedApiVersion: storage.apiVersion,
-    ...storage.conversion,
-    ...(storage.upgrade === undefined ? {} : { upgrade: storage.upgrade }),
-    ...(storage.repair === undefined ? {} : { repair: storage.repair }),
-    ...(storage.fillZeros === undefined ? {} : { fillZeros: storage.fillZeros }),
-    ...(storage.trim === undefined ? {} : { trim: storage.trim }),
-    ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),
-    ...(storage.completesNew === undefined ? {} : { completesNew: storage.completesNew }),
   });
 }
 

@@ -86,8 +86,10 @@ describe('the codec', () => {
       apiVersion: 'v2',
       storedKind: 'Thing',
       storedApiVersion: 'v1',
-      fromStored: ({ old, ...rest }) => ({ ...rest, new: old }),
-      toStored: ({ new: value, ...rest }) => ({ ...rest, old: value }),
+      conversion: {
+        fromStored: ({ old, ...rest }) => ({ ...rest, new: old }),
+        toStored: ({ new: value, ...rest }) => ({ ...rest, old: value }),
+      },
     });
     const thing = { kind: 'Thing', apiVersion: 'v2', metadata: { name: 't' }, new: 1 };
     const stored = renamed.encode(thing);

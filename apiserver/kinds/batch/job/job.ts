@@ -221,8 +221,10 @@ const mutableSchedulingDirectives = [
 export const job: Kind = {
   categories: ['all'],
   hasGeneration: true,
-  orphansByDefault:
-    'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',
+  orphansByDefault: {
+    warning:
+      'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',
+  },
   columns: withNameAndAge(
     column('Status', 'State of the job.', formatJobStatus),
     column('Completions', 'Succeeded pods out of the required completions.', formatJobCompletions),
