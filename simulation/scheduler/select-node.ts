@@ -9,7 +9,15 @@ import {
 import { controllerOf, type Node } from '../../apiserver/kinds/objects.js';
 import { allocatableOf, desiredRequestsOf } from '../resources.js';
 import { hostPortsOf, increment, type Counts } from './placements.js';
-import type { Attempt, Filter, NodeCheck, Score } from './plugin.js';
+import {
+  anyNode,
+  firstFailure,
+  rejectUnless,
+  type Attempt,
+  type Filter,
+  type NodeCheck,
+  type Score,
+} from './plugin.js';
 import {
   existingAntiAffinity,
   podAffinity,
@@ -23,35 +31,31 @@ import { exclusiveClaims, volumeBinding, volumeZone } from './volumes.js';
 const cordonTaint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
 const devices: Filter = ({ pod }) =>
-  pod.spec.resourceClaims && 'simulated nodes cannot allocate devices for resourceClaims';
+  pod.spec.resourceClaims ? 'simulated nodes cannot allocate devices for resourceClaims' : anyNode;
 
-const cordon: Filter =
-  ({ pod }) =>
-  (node) =>
-    node.spec.unschedulable === true && !isTolerated(cordonTaint, pod.spec)
-      ? 'node(s) were unschedulable'
-      : undefined;
+const cordon: Filter = ({ pod }) =>
+  rejectUnless(
+    (node) => node.spec.unschedulable !== true || isTolerated(cordonTaint, pod.spec),
+    'node(s) were unschedulable',
+  );
 
-const taints: Filter =
-  ({ pod }) =>
-  (node) =>
-    findUntoleratedTaint(pod.spec, node) && 'node(s) had untolerated taint(s)';
+const taints: Filter = ({ pod }) =>
+  rejectUnless((node) => !findUntoleratedTaint(pod.spec, node), 'node(s) had untolerated taint(s)');
 
-const nodeAffinity: Filter =
-  ({ pod }) =>
-  (node) =>
-    matchesNodeAffinity(pod.spec, node)
-      ? undefined
-      : "node(s) didn't match Pod's node affinity/selector";
+const nodeAffinity: Filter = ({ pod }) =>
+  rejectUnless(
+    (node) => matchesNodeAffinity(pod.spec, node),
+    "node(s) didn't match Pod's node affinity/selector",
+  );
 
 const hostPorts: Filter = ({ pod, placements }) => {
   const conflicts = hostPortsOf(pod).flatMap(({ port, address }) =>
     address === '0.0.0.0' ? port : [`${port}/${address}`, `${port}/0.0.0.0`],
   );
-  return (node) =>
-    conflicts.some((port) => placements.loadOf(node.metadata.name).ports.has(port))
-      ? "node(s) didn't have free ports for the requested pod ports"
-      : undefined;
+  return rejectUnless(
+    (node) => !conflicts.some((port) => placements.loadOf(node.metadata.name).ports.has(port)),
+    "node(s) didn't have free ports for the requested pod ports",
+  );
 };
 
 const resources: Filter = ({ pod, placements }) => {
@@ -61,12 +65,11 @@ const resources: Filter = ({ pod, placements }) => {
   return (node) => {
     const { requested } = placements.loadOf(node.metadata.name);
     const allocatable = allocatableOf(node);
-    const reasons = requests
+    return requests
       .filter(
         ([name, amount]) => (requested.get(name) ?? 0) + amount > (allocatable.get(name) ?? 0),
       )
       .map(([name]) => (name === 'pods' ? 'Too many pods' : `Insufficient ${name}`));
-    return reasons.length === 0 ? undefined : reasons;
   };
 };
 
@@ -145,20 +148,18 @@ export function selectNode(attempt: Attempt, offset = 0): Node | string {
   for (const filter of filters) {
     const check = filter(attempt);
     if (typeof check === 'string') return explain(check);
-    if (check !== undefined) checks.push(check);
+    checks.push(check);
   }
+  const findReasons = firstFailure(checks);
   const start = nodes.length > maxCandidates ? (offset * maxCandidates) % nodes.length : 0;
   const candidates: Node[] = [];
   const rejections: Counts = new Map();
   for (let index = 0; index < nodes.length && candidates.length < maxCandidates; index++) {
     const node = nodes[(start + index) % nodes.length];
     if (node === undefined) continue;
-    const reasons = checks.reduce<ReturnType<NodeCheck>>(
-      (found, check) => found ?? check(node),
-      undefined,
-    );
-    if (reasons === undefined) candidates.push(node);
-    else for (const reason of [reasons].flat()) increment(rejections, reason, 1);
+    const reasons = findReasons(node);
+    if (reasons.length === 0) candidates.push(node);
+    for (const reason of reasons) increment(rejections, reason, 1);
   }
   const best = candidates.length > 1 ? highestScore(attempt, candidates) : candidates[0];
   return (

@@ -11,7 +11,14 @@ import {
   matchesNodeAffinity,
 } from '../../controllers/framework/reconcile/node-matching.js';
 import { increment, type Counts } from './placements.js';
-import type { Attempt, Filter, Score } from './plugin.js';
+import {
+  anyNode,
+  firstFailure,
+  rejectUnless,
+  type Attempt,
+  type Filter,
+  type Score,
+} from './plugin.js';
 
 type Term = CoreV1.PodAffinityTerm;
 type Constraint = CoreV1.TopologySpreadConstraint;
@@ -66,29 +73,30 @@ function countInDomainOf(counts: Counts, node: Node, term: Term | Constraint): n
 export const podAffinity: Filter = (attempt) => {
   const { pod, cluster } = attempt;
   const terms = pod.spec.affinity?.podAffinity?.[required];
-  if (terms === undefined) return undefined;
+  if (terms === undefined) return anyNode;
   const counted = terms.map((term) => ({ term, counts: countByDomain(attempt, term, terms) }));
   // The first Pod of a group that is attracted to itself may go anywhere.
   const isFirst = counted.every(
     ({ term, counts }) =>
       counts.size === 0 && matchesTerm(term, pod.metadata.namespace ?? '', pod, cluster),
   );
-  return (node) =>
-    counted.every(({ term, counts }) =>
-      isFirst ? domainOf(node, term) !== undefined : countInDomainOf(counts, node, term) > 0,
-    )
-      ? undefined
-      : "node(s) didn't match pod affinity rules";
+  return rejectUnless(
+    (node) =>
+      counted.every(({ term, counts }) =>
+        isFirst ? domainOf(node, term) !== undefined : countInDomainOf(counts, node, term) > 0,
+      ),
+    "node(s) didn't match pod affinity rules",
+  );
 };
 
 export const podAntiAffinity: Filter = (attempt) => {
   const terms = attempt.pod.spec.affinity?.podAntiAffinity?.[required];
-  if (terms === undefined) return undefined;
+  if (terms === undefined) return anyNode;
   const counted = terms.map((term) => ({ term, counts: countByDomain(attempt, term) }));
-  return (node) =>
-    counted.some(({ term, counts }) => countInDomainOf(counts, node, term) > 0)
-      ? "node(s) didn't match pod anti-affinity rules"
-      : undefined;
+  return rejectUnless(
+    (node) => !counted.some(({ term, counts }) => countInDomainOf(counts, node, term) > 0),
+    "node(s) didn't match pod anti-affinity rules",
+  );
 };
 
 export const existingAntiAffinity: Filter = ({ pod, cluster, placements }) => {
@@ -104,11 +112,11 @@ export const existingAntiAffinity: Filter = ({ pod, cluster, placements }) => {
           (excluded.get(term.topologyKey) ?? new Set<string>()).add(domain),
         );
     }
-  if (excluded.size === 0) return undefined;
-  return ({ metadata }) =>
-    [...excluded].some(([key, domains]) => domains.has(metadata.labels?.[key]))
-      ? "node(s) didn't satisfy existing pods anti-affinity rules"
-      : undefined;
+  if (excluded.size === 0) return anyNode;
+  return rejectUnless(
+    ({ metadata }) => ![...excluded].some(([key, domains]) => domains.has(metadata.labels?.[key])),
+    "node(s) didn't satisfy existing pods anti-affinity rules",
+  );
 };
 
 export const preferredPodAffinity: Score = (attempt) => {
@@ -168,16 +176,16 @@ function spreadOf({ pod, nodes, placements }: Attempt, whenUnsatisfiable: string
 }
 
 export const topologySpread: Filter = (attempt) => {
-  const spreads = spreadOf(attempt, 'DoNotSchedule');
-  if (spreads.length === 0) return undefined;
   const reason = "node(s) didn't match pod topology spread constraints";
-  return (node) => {
-    for (const { constraint, counts, maxCount } of spreads) {
-      if (domainOf(node, constraint) === undefined) return `${reason} (missing required label)`;
-      if (countInDomainOf(counts, node, constraint) > maxCount) return reason;
-    }
-    return undefined;
-  };
+  return firstFailure(
+    spreadOf(attempt, 'DoNotSchedule').flatMap(({ constraint, counts, maxCount }) => [
+      rejectUnless(
+        (node) => domainOf(node, constraint) !== undefined,
+        `${reason} (missing required label)`,
+      ),
+      rejectUnless((node) => countInDomainOf(counts, node, constraint) <= maxCount, reason),
+    ]),
+  );
 };
 
 export const preferredTopologySpread: Score = (attempt) => {

@@ -21,7 +21,7 @@ import {
   type Claim,
   type Volume,
 } from '../../controllers/volumes/matching.js';
-import type { Attempt, Filter } from './plugin.js';
+import { anyNode, firstFailure, rejectUnless, type Attempt, type Filter } from './plugin.js';
 
 export const claimNamesOf = ({ metadata, spec }: Pod): string[] =>
   (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) =>
@@ -48,9 +48,10 @@ export const exclusiveClaims: Filter = (attempt) => {
       uid,
       (other) => other.metadata.namespace === namespace && claimNamesOf(other).includes(name),
     ).size > 0;
-  if (!claimsOf(attempt).some(isInUse)) return undefined;
-  return () =>
-    'node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod';
+  if (!claimsOf(attempt).some(isInUse)) return anyNode;
+  return () => [
+    'node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod',
+  ];
 };
 
 const topologyLabels = ['zone', 'region'].flatMap((name) => {
@@ -61,21 +62,22 @@ const topologyLabels = ['zone', 'region'].flatMap((name) => {
 /** A volume's zone and region labels restrict the Nodes. `__` separates alternatives. */
 export const volumeZone: Filter = (attempt) => {
   // kube-scheduler does not apply these labels to the volumes that it chooses itself.
-  if (attempt.hasChosenVolumes) return undefined;
+  if (attempt.hasChosenVolumes) return anyNode;
   const requirements = volumesOf(attempt).flatMap(({ metadata: { labels = {} } }) =>
     topologyLabels.flatMap((label) =>
       labels[label.key] ? { ...label, values: labels[label.key]?.split('__') ?? [] } : [],
     ),
   );
-  if (requirements.length === 0) return undefined;
-  return ({ metadata: { labels = {} } }) =>
-    // A Node without any of these labels is taken to be in a cluster with one zone.
-    topologyLabels.every(({ key }) => labels[key] === undefined) ||
-    requirements.every(({ key, current, values }) =>
-      values.includes(labels[key] ?? labels[current] ?? ''),
-    )
-      ? undefined
-      : 'node(s) had no available volume zone';
+  if (requirements.length === 0) return anyNode;
+  return rejectUnless(
+    ({ metadata: { labels = {} } }) =>
+      // A Node without any of these labels is taken to be in a cluster with one zone.
+      topologyLabels.every(({ key }) => labels[key] === undefined) ||
+      requirements.every(({ key, current, values }) =>
+        values.includes(labels[key] ?? labels[current] ?? ''),
+      ),
+    'node(s) had no available volume zone',
+  );
 };
 
 function findMissingClaim(name: string, { pod, cluster }: Attempt): string | undefined {
@@ -111,7 +113,7 @@ const isReachable = ({ spec }: Volume, node: Node): boolean =>
 
 export const volumeBinding: Filter = (attempt) => {
   const names = claimNamesOf(attempt.pod);
-  if (names.length === 0) return undefined;
+  if (names.length === 0) return anyNode;
   const claims = claimsOf(attempt);
   const problem = [
     ...names.map((name) => findMissingClaim(name, attempt)),
@@ -120,13 +122,16 @@ export const volumeBinding: Filter = (attempt) => {
   ].find(Boolean);
   if (problem !== undefined) return problem;
   const volumes = volumesOf(attempt);
-  return (node) => {
-    if (!volumes.every((volume) => isReachable(volume, node)))
-      return "node(s) didn't match PersistentVolume's node affinity";
-    return planClaims(attempt, node)
-      ? undefined
-      : "node(s) didn't find available persistent volumes to bind";
-  };
+  return firstFailure([
+    rejectUnless(
+      (node) => volumes.every((volume) => isReachable(volume, node)),
+      "node(s) didn't match PersistentVolume's node affinity",
+    ),
+    rejectUnless(
+      (node) => planClaims(attempt, node) !== undefined,
+      "node(s) didn't find available persistent volumes to bind",
+    ),
+  ]);
 };
 
 /**
