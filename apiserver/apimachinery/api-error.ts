@@ -132,8 +132,18 @@ export function conflict(resource: QualifiedResource, name: string, explanation:
   );
 }
 
-export const staleObject =
-  'the object has been modified; please apply your changes to the latest version and try again';
+/** A write's resourceVersion, or another condition on the stored state, is out of date. */
+export class StaleObjectError extends ApiError {
+  constructor(resource: QualifiedResource, name: string) {
+    const explanation =
+      'the object has been modified; please apply your changes to the latest version and try again';
+    const { code, reason, message } = conflict(resource, name, explanation);
+    super(code, reason, message, { details: detailsOf(resource, name) });
+  }
+}
+
+/** A webhook chooses the code and the reason, so they do not describe the state of the object. */
+export class WebhookDenialError extends ApiError {}
 
 export function badRequest(message: string): ApiError {
   return new ApiError(400, 'BadRequest', message);

@@ -2,7 +2,7 @@
 // managedFields, admission and validation. The outcome is a write, a no-op, or a deletion when the
 // last finalizer is removed.
 import type { AdmissionRequest } from '../admission/chain.js';
-import { badRequest, conflict, staleObject } from '../apimachinery/api-error.js';
+import { badRequest, conflict, StaleObjectError } from '../apimachinery/api-error.js';
 import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
@@ -293,7 +293,7 @@ function checkUidAndVersion(
       `resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: invalid syntax`,
     );
   }
-  if (version !== old.metadata.resourceVersion) throw conflict(resource, name, staleObject);
+  if (version !== old.metadata.resourceVersion) throw new StaleObjectError(resource, name);
 }
 
 const versionRequired: FieldError = {

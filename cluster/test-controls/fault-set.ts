@@ -4,9 +4,8 @@ import { systemClock } from '../../runtime/clock.js';
 import {
   alreadyExists,
   ApiError,
-  conflict,
   notFound,
-  staleObject,
+  StaleObjectError,
   timeout,
 } from '../../apiserver/apimachinery/api-error.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
@@ -262,7 +261,7 @@ function errorOf(
   const error =
     reason === 'AlreadyExists'
       ? alreadyExists(request.resource, record.generateName ?? record.name)
-      : conflict(request.resource, record.name, staleObject);
+      : new StaleObjectError(request.resource, record.name);
   return new ApiError(code, error.reason, error.message, {
     details: { ...error.details, ...retry },
   });

@@ -3,7 +3,8 @@
 // are already terminating are not deleted again.
 import {
   ApiError,
-  staleObject,
+  StaleObjectError,
+  WebhookDenialError,
   type QualifiedResource,
 } from '../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
@@ -14,7 +15,7 @@ import { decodeKey, encodeKey } from '../../apiserver/storage/keys.js';
 import { sleep } from '../../runtime/clock.js';
 import { prefixEnd, StoreError } from '../../store/index.js';
 import type { ControllerContext } from './types.js';
-import { isWebhookDenial, objectRef, type ObjectRef } from './client.js';
+import { objectRef, type ObjectRef } from './client.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from './controller-api.js';
@@ -84,6 +85,7 @@ export function throwFirstDeletionError(remaining: readonly RemainingObject[]): 
   for (const { deletionError } of remaining) if (deletionError !== undefined) throw deletionError;
 }
 
+/** Most objects are not terminating, and a search of their bytes saves parsing them. */
 const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
@@ -115,7 +117,7 @@ async function deleteOne(
     return terminating && { resource, finalizers: terminating.metadata.finalizers ?? [] };
   } catch (error) {
     const code = error instanceof ApiError ? error.code : 500;
-    if (error instanceof ApiError && isWebhookDenial(error))
+    if (error instanceof WebhookDenialError)
       return { resource, finalizers: [], deletionError: error };
     if (code === 404) return undefined;
     // An undecodable value has no finalizers, and its key would block the namespace forever.
@@ -126,14 +128,10 @@ async function deleteOne(
   }
 }
 
-/**
- * Returns true for an error that would affect every deletion: a failed precondition, or an
- * overloaded store. The status code is not enough, because a webhook may deny with any code.
- */
-const affectsAllDeletions = ({ code, cause, message }: ApiError): boolean =>
-  code === 409
-    ? message.endsWith(staleObject)
-    : overloadCodes.has(code) && cause instanceof StoreError;
+/** Returns true for a failed precondition, such as a lost leadership, or an overloaded store. */
+const affectsAllDeletions = (error: ApiError): boolean =>
+  error instanceof StaleObjectError ||
+  (overloadCodes.has(error.code) && error.cause instanceof StoreError);
 const overloadCodes: ReadonlySet<number> = new Set([429, 503, 504]);
 
 /**

@@ -1,6 +1,10 @@
 // In-process API clients for controllers. Requests take the normal request path, and each
 // controller has its own field manager.
-import { ApiError, conflict, staleObject } from '../../apiserver/apimachinery/api-error.js';
+import {
+  ApiError,
+  StaleObjectError,
+  WebhookDenialError,
+} from '../../apiserver/apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type {
   ChangeOptions,
@@ -90,7 +94,7 @@ export const whileUnchanged = (
   seen: Condition,
 ): WritePrecondition => ({
   ...requireUnchanged(seen),
-  onFailure: () => conflict(resource, name, staleObject),
+  onFailure: () => new StaleObjectError(resource, name),
 });
 
 /**
@@ -108,19 +112,15 @@ export async function updateIfUnchanged(
 ): Promise<string | undefined> {
   const changeIfUnchanged = (object: KubeObject): boolean => {
     if (object.metadata.resourceVersion === resourceVersion) return change(object);
-    throw conflict(ref.resource, ref.name, staleObject);
+    throw new StaleObjectError(ref.resource, ref.name);
   };
   return (await ignoreNotFoundOrConflict(client.change(ref, changeIfUnchanged, options)))?.metadata
     .resourceVersion;
 }
 
-/** Recognizes a webhook denial by its message. A webhook may use any status code, including 404. */
-export const isWebhookDenial = ({ message }: ApiError): boolean =>
-  message.startsWith('admission webhook ');
-
 /** Returns true if the object was deleted, changed or replaced since the caller read it. */
 export const isNotFoundOrConflict = (error: ApiError): boolean =>
-  (error.code === 404 || error.code === 409) && !isWebhookDenial(error);
+  (error.code === 404 || error.code === 409) && !(error instanceof WebhookDenialError);
 
 /** Returns undefined instead of throwing an error for which `isNotFoundOrConflict` holds. */
 export async function ignoreNotFoundOrConflict<T>(request: Promise<T>): Promise<T | undefined> {

@@ -1,5 +1,5 @@
 // Encodes AdmissionReview requests and verifies the responses.
-import { ApiError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
+import { WebhookDenialError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { checkResponseKind } from '../../webhook-client/response-kind.js';
@@ -123,13 +123,16 @@ export function readPatch(patch: string, requestBody: string): readonly Json[] {
 }
 
 /** Builds the error that the client receives when a webhook denies its request. */
-export function webhookDenialError(webhook: string, status: JsonObject | undefined): ApiError {
+export function webhookDenialError(
+  webhook: string,
+  status: JsonObject | undefined,
+): WebhookDenialError {
   const prefix = `admission webhook ${JSON.stringify(webhook)} denied the request`;
   const [message, reason] = [getString(status, 'message'), getString(status, 'reason')];
   const detail = message || reason;
   const code = Math.min(Math.max(minStatusCode, getInt(status, 'code')), maxStatusCode);
   const details = getObject(status, 'details');
-  return new ApiError(
+  return new WebhookDenialError(
     code,
     reason,
     detail === '' ? `${prefix} without explanation` : `${prefix}: ${detail}`,

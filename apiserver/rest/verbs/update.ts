@@ -1,5 +1,5 @@
 // Handles PUT, which replaces an object. Only some kinds allow it to create one.
-import { conflict, staleObject } from '../../apimachinery/api-error.js';
+import { conflict, StaleObjectError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ObjectLocation, WriteResult } from '../../storage/index.js';
@@ -57,7 +57,7 @@ function replace(
 
   return storage.guaranteedUpdate(location, options, (current, isRetry) => {
     throwIfAborted(request);
-    if (isRetry && !mayRetry) throw conflict(resource, location.name, staleObject);
+    if (isRetry && !mayRetry) throw new StaleObjectError(resource, location.name);
     // The pipeline modifies its input, so a retry needs the original.
     return prepareUpdate(write, current, mayRetry ? cloneJson(object) : object, rules);
   });
