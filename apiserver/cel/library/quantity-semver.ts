@@ -87,6 +87,8 @@ const comparisonMethods = <T>(
   ],
 });
 
+const sign = ({ quantity: { nano } }: QuantityValue): bigint => BigInt(Math.sign(Number(nano)));
+
 export const quantityLibrary: Library = {
   quantity: [overload('string_to_quantity', '(string) -> kubernetes.Quantity', parseQuantityValue)],
   isQuantity: [
@@ -96,12 +98,10 @@ export const quantityLibrary: Library = {
       (text: string) => parseQuantity(text) !== undefined,
     ),
   ],
+  // Kubernetes documents a method, but kube-apiserver 1.30 to 1.34 declare a global function.
   sign: [
-    overload(
-      'quantity_sign',
-      'kubernetes.Quantity.() -> int',
-      ({ quantity: { nano } }: QuantityValue) => (nano > 0n ? 1n : nano < 0n ? -1n : 0n),
-    ),
+    overload('quantity_sign', 'kubernetes.Quantity.() -> int', sign),
+    overload('sign_quantity', '(kubernetes.Quantity) -> int', sign),
   ],
   isInteger: [
     overload(

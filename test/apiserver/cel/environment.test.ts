@@ -45,6 +45,7 @@ it.each([
   `string(cidr('192.168.1.5/24').masked()) == '192.168.1.0/24' && cidr('::1/128').prefixLength() == 128`,
   `quantity('1.5Gi').isGreaterThan(quantity('1Gi')) && quantity('1k').asInteger() == 1000 && !isQuantity('1Gib')`,
   `quantity('50k').add(quantity('20')).compareTo(quantity('50020')) == 0 && quantity('1').sub(1).sign() == 0`,
+  `sign(quantity('-5m')) == -1 && sign(quantity('1Ei')) == 1`,
   `semver('1.2.3-rc.1').isLessThan(semver('1.2.3')) && semver('v1.2', true).minor() == 2 && !isSemver('1.2')`,
   `format.dns1123Label().validate('Bad').hasValue() && !format.named('dns1123Label').value().validate('good').hasValue()`,
   `'abc 123 de 45'.findAll('[0-9]+') == ['123', '45'] && 'abc 123'.find('[0-9]+') == '123' && 'a'.find('b') == ''`,
