@@ -23,7 +23,7 @@ interface OpenConsoleOptions {
   readonly alwaysRecord?: boolean;
 }
 
-type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
+export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 
 /** Returns the server state that the console and /debug/trace observe. */
 export const createRecorderSource = (
