@@ -1,6 +1,6 @@
 // Builds a map of lists. Map.groupBy needs Node.js 21.
 
-export function append<T>(lists: Map<string, T[]>, key: string | undefined, item: T): void {
+export function append<K, T>(lists: Map<K, T[]>, key: K | undefined, item: T): void {
   if (key === undefined) return;
   const list = lists.get(key) ?? [];
   list.push(item);

@@ -12,6 +12,7 @@ export interface CheckedCluster extends Pick<
   | 'url'
   | 'kubeconfigs'
   | 'resources'
+  | 'observeWrites'
   | 'simulation'
   | 'settled'
   | 'idle'

@@ -135,6 +135,10 @@ const table: Readonly<Record<string, Explainers>> = {
       !(getString(event, 'reason').endsWith('ResourceMetric') && lacksRequests(subject)) &&
       'your cluster can measure and scale the target',
   },
+  'same-without-field': {
+    'dropped-field': ({ isHarmless }) =>
+      isHarmless && 'nothing changes, because the value asks for the default behavior',
+  },
   'webhook-does-not-match': {
     webhook: ({ hasMatchConditions }) =>
       hasMatchConditions && 'its matchConditions exclude the request',

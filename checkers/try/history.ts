@@ -44,7 +44,8 @@ export const isPlaceholder = ({ metadata }: Pick<AnyObject, 'metadata'>): boolea
 
 const builtInUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
 
-export const isUserRequest = ({ user }: RecordedRequest): boolean => !builtInUser.test(user);
+export const isUserRequest = ({ user }: Pick<RecordedRequest, 'user'>): boolean =>
+  !builtInUser.test(user);
 
 export const isHelmRequest = ({ userAgent }: RecordedRequest): boolean => /^helm/i.test(userAgent);
 

@@ -14,6 +14,7 @@ import {
 import { didYouMean } from '../../runtime/suggest.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import type { TryOptions } from './types.js';
+import { parseRelease } from './versions/features.js';
 
 export interface TrySettings extends TryOptions {
   /** The value of `-f`, in which commas separate the paths. */
@@ -50,6 +51,7 @@ const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
   simulatedNodes: oneOfTypes('a number', 'number'),
   simulationStrict: aBoolean,
   podBehaviorFile: aString,
+  kubernetesVersion: aString,
   onProgress: aFunction,
   signal: aSignal,
 };
@@ -77,6 +79,10 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     patterns: ignore.map((text) => parse('ignore', text, parseIgnorePattern)),
     timeoutMs: parse('timeout', duration, durationIn(0, 3600_000)),
     simulatedNodes: parse('simulatedNodes', String(simulatedNodes), integerIn(1, 5000)),
+    kubernetesVersion:
+      options.kubernetesVersion === undefined
+        ? undefined
+        : parse('kubernetesVersion', options.kubernetesVersion, parseRelease),
     log: options.onProgress ?? (() => undefined),
   };
 }

@@ -21,6 +21,7 @@ export type Cause =
   | { readonly type: 'no-matching-node'; readonly subject: Subject }
   /** The value is one that a cluster can provide, and `intended` is an existing one close to it. */
   | { readonly type: 'unknown-value'; readonly intended: string | undefined }
+  | { readonly type: 'dropped-field'; readonly isHarmless: boolean }
   | { readonly type: 'pod-rejected'; readonly isTemporary: boolean }
   | { readonly type: 'no-metrics'; readonly subject: Subject; readonly event: AnyObject }
   | {

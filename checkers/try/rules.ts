@@ -33,6 +33,7 @@ export const ruleNames = [
   'duplicate-object',
   'too-large-for-apply',
   'unused-behavior-rule',
+  'kubernetes-version',
 ] as const;
 
 export type RuleName = (typeof ruleNames)[number];

@@ -28,6 +28,7 @@ import { resolveOptions, type TrySettings } from './options.js';
 import { providePlaceholders } from './placeholders.js';
 import { Trial, type Outcome } from './trial.js';
 import type { TryCommand, TryOptions, TryReport } from './types.js';
+import { reportedRelease } from './versions/version-check.js';
 import { findAwaitedObjects } from './waiting-for.js';
 
 /** What the command line adds to a run. */
@@ -52,13 +53,16 @@ export async function runTry(settings: TrySettings, hooks: TryHooks = {}): Promi
   const { filename, simulatedNodes, simulationStrict, podBehaviorFile, signal } = settings;
   signal?.throwIfAborted();
   const files = filename === undefined ? undefined : await loadManifests(settings);
-  const cluster = await startCheckedCluster({
-    simulatedNodes,
-    simulationStrict,
-    podBehaviorFile,
-    // The server's default range holds only 253 Services.
-    serviceClusterIpRange: ['10.0.0.0/16'],
-  });
+  const cluster = await startCheckedCluster(
+    {
+      simulatedNodes,
+      simulationStrict,
+      podBehaviorFile,
+      // The server's default range holds only 253 Services.
+      serviceClusterIpRange: ['10.0.0.0/16'],
+    },
+    { reportedRelease: reportedRelease(settings.kubernetesVersion) },
+  );
   const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(settings.namespace));
   try {
     const trial = new Trial(cluster, settings, kubeconfig.path);
@@ -99,7 +103,7 @@ async function install(
     ...(await checkObjects(history, trial)),
     ...checkBehaviorRules(behaviors.rules, history),
   );
-  return buildReport(trial, outcome, command, describeCoverage(history));
+  return buildReport(trial, outcome, command, describeCoverage(history, settings));
 }
 
 function buildReport(
@@ -130,6 +134,8 @@ function buildReport(
     findings,
     notes,
     coverage,
+    lowestRelease:
+      settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };
 }
 
@@ -182,6 +188,7 @@ async function applyManifests(trial: Trial, files: ManifestSet): Promise<SourceM
   const accepted: SourceManifest[] = [];
   for (const manifest of files.manifests) {
     if (settings.signal?.aborted === true) break;
+    if (!trial.versions.checkKind(manifest.object)) continue;
     await applier.apply(manifest.object).then(
       () => accepted.push(manifest),
       (error: unknown) => errors.push(`${manifest.source}: ${describeFailure(error).line}`),

@@ -10,6 +10,7 @@ import type { Problem } from './problem.js';
 import { readinessTypes, Workloads } from './readiness.js';
 import type { Readiness } from './types.js';
 import { judge, type Verdict } from './verdict.js';
+import { VersionCheck } from './versions/version-check.js';
 
 const rbac = 'rbac.authorization.k8s.io/v1';
 
@@ -42,6 +43,7 @@ export class Trial {
   readonly kubeconfigPath: string;
   /** Its requests do not count as the user's. */
   readonly client: LocalClient;
+  readonly versions: VersionCheck;
   readonly problems: Problem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
@@ -53,6 +55,9 @@ export class Trial {
     this.settings = settings;
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
+    this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
+      this.problems.push(problem);
+    });
   }
 
   readonly aliasesOf = (kind: string): string[] =>

@@ -21,6 +21,8 @@ export interface TryOptions extends FailOptions {
   readonly simulatedNodes?: number | undefined;
   /** Whether a missing Secret or ConfigMap blocks its Pod, and a simulated webhook fails. */
   readonly simulationStrict?: boolean | undefined;
+  /** An older release, such as `1.31`, whose rejections and dropped fields are findings. */
+  readonly kubernetesVersion?: string | undefined;
   /** A file of rules that choose the behavior of simulated Pods. */
   readonly podBehaviorFile?: string | undefined;
   /** Receives each line of progress, and of the command's output. Default: they are dropped. */
@@ -65,6 +67,13 @@ export interface TryWorkload extends ObjectName, Readiness {
   readonly warnings: readonly string[];
 }
 
+/** The oldest release that rejects and drops no more of the user's writes than the newest does. */
+export interface LowestRelease {
+  readonly release: string;
+  /** What the release before it would do. Undefined for the oldest release that is checked. */
+  readonly reason: string | undefined;
+}
+
 export interface TryReport extends CheckerReport {
   /** The verdict. `frontdesk try` exits with code 1 if it is false. */
   readonly ok: boolean;
@@ -76,4 +85,6 @@ export interface TryReport extends CheckerReport {
   readonly objects: readonly ObjectName[];
   readonly workloads: readonly TryWorkload[];
   readonly findings: readonly TryFinding[];
+  /** Undefined with `kubernetesVersion`, because a chart may have adapted its objects to that. */
+  readonly lowestRelease: LowestRelease | undefined;
 }

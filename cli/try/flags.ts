@@ -40,6 +40,12 @@ export const tryFlags = {
     help: 'Maximum time for the cluster to settle after the command has exited.',
     parse: durationIn(0, 3600_000),
   },
+  'kubernetes-version': {
+    value: 'RELEASE',
+    default: undefined,
+    help: 'Report what an older release, such as 1.31, would reject or drop. Without it, the report gives the lowest release that works.',
+    parse: (text: string) => text,
+  },
   'simulated-nodes': {
     value: 'COUNT',
     default: '3',

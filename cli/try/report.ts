@@ -87,6 +87,13 @@ function formatAwaited(command: TryCommand | undefined): string[] {
   return lines.length === 0 ? [] : ['The command may have been waiting for:', ...lines];
 }
 
+/** Objects that were rejected or never sent may need a later release. */
+function formatLowestRelease({ lowestRelease, errors, command }: TryReport): string[] {
+  if (lowestRelease === undefined || errors.length > 0 || (command?.exitCode ?? 0) !== 0) return [];
+  const { release, reason = 'older ones are not checked' } = lowestRelease;
+  return [printable(`Lowest Kubernetes release: ${release} (${reason}).`)];
+}
+
 function formatVerdict(report: TryReport, options: FailOptions): string[] {
   const { ok, command, errors, workloads, findings, notes } = report;
   const noteCount = notes.filter(({ ignored }) => ignored !== true).length;
@@ -127,6 +134,7 @@ function formatText(report: TryReport, options: FailOptions): string {
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
     formatNotes(report.notes),
     formatCoverage(report.coverage),
+    formatLowestRelease(report),
     formatVerdict(report, options),
   ];
   // An empty line separates the report from the command's output.

@@ -64,6 +64,7 @@ function parseCommandLine(argv: readonly string[]): { flags: Flags; options: Try
     failOnWarning: flags['fail-on-warning'],
     failOnNote: flags['fail-on-note'],
     timeout: flags.timeout,
+    kubernetesVersion: flags['kubernetes-version'],
     simulatedNodes: flags['simulated-nodes'],
     simulationStrict: flags['simulation-strict'],
     podBehaviorFile: flags['pod-behavior-file'],

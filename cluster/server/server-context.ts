@@ -3,6 +3,7 @@ import type { Clock } from '../../runtime/clock.js';
 import type { ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';
+import type { ReportedRelease } from '../../apiserver/http/endpoints/version.js';
 import type { Timeline } from '../../apiserver/storage/revision-timeline.js';
 import type { Rules } from '../test-controls/rules-file.js';
 import type { InitialObjects } from './initial-objects/initial-objects.js';
@@ -34,6 +35,7 @@ export interface ServerDeps {
   readonly alwaysHasTestControls?: boolean | undefined;
   /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */
   readonly neverProxies?: boolean | undefined;
+  readonly reportedRelease?: ReportedRelease | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {

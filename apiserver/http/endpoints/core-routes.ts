@@ -15,6 +15,7 @@ export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
 export interface CoreRoutesDeps {
   readonly health: HealthChecks;
   readonly discovery: DiscoveryHandler;
+  readonly reportedMinor?: string | undefined;
   readonly app: NonResourceDeps;
 }
 
@@ -35,7 +36,7 @@ export class CoreRoutes {
       return (await healthReply(context, this.#deps.health)) ?? notFoundReply();
     if (path === '/version' || path === '/version/') {
       if (!isRead) throw methodNotAllowedError();
-      return jsonReply(context, versionInfo());
+      return jsonReply(context, versionInfo(this.#deps.reportedMinor));
     }
     if (path === '/api' || path === '/apis' || /^\/apis?\//.test(path)) {
       if (!isRead) throw methodNotAllowedError();

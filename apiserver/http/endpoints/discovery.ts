@@ -28,6 +28,7 @@ import {
 } from '../proxy/aggregated-documents.js';
 import { encodeJson } from '../response/protobuf-cache.js';
 import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.js';
+import type { ReportedRelease } from './version.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 
 type DiscoveryVersion = 'v2' | 'v2beta1';
@@ -38,6 +39,7 @@ const jsonMediaType = 'application/json';
 export class Discovery {
   readonly #resources: ResourceRegistry;
   readonly #serverAddress: string;
+  readonly #release: ReportedRelease | undefined;
   #generation = -1;
   readonly #findAggregated: AggregatedVersions;
   #aggregated: readonly AggregatedVersion[] = [];
@@ -48,7 +50,9 @@ export class Discovery {
     resources: ResourceRegistry,
     serverAddress: string,
     aggregated = noAggregatedVersions,
+    release?: ReportedRelease,
   ) {
+    this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;
     this.#serverAddress = serverAddress;
@@ -125,7 +129,21 @@ export class Discovery {
   }
 
   #groups(): readonly RegisteredGroup[] {
-    return servedGroups(this.#resources, this.#aggregated);
+    const groups = servedGroups(this.#resources, this.#aggregated);
+    if (this.#release === undefined) return groups;
+    const isHidden = (group: string, version: string): boolean =>
+      this.#resources.version(group, version).length > 0 &&
+      this.#listed(group, version).length === 0;
+    return groups.filter(
+      ({ name, versions }) => !versions.every((version) => isHidden(name, version)),
+    );
+  }
+
+  #listed(group: string, version: string): readonly Resource[] {
+    const apiVersion = apiVersionOf(group, version);
+    return this.#resources
+      .version(group, version)
+      .filter(({ kind }) => this.#release?.serves(apiVersion, kind) ?? true);
   }
 
   #versionDiscovery(group: string, version: string): JsonObject {
@@ -133,8 +151,7 @@ export class Discovery {
       (remoteVersion) => remoteVersion.group === group && remoteVersion.version === version,
     );
     if (remote?.isAvailable === false) return { version, freshness: 'Stale' };
-    const resources =
-      remote?.resources ?? this.#resources.version(group, version).map(aggregatedEntry);
+    const resources = remote?.resources ?? this.#listed(group, version).map(aggregatedEntry);
     return { version, resources: [...resources], freshness: 'Current' };
   }
 
@@ -155,7 +172,7 @@ export class Discovery {
   }
 
   #resourceList(group: string, version: string): JsonObject | undefined {
-    const served = this.#resources.version(group, version);
+    const served = this.#listed(group, version);
     if (served.length === 0) return undefined;
     const resources = served.flatMap((resource) => [
       resourceEntry(resource),

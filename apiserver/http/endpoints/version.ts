@@ -3,10 +3,17 @@
 
 export const kubernetesVersion = { major: '1', minor: '36', patch: '0' } as const;
 
+/** An older release that /version and discovery report. The API still behaves as the current one. */
+export interface ReportedRelease {
+  /** For example, `31` for 1.31. */
+  readonly minor: string;
+  readonly serves: (apiVersion: string, kind: string) => boolean;
+}
+
 const platforms: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
-export function versionInfo(): Record<string, string> {
-  const { major, minor, patch } = kubernetesVersion;
+export function versionInfo(minor: string = kubernetesVersion.minor): Record<string, string> {
+  const { major, patch } = kubernetesVersion;
   return {
     major,
     minor,

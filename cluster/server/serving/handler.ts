@@ -16,6 +16,7 @@ import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-d
 import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
 import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
+import type { ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
 import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
 import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
 import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
@@ -68,6 +69,7 @@ export interface HandlerDeps {
   readonly onWarning: (text: string) => void;
   readonly trace: Trace;
   readonly testHooks: TestHooks;
+  readonly reportedRelease?: ReportedRelease | undefined;
   readonly faultInjector?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
   /** This server's member of the embedded store, not a Node. Undefined with an external etcd. */
@@ -142,13 +144,15 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   const { config, deps: apiDeps, authorizer, timeline, health, address } = handlerDeps;
+  const { reportedRelease } = handlerDeps;
   let discovery: Discovery | undefined;
   const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
   const openapi = new OpenApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
   return new CoreRoutes({
     health,
+    reportedMinor: reportedRelease?.minor,
     discovery: (context) => {
-      discovery ??= new Discovery(apiDeps.resources, address(), aggregated);
+      discovery ??= new Discovery(apiDeps.resources, address(), aggregated, reportedRelease);
       const { acceptEncoding, ...request } = documentRequest(context);
       // Pretty-printed responses are not compressed.
       const discoveryRequest = prefersPretty(context) ? request : { ...request, acceptEncoding };

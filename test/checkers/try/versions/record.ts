@@ -1,0 +1,132 @@
+// Sends the objects of cases.ts to real API servers, and writes their answers to answers.json and
+// the table that follows from them to schemas/kubernetes-versions.json:
+//
+//   npm run build && node dist/test/checkers/try/versions/record.js KUBE_APISERVER ...
+//
+// It needs etcd on PATH. The answers for the current release are frontdesk's own.
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startCluster } from '../../../../cluster/index.js';
+import { root } from '../../../docs/pages.js';
+import { ApiClient } from '../../../support/api-client.js';
+import { EnvtestCertificates } from '../../../support/envtest-certificates.js';
+import { EtcdProcess } from '../../../support/etcd-process.js';
+import { freePorts } from '../../../support/free-ports.js';
+import { caseName, probes } from './cases.js';
+import { answersFile, formatTable, tableFile } from './derive-table.js';
+
+const resources = JSON.parse(readFileSync(join(root, 'schemas/resources.json'), 'utf8'));
+
+/** Whether the response has every value that was sent. A null or an empty value says nothing. */
+function isKeptIn(sent, received) {
+  if (sent === null) return true;
+  if (typeof sent !== 'object') return sent === received;
+  return Object.entries(sent).every(([key, value]) => isKeptIn(value, received?.[key]));
+}
+
+function pathOf({ apiVersion, kind }) {
+  const { plural, namespaced } = resources.find(
+    (each) =>
+      each.kind === kind && [each.group, each.version].filter(Boolean).join('/') === apiVersion,
+  );
+  const namespace = namespaced ? '/namespaces/default' : '';
+  return `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}${namespace}/${plural}`;
+}
+
+async function ask(api, object) {
+  const path = pathOf(object);
+  const create = (mode) => api.post(`${path}?dryRun=All&fieldValidation=${mode}`, object);
+  const [lenient, strict] = [await create('Ignore'), await create('Strict')];
+  const query = 'dryRun=All&fieldManager=probe&fieldValidation=Ignore';
+  const applied = await api.patch(`${path}/${object.metadata.name}?${query}`, 'apply', object);
+  assert([201, 400, 404, 422].includes(lenient.code), lenient.text);
+  // The rule relies on this: server-side apply rejects an unknown field in every mode.
+  assert.equal(applied.code === 201, strict.code === 201, `${applied.text}\n${strict.text}`);
+  const message = strict.code === 400 ? strict.json.message : '';
+  const unknown = [...message.matchAll(/unknown field "[^"]*?(\w+)"/g)].map(([, name]) => name);
+  const kept = lenient.code === 201 && isKeptIn(object, lenient.json) ? 'kept' : 'dropped';
+  const effect = lenient.code === 201 ? kept : 'rejected';
+  return { answer: [effect, ...unknown].join(' '), message: lenient.text };
+}
+
+const answers: Record<string, Record<string, string>> = {};
+
+async function record(release, api, isCurrent = false) {
+  for (const probe of probes)
+    for (const [index, object] of probe.objects.entries()) {
+      const { answer, message } = await ask(api, object);
+      const name = caseName(probe, index);
+      if (isCurrent && answer === 'rejected') console.error(`${name} is invalid: ${message}`);
+      (answers[name] ??= {})[release] = answer;
+    }
+}
+
+async function recordReal(binary, etcd, certificates) {
+  const { directory } = certificates;
+  const version = /v(\d+\.\d+)\.\d+/.exec(execFileSync(binary, ['--version']).toString());
+  assert(version, `${binary} has no version`);
+  const [port] = await freePorts(1);
+  const key = join(directory, 'sa-signer.key');
+  const flags = {
+    'etcd-servers': etcd.endpoint,
+    'etcd-prefix': `/${version[1]}`,
+    'bind-address': '127.0.0.1',
+    'advertise-address': '127.0.0.1',
+    'secure-port': port,
+    'endpoint-reconciler-type': 'none',
+    'service-cluster-ip-range': '10.96.0.0/16',
+    'tls-cert-file': join(directory, 'apiserver.crt'),
+    'tls-private-key-file': join(directory, 'apiserver.key'),
+    'client-ca-file': join(directory, 'client-cert-auth-ca.crt'),
+    'service-account-key-file': key,
+    'service-account-signing-key-file': key,
+    'service-account-issuer': 'https://kubernetes.default.svc',
+    // No controller creates the default ServiceAccount.
+    'disable-admission-plugins': 'ServiceAccount',
+  };
+  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  const server = spawn(binary, args, { stdio: 'ignore' });
+  const closed = once(server, 'close');
+  try {
+    const url = `https://127.0.0.1:${port}`;
+    const kubeconfig = await certificates.user(url, 'admin', 'system:masters');
+    const api = await ApiClient.fromKubeconfig(url, kubeconfig);
+    while ((await api.get('/readyz').catch(() => undefined))?.code !== 200) {
+      assert(server.exitCode === null, `${binary} has exited`);
+      await sleep(200);
+    }
+    await record(version[1], api);
+    api.close();
+    return version[0];
+  } finally {
+    server.kill('SIGKILL');
+    await closed;
+  }
+}
+
+const directory = mkdtempSync(join(tmpdir(), 'frontdesk-versions-'));
+const certificates = new EnvtestCertificates(join(directory, 'certificates'));
+await certificates.write();
+const etcd = await EtcdProcess.start();
+const cluster = await startCluster();
+try {
+  const servers: string[] = [];
+  for (const binary of process.argv.slice(2))
+    servers.push(await recordReal(binary, etcd, certificates));
+  const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
+  const { major, minor } = (await api.get('/version')).json;
+  await record(`${major}.${minor}`, api, true);
+  api.close();
+  const lines = Object.entries(answers).map((entry) => entry.map((part) => JSON.stringify(part)));
+  const body = lines.map((line) => line.join(': ')).join(',\n');
+  writeFileSync(answersFile, `{"servers": ${JSON.stringify(servers)}, "answers": {\n${body}\n}}\n`);
+  writeFileSync(tableFile, formatTable(answers));
+} finally {
+  await Promise.all([cluster.stop(), etcd.stop()]);
+  rmSync(directory, { recursive: true });
+}

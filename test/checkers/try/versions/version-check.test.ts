@@ -1,0 +1,123 @@
+import { expect, it } from '@jest/globals';
+import { startCheckedCluster } from '../../../../checkers/checked-cluster.js';
+import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions/version-check.js';
+import { runCli } from '../../../cli/in-process.js';
+import { ApiClient } from '../../../support/api-client.js';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { deployment } from '../../../support/workloads.js';
+import { fixture, runTry, write } from '../run-try.js';
+
+const tooNew = ['-f', fixture('inputs/field-too-new.yaml')];
+const pod = (name, spec) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
+  spec: { containers: [{ name: 'app', image: 'shop:1' }], ...spec },
+});
+
+it.each([
+  ['1.32', ['kubernetes-version Pod/web: 1.32 drops spec.hostUsers; it needs 1.33']],
+  ['1.33', []],
+])('try --kubernetes-version %s warns of the fields that it drops', async (release, lines) => {
+  expect(await runTry(...tooNew, '--kubernetes-version', release)).toMatchObject({
+    code: 0,
+    lines,
+  });
+});
+
+it('try gives the lowest release without --kubernetes-version', async () => {
+  const { code, stdout } = await runCli(['try', ...tooNew, '--fail-on-note']);
+  expect(stdout).toContain(
+    'Lowest Kubernetes release: 1.33 (Pod default/web: 1.32 drops spec.hostUsers; it needs 1.33).\n',
+  );
+  expect(code).toBe(0);
+});
+
+it('try --kubernetes-version fails for a rejection, and notes a harmless value', async () => {
+  const file = write(
+    pod('limited', { resources: { limits: { cpu: '1' } } }),
+    pod('ordinary', { hostUsers: true }),
+    { apiVersion: 'resource.k8s.io/v1', kind: 'DeviceClass', metadata: { name: 'gpu' }, spec: {} },
+  );
+  const report = await runTry('-f', file, '--kubernetes-version=v1.31.4');
+  expect(report.lines.sort()).toEqual([
+    'kubernetes-version DeviceClass/gpu: 1.31 rejects the kind DeviceClass of resource.k8s.io/v1; it needs 1.34',
+    'kubernetes-version Pod/limited: 1.31 rejects the unknown field spec.resources; it needs 1.34',
+  ]);
+  expect(report).toMatchObject({
+    code: 1,
+    errors: [],
+    notes: [{ assumption: 'same-without-field', object: { name: 'ordinary' } }],
+  });
+});
+
+it('try rejects a release outside the table, and gives the range', async () => {
+  const { code, stderr } = await runCli(['try', ...tooNew, '--kubernetes-version=1.29']);
+  expect(stderr).toContain(
+    'invalid value "1.29" for --kubernetes-version: expected a release from 1.30 to 1.36',
+  );
+  expect(code).toBe(2);
+});
+
+async function startAs(release) {
+  const cluster = await startCheckedCluster(
+    { simulatedNodes: 1 },
+    { reportedRelease: reportedRelease(release) },
+  );
+  const api = new ApiClient(cluster.url, cluster.kubeconfigs.forAdmin(undefined));
+  onTestFinished(async () => {
+    api.close();
+    await cluster.stop();
+  });
+  const messages: string[] = [];
+  new VersionCheck(cluster, release, ({ object, message }) => {
+    messages.push(`${object?.kind} ${object?.name}: ${message}`);
+  });
+  return { api, cluster, messages };
+}
+
+it('the cluster reports the older release, and hides newer kinds from discovery', async () => {
+  const { api } = await startAs('1.32');
+  expect((await api.get('/version')).json).toMatchObject({
+    minor: '32',
+    gitVersion: 'v1.32.0+frontdesk',
+  });
+  const Accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+  const documents = [
+    await api.get('/apis', { headers: { Accept } }),
+    await api.get('/apis'),
+    await api.get('/apis/networking.k8s.io/v1'),
+  ];
+  for (const { text } of documents) {
+    expect(text).toContain('networking.k8s.io');
+    expect(text).not.toMatch(/resource\.k8s\.io|servicecidrs|mutatingadmissionpolicies/);
+  }
+  expect((await api.get('/apis/resource.k8s.io/v1')).code).toBe(404);
+});
+
+it("VersionCheck reads each kind of the user's writes, and none of a controller", async () => {
+  const { api, cluster, messages } = await startAs('1.31');
+  const deployments = '/apis/apps/v1/namespaces/default/deployments';
+  const inTemplate = (spec) => ({ spec: { template: { spec } } });
+  const env = [{ name: 'A:B', value: '1' }];
+  const responses = [
+    await api.post(deployments, deployment('web')),
+    await api.patch(`${deployments}/web`, 'strategic', inTemplate({ hostnameOverride: 'a' })),
+    await api.patch(`${deployments}/web`, 'json', [
+      { op: 'add', path: '/spec/template/spec/containers/0/env', value: env },
+    ]),
+    await api.patch(
+      '/api/v1/namespaces/default/pods/db?fieldManager=test',
+      'apply',
+      'apiVersion: v1\nkind: Pod\nspec: { hostnameOverride: a, containers: [{ name: a, image: a }] }',
+    ),
+    await api.post('/api/v1/namespaces/default/pods', pod('Invalid', { hostUsers: false })),
+  ];
+  await cluster.settled({});
+  expect(responses.map(({ code }) => code)).toEqual([201, 200, 200, 201, 422]);
+  expect(messages).toEqual([
+    'Deployment web: 1.31 drops spec.template.spec.hostnameOverride; it needs 1.35',
+    'Deployment web: 1.31 rejects "A:B" in spec.template.spec.containers[0].env[0].name; it needs 1.32',
+    'Pod db: 1.31 rejects the unknown field spec.hostnameOverride; it needs 1.35',
+  ]);
+});
