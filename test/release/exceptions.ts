@@ -1,0 +1,59 @@
+// The tests of a release that cannot pass against the current build, each with its reason. A test
+// that shows a broken program belongs in a fix, not here.
+
+interface Exception {
+  readonly file: string;
+  readonly title: RegExp;
+  /** Matches the failure's message. */
+  readonly message: RegExp;
+  readonly reason: string;
+}
+
+const kopf = 'it installs two releases of kopf with pip, and sweeps each for minutes';
+
+export const skippedFiles: Record<string, string> = {
+  'test/cli/commands/kubeconfig.test.ts': 'its fixture starts the server with an internal function',
+  'test/cli/test-controller/kopf.long.test.ts': kopf,
+  'test/checkers/test-controller/kopf.long.test.ts': kopf,
+};
+
+export const exceptions: Record<string, Exception[]> = {
+  c5eb6fc0: [
+    {
+      file: 'test/cli/commands/apply.test.ts',
+      title: /^keeps an item that another client adds/,
+      message: /"value": "other"/,
+      reason: 'the other client writes from a spy on an internal class, which is never called',
+    },
+    {
+      file: 'test/cli/commands/delete.test.ts',
+      title: /waits for finalizers only with --wait/,
+      message: /timed out waiting for .*reads\.mock/,
+      reason: 'it counts requests with a spy on an internal class',
+    },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /lists every command and fits on one screen/,
+      message: /toBeLessThanOrEqual/,
+      reason: 'the list of commands is longer, because it has headings',
+    },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /shows the description and flags of each command/,
+      message: /\+ Examples:/,
+      reason: "it compares the help with the release's own text, which has no examples",
+    },
+    {
+      file: 'test/cli/try/try.test.ts',
+      title: /says so in JUnit/,
+      message: /Expected substring: "<testsuites [^\n]* skipped=/,
+      reason: "<testsuites> has no attribute skipped, because Jenkins' schema rejects it",
+    },
+    {
+      file: 'test/cli/test-controller/scenario.test.ts',
+      title: /ignore: \[\{\}\]/,
+      message: /ignore\[0\]: expected at least one of kind, name, field/,
+      reason: 'the same error has other words',
+    },
+  ],
+};
