@@ -97,7 +97,7 @@ export class ExtensionServer {
   #connections: { readonly tls: WebhookTlsConfig; readonly agent: Agent } | undefined;
   #documents: Documents | undefined;
   #swaggerEtag: string | undefined;
-  /** What the Service resolved to in the last check. */
+  /** The addresses of the Service in the last check, or the reason why it had none. */
   #resolved: unknown;
 
   constructor(spec: JsonObject, deps: ExtensionServerDeps) {

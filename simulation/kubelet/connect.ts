@@ -47,7 +47,7 @@ export async function connectToPod(
   const unsupported = `${action} is not supported: pod ${pod.metadata.name} is simulated, and no container is running`;
   const scripts = subresource === 'exec' ? execScripts : undefined;
   const words = query.getAll('command');
-  const noScript = `no exec rule matches ${JSON.stringify(words.join(' '))}: pod ${pod.metadata.name} is simulated, so only a rule can answer a command`;
+  const noScript = `no exec rule matches ${JSON.stringify(words.join(' '))}, and exec without a rule is not supported: pod ${pod.metadata.name} is simulated`;
   if (scripts?.isEmpty === true) throw badRequest(noScript);
   if (subresource !== 'log' && scripts === undefined) throw badRequest(unsupported);
   if (!isKubeletRunning(node)) throw serviceUnavailable(`simulated node ${nodeName} is stopped`);

@@ -77,7 +77,8 @@ function describeFlag(name: string, flag: Flag<unknown>, width: number): string 
   const synopsis = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
   // A flag that takes no value is assumed to be off, unless its help says otherwise.
   const hasDefault = value === '' ? defaultValue === 'true' : defaultValue !== '';
-  const text = hasDefault ? `${help} (default ${defaultValue})` : help;
+  const shownDefault = defaultValue.startsWith('default') ? `"${defaultValue}"` : defaultValue;
+  const text = hasDefault ? `${help} (default ${shownDefault})` : help;
   const lines = wrap(text, Math.max(width, minWidth) - helpColumn);
   const [first = '', ...otherLines] = lines.map((line) => `${' '.repeat(helpColumn)}${line}`);
   const firstLines =
