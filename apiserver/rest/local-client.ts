@@ -277,8 +277,9 @@ class Client implements LocalClient {
     if (reply.type === 'status') return toJson(reply.status) as T;
     const entry = entryOf(verb, reply);
     if (!this.#returnsOnlyMetadata) return parseEntry(entry);
+    const metadata = entry.decoded?.metadata ?? parseTrustedJson(metadataText(entry.bytes));
     // Safe because the caller has asked for this form.
-    return { metadata: parseTrustedJson(metadataText(entry.bytes)) } as T;
+    return { metadata } as T;
   }
 
   async #request(verb: Verb, target: Target, input: RequestInput): Promise<RestReply> {

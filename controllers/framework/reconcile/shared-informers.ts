@@ -39,13 +39,21 @@ export async function startSharedInformers(options: SharedInformersOptions): Pro
 }
 
 function parse(kind: Kind, entry: StoredEntry): Observed {
+  const hasData = kind === 'ConfigMap' || kind === 'Secret';
+  const { decoded } = entry;
+  // This process has just written the object, so it need not be serialized and parsed again.
+  if (decoded !== undefined && !hasData) {
+    const metadata: JsonObject = { ...decoded.metadata, managedFields: undefined };
+    // Safe because a stored object has these fields.
+    return { ...decoded, metadata } as Observed;
+  }
   // Safe because the bytes are a stored object.
   const object = parseTrustedJson(textWithoutManagedFields(entry.bytes)) as JsonObject & Observed;
   // An assignment keeps the object's hidden class, which `delete` would not.
   Object.assign(object.metadata, { managedFields: undefined });
   // Long values are dropped to save memory. The simulation reads the values of ConfigMaps and
   // Secrets only to expand $(NAME) references.
-  if (kind === 'ConfigMap' || kind === 'Secret')
+  if (hasData)
     for (const data of [getObject(object, 'data') ?? {}, getObject(object, 'binaryData') ?? {}])
       for (const [key, value] of Object.entries(data))
         if (typeof value === 'string' && value.length > 256) data[key] = '';
