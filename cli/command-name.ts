@@ -27,3 +27,9 @@ export function splitCommand(argv: readonly string[]): readonly [string, readonl
 
 export const isServerCommand = (argv: readonly string[]): boolean =>
   serverCommands.includes(splitCommand(argv)[0]);
+
+export const isCheckerCommand = (name: string): boolean =>
+  ['try', 'test-controller'].includes(name);
+
+export const startsCluster = (argv: readonly string[]): boolean =>
+  isServerCommand(argv) || isCheckerCommand(splitCommand(argv)[0]);

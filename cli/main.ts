@@ -1,12 +1,12 @@
 #!/usr/bin/env node
-// The CLI entry point. Server commands load a single bundle with a V8 code cache
+// The CLI entry point. Commands that start a cluster load a single bundle with a V8 code cache
 // (process/load-bundle.ts). Other commands import only the modules that they need.
 import module from 'node:module';
-import { splitCommand, isServerCommand } from './command-name.js';
+import { splitCommand, startsCluster } from './command-name.js';
 
 const argv = process.argv.slice(2);
 const { program } =
-  (isServerCommand(argv) ? await loadFromBundle() : undefined) ?? (await loadFromModules());
+  (startsCluster(argv) ? await loadFromBundle() : undefined) ?? (await loadFromModules());
 
 // Setting exitCode instead of calling exit() lets pending writes to a pipe finish.
 process.exitCode = await program(argv);

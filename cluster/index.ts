@@ -1,6 +1,7 @@
 // Runs a cluster inside the calling process, mainly for testing operators and controllers. The
 // `frontdesk` package exports everything here.
 import assert from 'node:assert/strict';
+import { channel } from 'node:diagnostics_channel';
 import { setImmediate } from 'node:timers';
 import {
   groupsOrDefault,
@@ -548,6 +549,8 @@ class LocalCluster implements Cluster {
     } finally {
       this.#file.remove();
     }
+    // load-library.ts saves the code cache at this point.
+    channel('frontdesk:cluster-stopped').publish(undefined);
     // Node.js releases closed handles at the end of the event-loop iteration.
     await new Promise(setImmediate);
   }

@@ -1,6 +1,7 @@
-// Builds the library for require(), which jest uses. esbuild cannot split CommonJS output, so all
-// entry points share one file, in which each module is evaluated on first use.
+// Builds the library as one CommonJS file, whose compiled code V8 can cache. Each module in it is
+// evaluated on first use. The entry points for `import` and `require` only load that file.
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
 import { entryPoints, fromRoot, root } from './project.mjs';
 
@@ -29,9 +30,22 @@ export function buildCommonJs() {
   });
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
-  for (const name of Object.keys(entryPoints)) {
-    const code = `module.exports = require('./all.js').${name};\n`;
-    writeFileSync(fromRoot(outdir, `${name}.js`), code);
-  }
+  const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
+  writeBundle({ ...nodeOptions, ...loader, format: 'cjs', sourcemap: false });
+  for (const name of Object.keys(entryPoints)) writeEntryPoints(name);
   return metafile;
+}
+
+/** @param {string} name */
+function writeEntryPoints(name) {
+  const code = `module.exports = require('./load.js').library.${name};\n`;
+  writeFileSync(fromRoot(outdir, `${name}.js`), code);
+  /** @type {(path: string) => Record<string, object>} */
+  const require = createRequire(import.meta.url);
+  const exported = Object.keys(require(fromRoot(outdir, 'all.js'))[name] ?? {});
+  writeFileSync(
+    fromRoot('dist/bundle/frontdesk', `${name}.js`),
+    `import { createRequire } from 'node:module';
+export const { ${exported.join(', ')} } = createRequire(import.meta.url)('../commonjs/${name}.js');\n`,
+  );
 }

@@ -10,7 +10,7 @@ import { buildFieldDescriptions, descriptionPackages } from './build-field-descr
 import { buildLicenses } from './build-licenses.mjs';
 import { buildValidators } from './build-validators.mjs';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
-import { entryPoints, fromRoot } from './project.mjs';
+import { fromRoot } from './project.mjs';
 
 // A package must contain only the files of this build. Other builds keep outdated chunks, because
 // a running server may still load them.
@@ -44,7 +44,7 @@ await buildValidators();
 if (!process.argv.includes('--assets-only')) {
   const esModules = writeBundle({
     ...nodeOptions,
-    entryPoints: { main: 'cli/main.ts', ...entryPoints },
+    entryPoints: { main: 'cli/main.ts' },
     outdir: 'dist/bundle/frontdesk',
     splitting: true,
     format: 'esm',

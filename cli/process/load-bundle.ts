@@ -1,9 +1,9 @@
-// Loads the single-file bundle that server commands run. Reading and compiling it takes a third of
-// the startup time, so V8's code cache is saved in NODE_COMPILE_CACHE, or else next to the bundle.
+// Loads the single-file bundle that the servers and the checkers run. Reading and compiling it takes a third of
+// the startup time, so V8's code cache is saved.
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { runScript } from './v8-code-cache.js';
+import { isCheckerCommand } from '../command-name.js';
+import { cachePathFor, cpuMsSince, runScript } from '../../runtime/v8-code-cache.js';
 import type { program, startupComplete } from '../program.js';
 
 export interface Program {
@@ -27,23 +27,20 @@ export function loadBundle(command: string): Program | undefined {
   const file = fileURLToPath(new URL('../commonjs/all.js', import.meta.url));
   // Without a bundle, the caller falls back to the individual modules.
   if (!existsSync(file)) return undefined;
-  const { NODE_COMPILE_CACHE: configuredDir = '', NODE_DISABLE_COMPILE_CACHE: disabled = '' } =
-    process.env;
-  const cacheDir = configuredDir === '' ? join(dirname(file), '..', 'compiled') : configuredDir;
-  const name = `frontdesk-${command}-${process.version}-${process.arch}`;
-  const { exports, saveCache, extendCache } = runScript(
-    file,
-    disabled === '' ? join(cacheDir, name) : undefined,
-  );
+  const { exports, saveCache, extendCache } = runScript(file, cachePathFor(file, command));
   // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
+  if (isCheckerCommand(command)) {
+    // A pause in the middle of a check would look like an idle controller.
+    process.once('exit', () => (saveCache ?? extendCache)?.(cpuMsSince()));
+    return program;
+  }
   void program.startupComplete.then(() => {
     if (saveCache) scheduleSave(saveCache, saveDelayMs);
     if (!extendCache) return;
     const startupCpu = process.cpuUsage();
     scheduleSave(() => {
-      const { user, system } = process.cpuUsage(startupCpu);
-      extendCache((user + system) / 1000);
+      extendCache(cpuMsSince(startupCpu));
     }, extendDelayMs);
   });
   return program;
@@ -57,11 +54,7 @@ function scheduleSave(save: () => void, delayMs: number): void {
   const saveOnce = (): void => {
     clearTimeout(timer);
     process.off('exit', saveOnce);
-    try {
-      save();
-    } catch {
-      // An unwritable cache directory only makes the next startup slower.
-    }
+    save();
   };
   const saveIfIdle = (): void => {
     const before = performance.eventLoopUtilization();

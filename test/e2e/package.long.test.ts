@@ -3,7 +3,7 @@
 // install.long.test.ts covers real installs.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -52,6 +52,28 @@ const left = process.getActiveResourcesInfo().filter((name) => name !== 'PipeWra
 console.log(items.length, left);`;
   await writeFile(join(project, 'module.mjs'), text);
   expect((await run(process.execPath, ['module.mjs'])).stdout).toBe('4 []\n');
+});
+
+it('loads one instance for import and require, from a cache that concurrent processes fill', async () => {
+  const script = `
+    import { createRequire } from 'node:module';
+    import { ApiError, startCluster } from 'frontdesk';
+    const cluster = await startCluster();
+    const error = await cluster.client().get({ apiVersion: 'v1', kind: 'Pod', name: 'a' }).catch((it) => it);
+    console.log(error instanceof ApiError, ApiError === createRequire(import.meta.url)('frontdesk').ApiError);
+    await cluster.stop();
+    // As in a worker of Vitest, no exit listener runs.
+    process.removeAllListeners('exit');`;
+  await writeFile(join(project, 'cached.mjs'), script);
+  const directory = inPackage('dist/bundle/compiled');
+  await rm(directory, { recursive: true, force: true });
+  const start = async () => (await run(process.execPath, ['cached.mjs'])).stdout;
+  expect(await Promise.all([start(), start(), start()])).toEqual(Array(3).fill('true true\n'));
+  const name = `frontdesk-library-${process.version}-${process.arch}`;
+  expect(await readdir(directory)).toEqual([name]);
+  expect(await start()).toBe('true true\n');
+  await writeFile(join(directory, name), 'damaged, and long enough for a header');
+  expect(await start()).toBe('true true\n');
 });
 
 it('removes its kubeconfig files if the process exits before the clusters are stopped', async () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runScript } from '../../../cli/process/v8-code-cache.js';
+import { cachePathFor, runScript } from '../../runtime/v8-code-cache.js';
 
 let folder: string;
 let script: string;
@@ -50,7 +50,7 @@ it('adds the code of a later run only if that run did twice as much work', async
   );
   const cacheBytesAfter = async (name: string, workMs: number): Promise<number> => {
     // Use a child process, because V8 shares the compiled functions of a script within a process.
-    const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
+    const module = new URL('../../runtime/v8-code-cache.js', import.meta.url).href;
     const run = `const { runScript } = await import(process.argv[1]);
       const { exports, extendCache } = runScript(...process.argv.slice(2));
       exports.${name}();
@@ -88,7 +88,7 @@ it('ignores a cache file that other users can write', async () => {
 it('does not block if the cache file is a FIFO', async () => {
   await mkdir(join(folder, 'compiled'));
   execFileSync('mkfifo', [cachePath]);
-  const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
+  const module = new URL('../../runtime/v8-code-cache.js', import.meta.url).href;
   const run = `const { runScript } = await import(process.argv[1]); runScript(...process.argv.slice(2));`;
   // Use a child process, because a blocking read would hang the test process.
   execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, cachePath], {
@@ -105,6 +105,13 @@ it('runs if the cache cannot be written', async () => {
   await writeFile(join(folder, 'compiled'), '');
   await chmod(folder, 0o500);
   const { saveCache } = runScript(script, cachePath);
-  expect(saveCache).toThrow();
+  saveCache();
   expect(runSum()).toEqual([5, true]);
+});
+
+it("keeps the cache in the temporary directory if the bundle's own cannot be written", () => {
+  delete process.env.NODE_COMPILE_CACHE;
+  delete process.env.NODE_DISABLE_COMPILE_CACHE;
+  const path = cachePathFor('/nonexistent/commonjs/all.js', 'library');
+  expect(path).toContain(join(tmpdir(), 'frontdesk-library-'));
 });

@@ -3,8 +3,10 @@
 // up to a point that the caller chooses.
 import { isAscii } from 'node:buffer';
 import {
+  accessSync,
   closeSync,
   constants,
+  existsSync,
   fstatSync,
   mkdirSync,
   openSync,
@@ -16,8 +18,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
+import { threadId } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
 
 export interface ScriptRun {
@@ -27,7 +31,7 @@ export interface ScriptRun {
    * Saves the code of the functions called so far. It is synchronous, so it can run on exit.
    * Undefined if caching is disabled or the cache was valid.
    */
-  readonly saveCache?: () => void;
+  readonly saveCache?: (workMs?: number) => void;
   /**
    * Adds the functions that this run has called since it started, which took `workMs` of CPU time.
    * Saving takes tens of milliseconds, so a run is ignored unless it did twice the work of any
@@ -51,6 +55,27 @@ interface Cache {
 }
 
 /**
+ * Returns the path of a bundle's cache: in NODE_COMPILE_CACHE, next to the bundle, or else in the
+ * temporary directory. Returns undefined if NODE_DISABLE_COMPILE_CACHE is set.
+ * @param use Separates the caches of uses that run different code, such as two commands.
+ */
+export function cachePathFor(file: string, use: string): string | undefined {
+  const { NODE_COMPILE_CACHE: configured = '', NODE_DISABLE_COMPILE_CACHE: disabled = '' } =
+    process.env;
+  if (disabled !== '') return undefined;
+  const name = `frontdesk-${use}-${process.version}-${process.arch}`;
+  if (configured !== '') return join(configured, name);
+  const path = join(dirname(file), '..', 'compiled', name);
+  try {
+    // An image may hold a cache that was saved before it became read-only.
+    if (!existsSync(path)) accessSync(join(dirname(file), '..'), constants.W_OK);
+    return path;
+  } catch {
+    return join(tmpdir(), `${name}-${process.getuid?.() ?? 'user'}-${crc32(file)}`);
+  }
+}
+
+/**
  * @param cachePath The cache file. It is ignored if it is missing or another user could write it.
  */
 export function runScript(file: string, cachePath: string | undefined): ScriptRun {
@@ -69,19 +94,29 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const isValid = script.cachedDataRejected === false;
   let savedBytes = isValid ? (cache?.data.length ?? 0) : 0;
   const savedWorkMs = isValid ? (cache?.workMs ?? 0) : 0;
-  const save = (workMs: number): void => {
+  const save = (workMs = 0): void => {
     const data = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
     // Smaller data has lost such code, and must not replace the cache.
     if (data.length < savedBytes) return;
     savedBytes = data.length;
-    writeCache(cachePath, checksum, { data, workMs });
+    try {
+      writeCache(cachePath, checksum, { data, workMs });
+    } catch {
+      // An unwritable cache directory only makes the next start slower.
+    }
   };
   const extendCache = (workMs: number): void => {
     if (workMs >= Math.max(minWorkMs, 2 * savedWorkMs)) save(workMs);
   };
   if (isValid) return { exports: module.exports, extendCache };
-  return { exports: module.exports, extendCache, saveCache: save.bind(undefined, 0) };
+  return { exports: module.exports, extendCache, saveCache: save };
+}
+
+/** Returns the CPU time of this process since `start`, or since it began. */
+export function cpuMsSince(start?: NodeJS.CpuUsage): number {
+  const { user, system } = process.cpuUsage(start);
+  return (user + system) / 1000;
 }
 
 /** Reads the script into its CommonJS wrapper. Concatenating strings would copy megabytes again. */
@@ -137,13 +172,13 @@ function readTrusted(path: string, script: string): Buffer | undefined {
   }
 }
 
-/** Concurrent processes each write their own temporary file, and the last rename wins. */
+/** Concurrent processes and threads each write their own temporary file, and the last rename wins. */
 function writeCache(path: string, checksum: number, { data, workMs }: Cache): void {
   const header = Buffer.alloc(headerBytes);
   header.writeUInt32LE(checksum, 0);
   header.writeUInt32LE(crc32(data), 4);
   header.writeUInt32LE(Math.round(workMs), 8);
-  const tempPath = `${path}.${process.pid}`;
+  const tempPath = `${path}.${process.pid}.${threadId}`;
   mkdirSync(dirname(path), { recursive: true });
   try {
     writeFileSync(tempPath, Buffer.concat([header, data]), { mode: 0o644, flag: 'wx' });
