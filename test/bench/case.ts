@@ -26,6 +26,8 @@ export interface Case {
   readonly targets?: readonly Target['kind'][];
   /** The case uses a feature that earlier builds may lack, so it ignores --against. */
   readonly needsCurrentBuild?: boolean;
+  /** The case loads the build's files itself, so it skips the standalone executable. */
+  readonly needsCheckout?: boolean;
   /** The case is skipped unless these programs are on PATH. */
   readonly programs?: readonly string[];
   /** Additional flags for the server. */

@@ -100,8 +100,10 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
 async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<void> {
   const { name, flags = [], targets: kinds = ['frontdesk', 'real'] } = benchCase;
   const order = targets.filter(
-    ({ kind, isCurrentBuild }) =>
-      kinds.includes(kind) && (isCurrentBuild || !benchCase.needsCurrentBuild),
+    ({ kind, isCurrentBuild, directory }) =>
+      kinds.includes(kind) &&
+      (directory !== undefined || !benchCase.needsCheckout) &&
+      (isCurrentBuild || !benchCase.needsCurrentBuild),
   );
   const prepared = new Map<Target, { server: Server; run: () => Promise<Measurement[]> }>();
   const prepare = async (target: Target): Promise<void> => {

@@ -16,6 +16,8 @@ export interface Target {
   readonly kind: 'frontdesk' | 'real' | 'bare';
   readonly isCurrentBuild?: boolean;
   readonly version: string;
+  /** The checkout of a build of frontdesk. */
+  readonly directory?: string;
   /** Where to write the CPU profiles of measured intervals. */
   readonly profileDirectory?: string | undefined;
   /** Starts the processes. The last one must be the API server. */

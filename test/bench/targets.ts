@@ -35,6 +35,7 @@ function frontdeskAt(directory: string, version: string, options: BuildOptions):
     name,
     kind: 'frontdesk',
     version,
+    directory,
     profileDirectory,
     launch(server, flags) {
       server.spawnServer(process.execPath, [...serve, ...flags, ...ownFlags]);

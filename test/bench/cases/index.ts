@@ -3,18 +3,22 @@ import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { controllers } from './controllers.js';
 import { cold, crdMemory, memory, start } from './new-server.js';
+import { firstCluster, tryObjects } from './new-process.js';
 import { list, watch } from './reads.js';
 import { requestCases } from './requests.js';
-import { simulation, simulationScaling } from './simulation.js';
+import { largeSimulation, simulation, simulationScaling } from './simulation.js';
 import { testController } from './test-controller.js';
 
 export const cases: readonly Case[] = [
+  firstCluster,
+  tryObjects,
   ...requestCases,
   list,
   watch,
   controllers,
   simulation,
   simulationScaling,
+  largeSimulation,
   testController,
   cold,
   start,

@@ -49,7 +49,6 @@ async function measureRollout(server: Server, replicas: number) {
 export const simulation: Case = {
   name: 'simulation',
   targets: ['frontdesk'],
-  needsCurrentBuild: true,
   flags: ['--simulated-nodes=10'],
   needsNewServer: true,
   defaultRounds: 2,
@@ -86,7 +85,6 @@ export const simulationScaling: Case = {
   name: 'simulation-scaling',
   isOptional: true,
   targets: ['frontdesk'],
-  needsCurrentBuild: true,
   flags: scalingFlags,
   needsNewServer: true,
   defaultRounds: 1,
@@ -107,5 +105,19 @@ export const simulationScaling: Case = {
         { label: `${label}: elapsed`, value: large.elapsedMs / small.elapsedMs, unit: 'times' },
         { label: `${label}: CPU`, value: large.cpuMs / small.cpuMs, unit: 'times' },
       ];
+    }),
+};
+
+export const largeSimulation: Case = {
+  name: 'large-simulation',
+  isOptional: true,
+  targets: ['frontdesk'],
+  flags: ['--simulated-nodes=1000'],
+  needsNewServer: true,
+  defaultRounds: 1,
+  prepare: (server, scale) =>
+    Promise.resolve(async () => {
+      await waitForQuiet(server);
+      return (await measureRollout(server, scale(19_000))).measurements;
     }),
 };
