@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
 import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
-import { loadSetup, scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
+import { scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
 import { Run } from '../../../checkers/test-controller/run.js';
 import { median, type Case } from '../case.js';
 
@@ -13,7 +14,7 @@ async function measureOverheadMs(directory: string, count: number): Promise<numb
   const example = join(root, 'docs/examples/operator');
   const settings = {
     command: ['true'],
-    setup: await loadSetup(join(example, 'config')),
+    setup: await loadSources([join(example, 'config')]),
     scenario: await scenarioFromSamples(join(example, 'samples/small.yaml')),
     namespace: 'default',
     serviceAccount: { namespace: 'default', name: 'website-operator' },
