@@ -68,6 +68,7 @@ export interface ConsoleOptions {
  * the timeline.
  */
 const pastRevisions = 1000;
+const maxDiscardedChanges = 2;
 const retryDelayMs = 500;
 const maxConnections = 512;
 
@@ -207,8 +208,17 @@ export class ConsoleServer {
    * continue across a restore.
    */
   async #restore(file: string): Promise<string> {
+    const recorded = this.#eventBuffer.buffered.flatMap(({ events }) => events);
     const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
     const fileName = basename(file);
+    const discarded = recorded
+      .filter((event) => event.type === 'changed')
+      .filter((event) => event.revision > snapshotRevision)
+      .flatMap((event) =>
+        event.changes.map(({ key, type }) => ({ key, type, revision: event.revision })),
+      )
+      .filter(({ key }) => !/\/(?:master)?leases\/|\/events\//.test(key))
+      .slice(0, maxDiscardedChanges);
     this.#eventBuffer.discardBefore(at);
     this.publish({
       type: 'restored',
@@ -216,6 +226,7 @@ export class ConsoleServer {
       member: '',
       fileName,
       snapshotRevision,
+      discarded,
       revision,
     });
     return `Restored ${fileName}, saved at revision ${snapshotRevision}. The store continues at revision ${revision}.`;

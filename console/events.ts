@@ -59,6 +59,29 @@ export interface WatchCause {
   readonly isDeletion: boolean;
 }
 
+/** The step that set a field of a new object. `server` stands for metadata and the status. */
+export type FieldSource = 'client' | 'default' | 'admission' | 'server';
+
+export interface SourcedLine {
+  readonly text: string;
+  readonly source: FieldSource;
+}
+
+/** A message from the event's member to another. SentMessage in the store describes the fields. */
+export interface RaftMessage {
+  readonly kind:
+    | 'forward'
+    | 'append'
+    | 'append-reply'
+    | 'commit'
+    | 'heartbeat'
+    | `${'pre-vote' | 'vote'}${'' | '-reply'}`;
+  readonly to: string;
+  readonly term: number;
+  readonly index: number;
+  readonly isRefusal: boolean;
+}
+
 export type ConsoleEvent = EventBase &
   (
     | {
@@ -94,8 +117,14 @@ export type ConsoleEvent = EventBase &
       }
     /** The request has passed this stage. */
     | { readonly type: 'passed'; readonly id: string; readonly stage: RequestStage }
-    /** The fields that defaulting and admission changed, up to 200. */
-    | { readonly type: 'defaulted'; readonly id: string; readonly changes: readonly FieldChange[] }
+    /** The fields that defaulting and admission changed, up to 200, and a new object's YAML. */
+    | {
+        readonly type: 'defaulted';
+        readonly id: string;
+        readonly changes: readonly FieldChange[];
+        readonly lines: readonly SourcedLine[];
+      }
+    | ({ readonly type: 'message' } & RaftMessage)
     /**
      * The request submits its store transaction. `expected` is the required mod revision, or 0 if
      * the key must not exist.
@@ -214,6 +243,8 @@ export type ConsoleEvent = EventBase &
         readonly type: 'restored';
         readonly fileName: string;
         readonly snapshotRevision: number;
+        /** The first few recorded changes that came after the snapshot. */
+        readonly discarded: readonly (Pick<KeyChange, 'key' | 'type'> & { revision: number })[];
         readonly revision: number;
       }
     /** A member's process or fault injection state changed. */

@@ -12,24 +12,28 @@ const pollIntervalMs = 100;
  */
 const lateHeartbeats = 3;
 
-/** Starts polling and returns a function that stops it. */
+/** Starts polling. `pollNow` reports a change at once, without waiting for the next interval. */
 export function pollMemberStatus(
   node: MemberApi,
   clock: Clock,
   onStatus: (raftStatus: MemberStatusEvent) => void,
-): () => void {
+): { readonly pollNow: () => void; readonly stop: () => void } {
   let last = '';
-  const poll = (): void => {
+  const pollNow = (): void => {
     const raftStatus = toStatusEvent(node, node.raftStatus());
     const text = JSON.stringify(raftStatus);
     if (text !== last) onStatus(raftStatus);
     last = text;
+  };
+  const poll = (): void => {
+    pollNow();
     cancel = clock.after(pollIntervalMs, poll);
   };
   let cancel = clock.after(0, poll);
-  return () => {
+  const stop = (): void => {
     cancel();
   };
+  return { pollNow, stop };
 }
 
 function toStatusEvent(node: MemberApi, raftStatus: MemberRaftStatus): MemberStatusEvent {

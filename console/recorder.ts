@@ -7,9 +7,16 @@ import type { TraceMark, FaultInjector, MemberApi, Trace } from '../store/index.
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';
+import { MessageSampler } from './message-sampler.js';
 import { pollMemberStatus } from './member-status.js';
-import { describeWrite, defaultedFields, sentResourceVersion } from './request-details.js';
-import type { ConsoleEvent, RequestStage } from './events.js';
+import {
+  describeWrite,
+  defaultedFields,
+  sourcesOfFields,
+  sentResourceVersion,
+  maxComparedBytes,
+} from './request-details.js';
+import type { ConsoleEvent, FieldSource, RequestStage } from './events.js';
 
 /** The components of a running server that the recorder observes. */
 export interface RecorderSource {
@@ -40,6 +47,8 @@ interface RecordedRequest extends Pick<ReceivedMark, 'method' | 'parent'> {
    */
   readonly recordsDetails: boolean;
   sent?: { readonly body: Uint8Array; readonly contentType: string };
+  /** Copies of a new object after defaulting and after admission. */
+  readonly versions: [FieldSource, unknown][];
 }
 
 /** Maps a completed filter of the request pipeline to the stage that it ends. */
@@ -60,6 +69,7 @@ export class Recorder {
   readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
   readonly #filter: ((received: ReceivedMark) => boolean) | undefined;
+  readonly #messages = new MessageSampler();
   readonly #sampler = new RequestSampler((rate, atMs) => {
     this.#emit({ type: 'rate', ...rate }, atMs);
   });
@@ -80,6 +90,13 @@ export class Recorder {
     const { clock, trace, faultInjector, node } = source;
     this.#epochMs = clock.now() - clock.monotonic();
     this.#stops.push(trace.listen((traceMark) => this.#onMark(traceMark)));
+    const status =
+      node && filter === undefined
+        ? pollMemberStatus(node, clock, (raftStatus) => {
+            this.#emit(raftStatus);
+          })
+        : undefined;
+    if (status) this.#stops.push(status.stop);
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
@@ -89,12 +106,18 @@ export class Recorder {
           released: ({ id, breakpoint }) => {
             this.#emit({ type: 'released', id, breakpoint });
           },
-        }),
-      );
-    if (node && filter === undefined)
-      this.#stops.push(
-        pollMemberStatus(node, clock, (raftStatus) => {
-          this.#emit(raftStatus);
+          sent: (sent) => {
+            if (status === undefined) return;
+            for (const message of this.#messages.sample(
+              sent,
+              source.nameOf(sent.to),
+              clock.now(),
+            )) {
+              // The role and the term that explain a message must be reported before it.
+              status.pollNow();
+              this.#emit({ type: 'message', ...message });
+            }
+          },
         }),
       );
   }
@@ -180,7 +203,7 @@ export class Recorder {
     const { verb } = info;
     const recordsDetails =
       this.#filter === undefined && this.#sampler.shouldRecordDetails(userAgent);
-    this.#requests.set(id, { method, recordsDetails, ...(parent && { parent }) });
+    this.#requests.set(id, { method, recordsDetails, versions: [], ...(parent && { parent }) });
     const target =
       info.type === 'resource'
         ? { plural: info.plural, namespace: info.namespace, name: info.name }
@@ -208,7 +231,11 @@ export class Recorder {
       case 'bodyReceived':
         request.sent = traceMark;
         return;
+      case 'defaulted':
+        keepVersion(request, 'default', traceMark.object);
+        return;
       case 'mutated':
+        keepVersion(request, 'admission', traceMark.object);
         this.#emit({ type: 'passed', id, stage: 'admission' }, atMs);
         return;
       case 'validated':
@@ -219,7 +246,8 @@ export class Recorder {
         if (write === undefined) return;
         if (request.recordsDetails) {
           const changes = defaultedFields(request.method, request.sent, write.value);
-          if (changes.length > 0) this.#emit({ type: 'defaulted', id, changes }, atMs);
+          const lines = sourcesOfFields(request.sent?.body, request.versions, write.value);
+          if (changes.length > 0) this.#emit({ type: 'defaulted', id, changes, lines }, atMs);
         }
         this.#emit({ type: 'txn', id, ...write.payload }, atMs);
         return;
@@ -254,6 +282,12 @@ export class Recorder {
     const trace = parent && { ...parent, isParent };
     this.#emit({ type: 'user', id, user: user.name, ...(trace && { trace }) }, atMs);
   }
+}
+
+function keepVersion(request: RecordedRequest, source: FieldSource, object: unknown): void {
+  const { recordsDetails, method, sent, versions } = request;
+  if (recordsDetails && method === 'POST' && (sent?.body.length ?? 0) <= maxComparedBytes)
+    versions.push([source, structuredClone(object)]);
 }
 
 /** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */

@@ -7,7 +7,8 @@ import { changedFields } from '../apiserver/apimachinery/json/diff.js';
 import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
 import { parseYamlDocument } from '../apiserver/apimachinery/yaml/yaml.js';
 import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
-import type { ConsoleEvent, FieldChange } from './events.js';
+import type { ConsoleEvent, FieldChange, FieldSource, SourcedLine } from './events.js';
+import { attributeLines } from './field-sources.js';
 
 interface WriteDescription {
   readonly payload: Omit<Extract<ConsoleEvent, { type: 'txn' }>, 'type' | 'at' | 'member' | 'id'>;
@@ -21,7 +22,7 @@ const maxValueLength = 200;
  * Larger objects are not compared. The diff would be too long to read and would take longer than
  * the request.
  */
-const maxComparedBytes = 64 * 1024;
+export const maxComparedBytes = 64 * 1024;
 
 /**
  * Returns undefined if the transaction writes nothing. By convention, its first operation is the
@@ -74,6 +75,19 @@ export function defaultedFields(
   if (before === undefined || after === undefined) return [];
   const kind = 'kind' in after ? after.kind : undefined;
   return diffObjects(kind, before, after);
+}
+
+/** Returns the YAML of a new object other than a Secret, with the source of each line. */
+export function sourcesOfFields(
+  body: Uint8Array | undefined,
+  versions: readonly (readonly [FieldSource, unknown])[],
+  stored: Uint8Array | undefined,
+): readonly SourcedLine[] {
+  if (body === undefined || stored === undefined || versions.length === 0) return [];
+  const sent = parseJsonOrYaml(protobufToJson(body)) ?? {};
+  const object = withoutManagedFields(parseJsonOrYaml(stored));
+  if (object === undefined || !('kind' in object) || object.kind === 'Secret') return [];
+  return attributeLines(object, [['client', sent], ...versions]);
 }
 
 /** Returns the resourceVersion in a request body, or undefined if it has none. */

@@ -68,6 +68,8 @@ export class ViewerPermissions {
         const more = event.more + event.changes.length - changes.length;
         return { type, at, member, revision, changes, more };
       }
+      case 'restored':
+        return { ...event, discarded: event.discarded.filter(({ key }) => mayRead(key)) };
       case 'txn':
         return mayRead(event.key) ? event : undefined;
       // These events describe other users and their requests, and may name objects that the viewer

@@ -16,7 +16,26 @@ export interface HeldWrite {
   readonly breakpoint: Breakpoint;
 }
 
+/** A summary of a message to a peer. */
+export interface SentMessage {
+  /** `commit` is an append without entries, and `forward` passes writes on to the leader. */
+  readonly type:
+    | 'forward'
+    | 'append'
+    | 'append-reply'
+    | 'commit'
+    | 'heartbeat'
+    | `${'pre-vote' | 'vote'}${'' | '-reply'}`;
+  readonly to: bigint;
+  readonly term: number;
+  /** The last entry that is sent, acknowledged or committed, or else 0. */
+  readonly index: number;
+  readonly isRefusal: boolean;
+}
+
 export interface FaultListener {
+  /** Called for each message to a peer, also if a partition drops it. */
+  sent?(message: SentMessage): void;
   held?(write: HeldWrite): void;
   /** Called when a write is released explicitly, by a client disconnect or by the hold timeout. */
   released?(write: HeldWrite): void;
@@ -73,6 +92,10 @@ export class FaultInjector {
   listen(listener: FaultListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  reportSent(message: SentMessage): void {
+    this.#notify((listener) => listener.sent?.(message));
   }
 
   /** True if this member is partitioned from its peers in both directions. */

@@ -54,8 +54,10 @@ export interface MarkDetails {
     readonly user: { readonly name: string; readonly groups: readonly string[] };
   };
   bodyReceived: { readonly id: string; readonly contentType: string; readonly body: Uint8Array };
-  /** Defaulting and mutating admission are complete. */
-  mutated: { readonly id: string };
+  /** Defaulting is complete. `object` is changed in place by the steps that follow. */
+  defaulted: { readonly id: string; readonly object: unknown };
+  /** Mutating admission is complete. */
+  mutated: { readonly id: string; readonly object: unknown };
   /** Validation and validating admission are complete. */
   validated: { readonly id: string };
   /** The request's transaction has been passed to the store. */

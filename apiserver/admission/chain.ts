@@ -100,6 +100,7 @@ export class AdmissionChain {
 
   mutate(request: AdmissionRequest): MaybePromise<void> {
     const { preconditions, object } = request;
+    this.#markTrace('defaulted', request);
     const managedFields = object?.metadata.managedFields;
     const preconditionCount = preconditions.length;
     const reinvocation = new ReinvocationContext();
@@ -170,8 +171,8 @@ export class AdmissionChain {
     }
   }
 
-  #markTrace(mark: 'mutated' | 'validated', { id }: AdmissionRequest): void {
-    if (id !== undefined) this.#trace.mark?.(mark, { id });
+  #markTrace(mark: 'defaulted' | 'mutated' | 'validated', { id, object }: AdmissionRequest): void {
+    if (id !== undefined) this.#trace.mark?.(mark, { id, object });
   }
 }
 

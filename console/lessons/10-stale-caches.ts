@@ -12,6 +12,7 @@ export const staleCaches: Lesson = {
   goal: 'Write a controller that creates too many Pods, see why, and fix it.',
   introduction: `A [controller](${links.controller}) does not ask the API server each time it needs an object. It reads its own cache, which a [watch](${links.watch}) keeps up to date. The cache is always a little behind: usually by milliseconds, and under load by seconds. In this lesson, the cache is a file and the controller is a shell loop.`,
   needs: 'members',
+  showsCache: true,
   steps: [
     {
       instruction:
@@ -34,7 +35,7 @@ export const staleCaches: Lesson = {
       command: controllerLoop('naive', 'naive-$i'),
       completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 2 }, { type: 'late' }],
       explanation:
-        'Follow the dashed line from the first Pod. The Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
+        'The row `kubectl` is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
     },
     {
       instruction:

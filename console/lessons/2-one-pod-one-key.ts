@@ -12,7 +12,7 @@ export const onePodOneKey: Lesson = {
       instruction: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
       command: 'kubectl run web --image=nginx',
       completesOn: { type: 'put', plural: 'pods', version: 1 },
-      explanation: `Click the Pod’s row to see the stored value, with the fields that were added, and then close it. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
+      explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
       instruction: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
@@ -28,7 +28,7 @@ export const onePodOneKey: Lesson = {
       command: 'kubectl label pod web color=blue',
       completesOn: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
       explanation:
-        'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history.',
+        'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row now has two dots. Click the second to see what changed.',
     },
     {
       instruction: 'List the Pods.',

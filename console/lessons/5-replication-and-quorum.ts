@@ -15,7 +15,8 @@ export const replicationAndQuorum: Lesson = {
       command: 'frontdesk learn hold followers',
       control: { type: 'hold', breakpoint: 'followers', client: 'kubectl' },
       completesOn: { type: 'armed' },
-      explanation: 'The console marks the place. Its other marks hold a write at earlier stages.',
+      explanation:
+        'Nothing is held yet. The console shows the three members, and the heartbeats that the leader sends to the followers.',
     },
     {
       instruction: 'Create a ConfigMap. The command will wait.',
@@ -23,7 +24,7 @@ export const replicationAndQuorum: Lesson = {
       keepsRunning: true,
       completesOn: { type: 'held' },
       explanation:
-        'Each square is a log entry on one member, numbered by its log index. All three members have the new entry, but the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
+        'The leader sent the new entry to both followers. Each square is an entry in one member’s log, numbered by its index. All three members have it, but the followers’ acknowledgments (`ack`) are held, so the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
     },
     {
       instruction: 'Release the write, with the button in the console or from another terminal.',
@@ -31,7 +32,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'release', id: '' },
       completesOn: { type: 'put', plural: 'configmaps' },
       explanation:
-        'The leader learned that a quorum has the entry. It committed and applied it, and `kubectl` got its response. The log index differs from the revision because some entries change no key.',
+        'The acknowledgments told the leader that a quorum has the entry. It committed and applied it, told the followers (`commit`), and responded to `kubectl`. The log index differs from the revision because some entries change no key.',
       etcdctl: {
         purpose: 'To list the members with etcdctl:',
         command: 'etcdctl member list -w table',
@@ -42,13 +43,14 @@ export const replicationAndQuorum: Lesson = {
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
       completesOn: { type: 'member', state: 'down', unhealthy: 1 },
-      explanation: 'Two of the three members are up.',
+      explanation: 'Two of the three members are up. The leader’s messages to the third are lost.',
     },
     {
       instruction: 'Write again.',
       command: 'kubectl create configmap two-disks',
       completesOn: { type: 'put', plural: 'configmaps' },
-      explanation: 'The write is committed, because two members are still a quorum.',
+      explanation:
+        'One follower acknowledged the entry. The write is committed, because two members are still a quorum. The third log lacks the entry.',
     },
     {
       instruction: 'Kill the other follower.',

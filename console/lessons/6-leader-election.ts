@@ -4,10 +4,10 @@ import { links } from './links.js';
 export const leaderElection: Lesson = {
   title: 'Leader election',
   minutes: 3,
-  focus: 'election',
+  focus: 'raft',
   goal: 'See how the cluster replaces a failed leader without losing committed writes.',
   introduction:
-    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. The console marks the current leader next to its Raft log, and shows the term, a numbered period with at most one leader.',
+    'Every write goes through the leader. The leader also sends regular messages, called heartbeats, to show the followers that it is up. A follower that gets a write forwards it to the leader. The console shows each member’s role and its term, a numbered period with at most one leader. The ring around a follower is its election timer, which each heartbeat resets.',
   needs: 'members',
   steps: [
     {
@@ -28,7 +28,7 @@ export const leaderElection: Lesson = {
         { type: 'put', plural: 'configmaps' },
       ],
       explanation:
-        'The winner leads for a new term, whose start is marked in the log. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
+        'Read the messages from left to right. The candidate first asked whether it could win (`pre-vote?`). After a `yes`, it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
     },
     {
       instruction: 'Restart the old leader.',

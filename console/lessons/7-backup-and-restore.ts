@@ -46,7 +46,7 @@ export const backupAndRestore: Lesson = {
       command: 'frontdesk learn restore backup.db',
       completesOn: { type: 'restored' },
       explanation:
-        'The cluster runs with the data from the snapshot. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data.',
+        'The cluster runs with the data from the snapshot, so the deletion is undone. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data.',
     },
     {
       instruction: 'Check that the object is back.',

@@ -7,7 +7,7 @@ export const writeLatency: Lesson = {
   focus: 'raft',
   goal: 'Measure how slow disks and large objects affect writes.',
   introduction:
-    'Latency is the time from a request to its response. A write is committed only when a quorum has saved it in the write-ahead log (WAL), the file that holds a member’s Raft log. Latency therefore depends on the disks. During this lesson, the console lists the latency of your writes in a table.',
+    'Latency is the time from a request to its response. A write is committed only when a quorum has saved it in the write-ahead log (WAL), the file that holds a member’s Raft log. Latency therefore depends on the disks. During this lesson, the console draws the latency of each write as a bar.',
   needs: 'members',
   showsLatency: true,
   steps: [

@@ -22,7 +22,7 @@ export const deploymentToPods: Lesson = {
     },
     {
       instruction:
-        'Start the controllers. In the console, a dashed line is a watch event, and a solid line is the write that it caused.',
+        'Start the controllers. In the console, a dashed arrow is a watch event, and a solid arrow is the write that it caused.',
       command: 'frontdesk learn start-controllers',
       control: { type: 'controllers', isRunning: true },
       completesOn: [

@@ -5,10 +5,10 @@ import type { ControlCommand } from '../events.js';
 import type { LessonAction } from './action-detector.js';
 
 /**
- * The part of a write's path that a lesson is about. The other parts get no captions. `election` is
- * like `raft` but stays on the timeline, and `controllers` opens the controller view.
+ * The part of a write's path that a lesson is about. The other parts get no captions. `raft` and
+ * `controllers` open the views of these names.
  */
-export type LessonFocus = 'api-server' | 'store' | 'raft' | 'election' | 'controllers';
+export type LessonFocus = 'api-server' | 'store' | 'raft' | 'controllers';
 
 export interface Lesson {
   readonly title: string;
@@ -26,6 +26,8 @@ export interface Lesson {
   readonly needs?: 'members';
   /** Set if the UI shows write latency during the lesson. */
   readonly showsLatency?: true;
+  /** Set if the UI compares the store with the cache that a delayed watch fills. */
+  readonly showsCache?: true;
   /** A command that deletes the lesson's objects and files, so that it can be repeated. */
   readonly cleanup?: string;
 }

@@ -14,10 +14,14 @@ export interface LessonPosition {
   readonly since: Time;
 }
 
+const maxEarlyResponses = 100;
+
 export class LessonProgress {
   readonly lesson: Lesson;
   #position: LessonPosition;
   #matchCount = 0;
+  /** The responses that came during this step, which the next step may be waiting for. */
+  #earlyResponses: LessonAction[] = [];
 
   constructor(lesson: Lesson, position: LessonPosition) {
     this.lesson = lesson;
@@ -43,11 +47,20 @@ export class LessonProgress {
       .flat()
       .flatMap((each) => Array.from({ length: each.times ?? 1 }, () => each));
     const matcher = sequence[this.#matchCount];
-    if (matcher === undefined || action.at <= since || !matchesAction(action, matcher))
+    if (matcher === undefined || action.at <= since) return false;
+    if (!matchesAction(action, matcher)) {
+      // A step that ends with a response is over when its command is. Others take longer, and the
+      // learner may run the next command meanwhile.
+      if (action.type === 'response' && sequence.at(-1)?.type !== 'response')
+        this.#earlyResponses = [...this.#earlyResponses.slice(-maxEarlyResponses), action];
       return false;
+    }
     this.#matchCount++;
     if (this.#matchCount < sequence.length) return false;
-    this.#goTo({ step: step + 1, skipped, since: action.at });
+    const early = this.#earlyResponses;
+    this.#goTo({ step: step + 1, skipped, since });
+    for (const response of early) this.handleAction(response);
+    this.#position = { ...this.#position, since: action.at };
     return true;
   }
 
@@ -59,5 +72,6 @@ export class LessonProgress {
   #goTo(position: LessonPosition): void {
     this.#position = position;
     this.#matchCount = 0;
+    this.#earlyResponses = [];
   }
 }

@@ -1,4 +1,4 @@
-// Measures the latency of writes for the table in the lesson on latency.
+// Measures the latency of writes for the chart in the lesson on latency.
 import type { ConsoleEvent, Time } from '../events.js';
 
 /** One write, or consecutive writes whose names differ only in a numeric suffix. */

@@ -15,6 +15,8 @@ import { Timeline } from './components/timeline/timeline.js';
 import { FaultControls } from './components/fault-buttons.js';
 import { ControllerView } from './components/controller-view.js';
 import { RequestTable } from './components/request-table.js';
+import { RaftView } from './components/raft/raft-view.js';
+import { ViewTabs } from './components/view-tabs.js';
 import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 
@@ -28,6 +30,7 @@ function Page({ app }: { readonly app: AppState }) {
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
       <Legend app={app} />
+      <ViewTabs app={app} />
       <PlaybackBar app={app} lessons={lessons} />
     </main>
   );
@@ -35,7 +38,11 @@ function Page({ app }: { readonly app: AppState }) {
 
 function Diagram({ app }: { readonly app: AppState }) {
   const view = app.isFlowView.value ? undefined : app.view.value;
-  if (view === 'controllers') return <ControllerView app={app} />;
+  const lesson = lessons.current.value?.progress.lesson;
+  if (view === 'raft')
+    return <RaftView app={app} latencies={lesson?.showsLatency && lessons.measured.value} />;
+  if (view === 'controllers')
+    return <ControllerView app={app} showsCache={lesson?.showsCache === true} />;
   if (view === 'requests') return <RequestTable app={app} />;
   return (
     <>
@@ -105,9 +112,10 @@ function KeyFilter({ app }: { readonly app: AppState }) {
 
 const app = new AppState();
 const lessons = new LessonsState();
-const dark = matchMedia('(prefers-color-scheme: dark)').matches;
-app.isDark.value = dark;
-document.documentElement.dataset['theme'] = dark ? 'dark' : 'light';
+app.isDark.value = matchMedia('(prefers-color-scheme: dark)').matches;
+effect(() => {
+  document.documentElement.dataset['theme'] = app.isDark.value ? 'dark' : 'light';
+});
 render(
   <>
     <Page app={app} />
@@ -123,12 +131,17 @@ const fit = (): void => {
 addEventListener('resize', fit);
 effect(fit);
 effect(() => {
-  app.focus.value = lessons.current.value?.progress.lesson.focus;
+  const lesson = lessons.current.value?.progress.lesson;
+  app.focus.value = lesson?.focus;
+  app.hidesLog.value = lesson !== undefined && lesson.needs === undefined;
   app.chartSince.value = lessons.current.value?.beganAt ?? 0;
   app.controls.introduced.value = lessons.introduced.value;
 });
 effect(() => {
-  app.view.value = app.focus.value === 'controllers' ? 'controllers' : 'timeline';
+  const focus = app.focus.value;
+  // The Raft view does not fit on a phone.
+  const hasView = focus === 'controllers' || (focus === 'raft' && !app.layout.peek().isNarrow);
+  app.view.value = hasView ? focus : 'timeline';
 });
 // A new lesson does not wait for the rest of the previous one to be played.
 app.chartSince.subscribe(() => {

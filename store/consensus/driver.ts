@@ -181,8 +181,8 @@ export class Driver {
       if (snapshot && !ready?.save?.snapshot) snapshots.reject(snapshot);
       if (!ready) return;
       if (ready.state) this.#onStateChange();
-      outbox.send(ready.send);
       if (ready.save) entryTracer.appended(ready.save.entries);
+      outbox.send(ready.send);
       const saving = ready.save ? log.save(ready.save) : undefined;
       // The promise is awaited below. This prevents an unhandled rejection if applying throws
       // first.

@@ -3,7 +3,7 @@
 import type { MemberId, Message } from '../consensus/raft/message.js';
 import type { Transport, TransportHandlers } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
-import type { FaultInjector } from '../fault-injection.js';
+import type { FaultInjector, SentMessage } from '../fault-injection.js';
 
 export function faultInjectingTransport(transport: Transport, faults: FaultInjector): Transport {
   const unlessPartitioned = <T>(call: () => Promise<T>): Promise<T> =>
@@ -20,11 +20,15 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
       transport.setPeers(peers, removed);
     },
     send(messages) {
+      for (const message of messages.flatMap(summarize)) faults.reportSent(message);
       if (!faults.isPartitioned) transport.send(messages);
       else for (const to of new Set(messages.map((message) => message.to))) unreachable(to);
     },
-    forward: (leader, payload, term) =>
-      faults.isPartitioned ? Promise.resolve('not-sent') : transport.forward(leader, payload, term),
+    forward(leader, payload, term) {
+      faults.reportSent({ type: 'forward', to: leader, term, index: 0, isRefusal: false });
+      if (faults.isPartitioned) return Promise.resolve('not-sent');
+      return transport.forward(leader, payload, term);
+    },
     supportsTermCheck: (member) => transport.supportsTermCheck(member),
     sendSnapshot: (message, chunks) =>
       unlessPartitioned(() => transport.sendSnapshot(message, chunks)),
@@ -35,6 +39,28 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
     activeSince: (member) => (faults.isPartitioned ? undefined : transport.activeSince(member)),
     stop: () => transport.stop(),
   };
+}
+
+/** Returns nothing for a message that takes no part in replication or in an election. */
+function summarize(message: Message): SentMessage[] {
+  const base = { to: message.to, term: message.term, index: 0, isRefusal: false };
+  switch (message.type) {
+    case 'append': {
+      const last = message.entries.at(-1);
+      return [{ ...base, type: last ? 'append' : 'commit', index: last?.index ?? message.commit }];
+    }
+    case 'append-reply':
+      return [{ ...base, type: message.type, index: message.index, isRefusal: message.rejected }];
+    case 'vote-reply':
+    case 'pre-vote-reply':
+      return [{ ...base, type: message.type, isRefusal: !message.granted }];
+    case 'heartbeat':
+    case 'vote':
+    case 'pre-vote':
+      return [{ ...base, type: message.type }];
+    default:
+      return [];
+  }
 }
 
 function faultInjectingHandlers(

@@ -14,8 +14,23 @@ export class ConsolePage {
   async startLearn(): Promise<void> {
     this.learn = await LearnProcess.start();
     await this.page.goto(this.learn.link);
-    // At this speed, no test waits for captions.
-    await this.page.getByLabel('Speed').selectOption('Real time');
+    await this.setSpeed('Real time');
+  }
+
+  /** In real time, no test waits for captions. */
+  setSpeed(speed: string): Promise<void> {
+    return this.inSettings(() => this.page.getByLabel('Speed').selectOption(speed));
+  }
+
+  async inSettings(action: () => Promise<unknown>): Promise<void> {
+    const menu = this.page.getByText('Settings', { exact: true });
+    await menu.click();
+    await action();
+    await menu.click();
+  }
+
+  openTab(name: string): Promise<void> {
+    return this.page.getByRole('tab', { name, exact: true }).click();
   }
 
   /** Saves the page in two sizes, if CONSOLE_SCREENSHOTS names a directory. */

@@ -1,8 +1,9 @@
 // Tests the console's controls in a real browser against a three-member cluster and kubectl.
-import { beforeAll, expect } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { request } from 'node:http';
 import type { Page } from 'playwright-core';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { missingEtcdPrograms } from '../support/describe-with-etcd.js';
 import type { LearnProcess } from '../support/learn-process.js';
 import { it, useConsolePage } from './console-page.js';
 
@@ -25,7 +26,7 @@ describeWithBrowser('the console', (executablePath) => {
     await ui.row(/member-\d\s+leader/).waitFor();
     expect(await page.getByRole('button', { name: /^hold before|^kill/ }).count()).toBe(0);
     await page.getByRole('button', { name: 'Close' }).click();
-    await page.getByLabel('Show all controls').check();
+    await ui.inSettings(() => page.getByLabel('Show all controls').check());
     await page
       .getByRole('button', { name: /^hold before/ })
       .first()
@@ -50,13 +51,13 @@ describeWithBrowser('the console', (executablePath) => {
     expect(await created).toBe('configmap/held created\n');
   });
 
-  it('shows a single write in the Follow view, and then returns to the timeline', async () => {
+  it('shows a single write in the request flow view, and then returns to the timeline', async () => {
     const timeline = page.getByRole('group', { name: /^Store at revision/ });
     await timeline.waitFor();
-    await page.getByLabel('Speed').selectOption('Narrated');
+    await ui.setSpeed('Narrated');
     await create('followed');
     await page.getByRole('group', { name: 'Request flow' }).waitFor();
-    await page.getByLabel('Speed').selectOption('Real time');
+    await ui.setSpeed('Real time');
     await ui.expectHeadline(/^201 Created in /);
     await timeline.waitFor();
   });
@@ -83,6 +84,41 @@ describeWithBrowser('the console', (executablePath) => {
     await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
     await page.getByRole('button', { name: 'Live' }).click();
   });
+
+  // Only etcdctl can choose the leader.
+  const hasEtcdctl = !missingEtcdPrograms().includes('etcdctl');
+  (hasEtcdctl || process.env['CI'] ? it : test.skip)(
+    'draws a write into the leader and its entry to the followers, whichever member leads',
+    async () => {
+      const list = await learn.run('etcdctl member list');
+      const members = [...list.matchAll(/^(\w+), started, (member-\d)/gm)];
+      expect(members).toHaveLength(3);
+      for (const [, id, leader] of members) {
+        await learn.run(`etcdctl move-leader ${id}`);
+        await ui.openTab('Raft');
+        await page.locator(`.member.leader[data-member=${leader}]`).waitFor();
+        await learn.run('frontdesk learn hold followers');
+        const created = create(`led-by-${leader}`);
+        await page.locator('.history .held').nth(1).waitFor();
+        const history = await page
+          .locator('.history .message')
+          .evaluateAll((all) => all.map((each) => each.ariaLabel.replace(/ \d+ /, ' ')));
+        const followers = members.map(([, , name]) => name).filter((name) => name !== leader);
+        expect(history.at(-5)).toMatch(new RegExp(`^write from \\S+ to ${leader}: delivered$`));
+        expect(history.slice(-4).sort()).toEqual([
+          ...followers.map((name) => `ack from ${name} to ${leader}: held`).sort(),
+          ...followers.map((name) => `entry from ${leader} to ${name}: delivered`).sort(),
+        ]);
+        await ui.openTab('Request flow');
+        const pathEnd = /V([\d.]+)/.exec(await page.locator('.to-leader').getAttribute('d'))[1];
+        const log = page.locator('#diagram g', { hasText: `${leader} leader` }).last();
+        expect(pathEnd).toBe(await log.locator('line').getAttribute('y1'));
+        await learn.run('frontdesk learn release');
+        await created;
+      }
+      await ui.openTab('Timeline');
+    },
+  );
 
   it('kills the leader, shows the new leader, and restarts the killed member', async () => {
     const text = await ui.row(/member-\d\s+leader/).textContent();

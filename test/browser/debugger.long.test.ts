@@ -39,7 +39,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     );
     stranger = new ApiClient(cluster.url, await cluster.addUser({ name: markup }));
     await ui.page.goto(await cluster.consoleLink());
-    await ui.page.getByLabel('Speed').selectOption('Real time');
+    await ui.setSpeed('Real time');
   }, 150_000);
   afterAll(async () => {
     operator.close();
@@ -49,30 +49,24 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
   const rows = () => ui.page.locator('#requests tbody tr');
   const details = () => ui.page.getByRole('complementary', { name: 'Request details' });
   const click = (name: string) => ui.page.getByRole('button', { name, exact: true }).click();
-  async function filter(label: string, value: string, range: string) {
-    await ui.page.getByLabel(label, { exact: true }).selectOption(value);
-    await ui.page.getByText(range, { exact: true }).waitFor();
-  }
 
   it('opens on the requests, marks an injected fault, and leads to the change', async () => {
     await ui.expectHeadline('Requests');
+    await ui.page.getByLabel('Live updates').check();
     await operator.post(configMaps, { metadata: { name: 'settings' }, data: { color: 'red' } });
     cluster.inject({ match: { verb: 'patch' }, times: 1, action: { type: 'lost-response' } });
     await operator.patch(`${configMaps}/settings`, 'merge', { data: { color: markup } });
-    await filter('Status', 'Injected fault', '1–1 of 1');
+    await ui.page.getByLabel('User', { exact: true }).selectOption('widget-operator');
+    await ui.page.getByLabel('Status', { exact: true }).selectOption('Injected fault');
     expect(await rows().innerText()).toMatch(
-      /widget-operator\s+patch\s+configmaps\s+default\/settings\s+504\s+injected lost-response/,
+      /widget-operator.*patch ConfigMap\s+default\/settings.*504\s+revision \d+ injected lost-response/s,
     );
-    await rows().click();
-    await details()
-      .getByText(/^configmaps\/default\/settings updated at revision/)
-      .waitFor();
-    expect(await details().innerText()).toContain(`data.color:\n- red\n+ ${markup}`);
-    await ui.screenshot('request-change');
+    expect(await details().locator('.added').textContent()).toBe(`+  color: ${markup}`);
     await click('Show the key and its history');
     await ui.page.getByText('changed by widget-operator').waitFor();
     await ui.page.keyboard.press('Escape');
-    await filter('Status', 'All', '1–2 of 2');
+    await click('Show its neighbors');
+    await rows().getByText('create ConfigMap').waitFor();
   });
 
   it('shows names that contain markup as text', async () => {
@@ -80,17 +74,17 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
       metadata: { name: markup },
     });
     await stranger.get(configMaps, { headers: { 'User-Agent': markup } });
-    await filter('User', markup, '1–1 of 1');
-    await rows().click();
+    await rows().getByText('list ConfigMap').click();
     await details().getByText(`User "${markup}" cannot list`).waitFor();
-    await filter('User', 'All', '1–4 of 4');
-    await rows().nth(1).click();
+    await rows().getByText('create ClusterRole').click();
     await details().getByText(`clusterroles/${markup} created`).waitFor();
-    await ui.screenshot('markup');
-    await click('Controllers');
-    await ui.page.locator('.key-row').getByText(markup, { exact: true }).waitFor();
+    await ui.openTab('Controllers');
+    await ui.page
+      .locator('.key-row')
+      .getByText(/^<img src=x/)
+      .waitFor();
     expect(await ui.page.locator('img').count()).toBe(0);
-    await click('Controllers');
+    await ui.openTab('Timeline');
   });
 
   it('keeps a custom resource in view among Pods, and names the users of watches and writes', async () => {
@@ -126,26 +120,11 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     const dots = () =>
       ui.page.locator('#diagram .dot title').filter({ hasText: 'by widget-operator' });
     expect(await dots().count()).toBeLessThan(10);
-    await click('Requests');
-    await ui.page.getByText('1–15 of 15').waitFor();
-    await ui.page.getByLabel('Leases and Events').check();
-    await ui.page.getByText('1–46 of 46').waitFor();
-  });
-
-  it('pages through 10,000 requests and finds the rejected one', async () => {
-    await Promise.all(
-      Array.from({ length: 10 }, async () => {
-        for (let n = 0; n < 1000; n++) await operator.get(`${configMaps}/settings`);
-      }),
-    );
-    await operator.get(`${configMaps}/missing`);
-    await ui.page.getByText('1–100 of 10,000').waitFor();
-    expect(await rows().count()).toBe(100);
-    await ui.screenshot('many-requests');
-    await click('Older');
-    await ui.page.getByText('101–200 of 10,000').waitFor();
-    await filter('Status', 'Rejected', '1–1 of 1');
-    expect(await rows().innerText()).toMatch(/default\/missing\s+404\s+NotFound/);
+    await ui.openTab('Requests');
+    await rows().getByText('default/last').waitFor();
+    expect(await rows().getByText('Lease').count()).toBe(0);
+    await ui.page.getByLabel('Leases, Events, discovery').check();
+    await rows().getByText('30 x patch Lease').waitFor();
   });
 
   it('shows earlier writes with their users if the console starts after them', async () => {
@@ -158,7 +137,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
         metadata: { name: 'early' },
       });
       await ui.page.goto(await late.consoleLink());
-      await click('Requests');
+      await ui.openTab('Timeline');
       await ui.row('early').waitFor();
       await ui.page.locator('#diagram').getByText('ada', { exact: true }).waitFor();
       await ui.page.goto('about:blank');

@@ -56,9 +56,26 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.page.getByRole('button', { name: 'No, it is erased.' }).click();
     expect(await textOf('#lessons')).toContain('kubectl delete');
     await runThrough(4);
-    expect(await textOf('.answer')).toBe(
-      'You predicted: No, it is erased. The answer is: Yes, at an earlier revision.',
+    expect(await textOf('.answer.wrong')).toBe(
+      '✗ You predicted: No, it is erased. The answer is: Yes, at an earlier revision.',
     );
+  });
+
+  it('lesson 2 colors each field by the step that added it, and draws no Raft log', async () => {
+    await open(2);
+    await runThrough(1);
+    expect(await ui.page.getByRole('group', { name: 'Raft log' }).count()).toBe(0);
+    await ui.row('web').click();
+    const fields = {
+      client: 'image:',
+      default: 'schedulerName:',
+      admission: 'tolerations:',
+      server: 'uid:',
+    };
+    for (const [source, field] of Object.entries(fields))
+      await ui.page.locator(`.source-${source}`, { hasText: field }).waitFor();
+    await ui.page.keyboard.press('Escape');
+    await runThrough(4);
   });
 
   it('lesson 3 shows a stale update as a conflict, and not as a decision of admission', async () => {
@@ -96,14 +113,15 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.page.locator('#diagram').getByText('410 Gone').waitFor();
   });
 
-  it('lesson 5 introduces the hold controls, and holds a write in the Follow view', async () => {
-    const holdControls = ui.page.getByRole('button', { name: /^hold before/ });
-    expect(await holdControls.count()).toBe(0);
+  it('lesson 5 holds the acknowledgments of a write in the Raft view', async () => {
     await open(5);
-    await holdControls.first().waitFor();
     await runThrough(2);
     expect(await textOf('h1')).toBe('Held before the followers reply.');
-    await ui.page.getByRole('group', { name: 'Request flow' }).getByText('1 of 3').waitFor();
+    await ui.page.getByText(/^entry \d+: 1 of 3$/).waitFor();
+    await ui.page
+      .getByText(/^ack \d+ held$/)
+      .nth(1)
+      .waitFor();
     await runThrough(3);
   });
 
@@ -122,11 +140,17 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await runThrough(10);
   });
 
-  it('lesson 6 stays on the timeline, and marks the new term', async () => {
+  it('lesson 6 shows the votes of the election, and the request that the old leader missed', async () => {
     await open(6);
     await runThrough(2);
+    const [winner, dead] = await Promise.all(
+      ['leader', 'failed'].map((role) =>
+        ui.page.locator(`.member.${role}`).getAttribute('data-member'),
+      ),
+    );
+    await ui.page.getByLabel(`vote? from ${winner} to ${dead}: lost`).last().waitFor();
     await ui.page
-      .getByText(/^term \d+ starts$/)
+      .getByLabel(new RegExp(`^yes from \\S+ to ${winner}: delivered`))
       .last()
       .waitFor();
     await ui.screenshot('lesson-6');
@@ -137,7 +161,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await open(8);
     const [member] = /member-\d/.exec(await runThrough(2));
     await ui.expectHeadline(`${member} has a slow disk.`);
-    await ui.row(new RegExp(`${member}\\s+follower, slow`)).waitFor();
+    await ui.page.locator(`[data-member=${member}]`).getByText('slow disk').waitFor();
     expect(await textOf('#time')).not.toMatch(/fault|fails/);
     await ui.learn.run(`frontdesk learn heal ${member}`);
     await ui.expectHeadline(`The disk of ${member} is fast again.`);
@@ -147,15 +171,15 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   it('lesson 8 reports at least the injected delay for each slow disk', async () => {
     await runThrough(5);
     await ui.expectHeadline(/^Committed: [23] of 3/);
-    const lines = ui.page.locator('#caption .line').filter({ hasText: 'on disk after' });
+    const lines = ui.page.locator('.log').getByText('on disk after');
     await lines.nth(2).waitFor();
     const times = (await lines.allTextContents()).map((line) => {
       const [, value, unit] = /after ([\d.]+) (m?s)$/.exec(line);
       return Number(value) * (unit === 's' ? 1000 : 1);
     });
     // The leader's disk is the fastest. Timers may fire a millisecond early.
-    expect(Math.min(...times.slice(1))).toBeGreaterThanOrEqual(398);
-    await ui.page.getByRole('table').getByText('two-slow').waitFor();
+    expect(times.sort((a, b) => a - b)[1]).toBeGreaterThanOrEqual(398);
+    await ui.page.getByRole('list', { name: 'Measured latency' }).getByText('two-slow').waitFor();
     await ui.screenshot('lesson-8');
 
     await ui.learn.run('frontdesk learn heal');
@@ -164,9 +188,11 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
   it('lesson 7 announces the snapshot, and explains the revision after the restore', async () => {
     await open(7);
     await runThrough(2);
+    await ui.page.getByText(/^snapshot of revision/).waitFor();
     const [saved] = /\d+/.exec(await ui.expectHeadline(/^Snapshot taken at revision \d+\.$/));
     const [, next] = /continues at revision (\d+)/.exec(await runThrough(4));
     await ui.expectHeadline(`Restored from backup.db at revision ${saved}.`);
+    await ui.page.getByRole('group', { name: 'Restore' }).getByText('deletion undone').waitFor();
     await ui.screenshot('lesson-7');
 
     expect(await textOf('#caption')).toContain(`continues at revision ${next}. It skips ahead`);
@@ -203,7 +229,10 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(actions.join(' ')).toMatch(
       /(kubectl creates a Pod\. ){2,}The watch event arrives [\d.]+ s late/,
     );
+    await ui.page.locator('.action').nth(1).hover();
+    expect(await textOf('.cache')).toContain('stale: 2 missing');
     await ui.screenshot('lesson-10-naive');
+    await ui.page.mouse.move(0, 0);
     expect(await runThrough(3)).toContain('AlreadyExists');
     expect((await ui.learn.run('kubectl get pods -o name')).match(/fixed/g)).toHaveLength(1);
     await ui.page.getByLabel('kubectl gets 409 Conflict.').first().waitFor();

@@ -150,10 +150,7 @@ export const requestCaptions: readonly RequestCaptionTemplate[] = [
   {
     scene: 'revision',
     headline: ({ revision }) => `Applied as revision ${revision}.`,
-    description: ({ members }) =>
-      members.length > 1
-        ? 'Each member applies the entry to its own copy of the key-value store.'
-        : 'The entry is applied to the key-value store.',
+    description: () => 'The store has applied the write. Each change gets the next revision.',
     panel: appliedPanel,
   },
   {

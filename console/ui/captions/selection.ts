@@ -1,12 +1,12 @@
 // Captions for a selected item: the diff of a change, the value of a key, or the entry of a column.
 // Long content goes into a details sheet.
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import type { SourcedLine } from '../../events.js';
 import type { SelectedItem } from '../state/selection.js';
 import type { KeyResponse } from '../state/api-types.js';
 import { formatRequestLine } from './http.js';
 import {
   added,
-  largePanel,
   dim,
   columnsPanel,
   plain,
@@ -24,6 +24,8 @@ import type { Caption } from './types.js';
 
 export interface SheetContent {
   readonly text?: string;
+  /** Replaces `text` for a new object whose request is known. */
+  readonly sourcedLines?: readonly SourcedLine[] | undefined;
   /** Uses the large font, for tables that an audience reads. */
   readonly isBig?: boolean;
   /** The key's history, newest first. Each entry can be selected. */
@@ -130,6 +132,8 @@ export function keyCaption(
     const lines = label === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
     return { revision, label: `${label}${attribution(revision)}`, lines };
   });
+  const column = eventStore.column(eventStore.columnNumberOfRevision(create) ?? Infinity);
+  const creation = eventStore.requests.get(column?.request ?? '');
   // After a compaction, only the last change may be known.
   if (historyEntries.length === 0)
     historyEntries.push({
@@ -140,8 +144,12 @@ export function keyCaption(
   return {
     headline,
     description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leaseNote}`,
-    panel: largePanel(plain(`$ ${etcdctl}`)),
+    panel: {
+      size: 'commands',
+      columns: [[plain(`$ ${etcdctl}`), dim('The stored JSON, shown as YAML:')]],
+    },
     sheet: {
+      sourcedLines: mod === create && creation?.txn?.key === key ? creation.lines : undefined,
       text:
         isHidden === true
           ? 'The value of a Secret is hidden until you ask for it.'

@@ -98,15 +98,18 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   // marker.
   const captionWidth =
     isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : nowX - pad - 90;
-  const end = hasSheet ? layout.barY : (layout.watcherYs[0] ?? layout.rulerY);
+  const end = hasSheet ? layout.barY - 42 : (layout.watcherYs[0] ?? layout.rulerY);
   const style = {
     left: `${pad}px`,
     top: `${top}px`,
     width: `${captionWidth}px`,
     height: `${end - 12 - top}px`,
   };
+  // The Raft view has no other place for the server's error message.
+  const isRejection = app.view.value === 'raft' && app.frame.value.cue?.scene === 'rejected';
   const hasPanel =
-    app.selection.value !== undefined || (!isKeyBrowserOpen && !showsFlow && !isNarrow);
+    app.selection.value !== undefined ||
+    ((isTimeline || isRejection) && !isKeyBrowserOpen && !showsFlow && !isNarrow);
   return (
     <>
       <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
@@ -120,25 +123,32 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
           <InlineCode text={detailsError.value?.message ?? caption.description} />
         </p>
         {!hasSheet && <PausedWriteControls app={app} />}
-        {hasPanel && caption.panel && <DetailPanelView app={app} panel={caption.panel} />}
+        {hasPanel && caption.panel && (
+          <DetailPanelView
+            app={app}
+            panel={isRejection ? { ...caption.panel, size: 'small' } : caption.panel}
+          />
+        )}
         <SelectionActions app={app} caption={caption} />
         {caption.sheet && <DetailsSheet app={app} sheet={caption.sheet} />}
-        {app.selection.value && (
-          <button
-            id="close"
-            type="button"
-            onClick={() => {
-              app.closeSelection();
-            }}
-          >
-            Close
-          </button>
-        )}
+        {app.selection.value && <CloseButton app={app} />}
       </section>
       {showsFlow && caption.panel && <FlowDetailPanel app={app} panel={caption.panel} />}
     </>
   );
 }
+
+const CloseButton = ({ app }: { readonly app: AppState }) => (
+  <button
+    id="close"
+    type="button"
+    onClick={() => {
+      app.closeSelection();
+    }}
+  >
+    Close
+  </button>
+);
 
 /**
  * The detail panel of the request flow view. It omits the request line, which that view already shows.

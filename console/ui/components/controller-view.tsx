@@ -1,22 +1,30 @@
 // The controller view. Each column is a write, drawn from its user's row down to its key's row. A
 // dashed line leads from the change that the user's watch reported up to the user.
 import { actionCaption } from '../captions/actions.js';
+import { nameInKey } from '../captions/key-kinds.js';
 import { shortKey } from '../captions/format.js';
 import type { AppState } from '../state/app-state.js';
 import type { ActionView, ControllerChart } from '../view-model/controller-chart.js';
 import { chartLimits } from '../view-model/controller-chart.js';
+import { Arrowheads } from './arrowheads.js';
 import { Region, titleOffset } from './region.js';
 import { truncateKey, truncateToWidth } from './truncate-text.js';
 
 const captionHeight = 150;
 const headerHeight = 48;
+const cacheHeight = 118;
 const maxColumnWidth = 56;
 
-function computeGeometry(app: AppState, { actions, users, keys }: ControllerChart) {
+function computeGeometry(
+  app: AppState,
+  { actions, users, keys }: ControllerChart,
+  showsCache: boolean,
+) {
   const { pad, width, barY, left, fontSize, isNarrow } = app.layout.value;
-  const rowHeight =
-    (barY - 44 - captionHeight - 2 * headerHeight) / (chartLimits.users + chartLimits.keys);
-  const keysTop = captionHeight + headerHeight + rowHeight * chartLimits.users + 6;
+  const bottom = barY - 42 - (showsCache ? cacheHeight : 0);
+  const userRows = showsCache ? Math.max(2, users.length) : chartLimits.users;
+  const rowHeight = (bottom - 6 - captionHeight - 2 * headerHeight) / (userRows + chartLimits.keys);
+  const keysTop = captionHeight + headerHeight + rowHeight * userRows + 6;
   const first = isNarrow ? width / 3 : left + 2 * fontSize;
   const right = isNarrow ? width - pad : width - pad - 15 * fontSize;
   const column = Math.min(maxColumnWidth, (right - first - 12) / actions.length);
@@ -25,7 +33,7 @@ function computeGeometry(app: AppState, { actions, users, keys }: ControllerChar
     right,
     column,
     keysTop,
-    bottom: barY - 38,
+    bottom,
     x: (index: number): number => first + column * (index + 0.5),
     userY: (user: string): number =>
       captionHeight + headerHeight + rowHeight * users.findIndex(({ name }) => name === user) + 4,
@@ -39,10 +47,16 @@ interface ChartProps {
   readonly geometry: ReturnType<typeof computeGeometry>;
 }
 
-export function ControllerView({ app }: { readonly app: AppState }) {
+export function ControllerView({
+  app,
+  showsCache,
+}: {
+  readonly app: AppState;
+  readonly showsCache: boolean;
+}) {
   const { width, height, pad, fontSize } = app.layout.value;
   const chart = app.controllerChart.value;
-  const props = { app, chart, geometry: computeGeometry(app, chart) };
+  const props = { app, chart, geometry: computeGeometry(app, chart, showsCache) };
   const { keysTop, bottom } = props.geometry;
   const regionProps = { left: pad - 12, right: width - pad + 12, fontSize };
   return (
@@ -60,11 +74,13 @@ export function ControllerView({ app }: { readonly app: AppState }) {
         bottom={keysTop - 12}
       />
       <Region {...regionProps} title="Key-value store" top={keysTop} bottom={bottom} />
+      <Arrowheads />
       <UserRows {...props} />
       <KeyRows {...props} />
       {chart.actions.map((action, index) => (
         <ActionLines key={index} {...props} action={action} index={index} />
       ))}
+      {showsCache && <CacheAndStore {...props} />}
       {chart.actions.map((action, index) => (
         <ActionMarks key={index} {...props} action={action} index={index} />
       ))}
@@ -94,6 +110,56 @@ function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) 
           )}
         </g>
       ))}
+    </g>
+  );
+}
+
+/** Compares the keys in the store with those that the delayed watch has reported so far. */
+function CacheAndStore({ app, chart: { actions, keys }, geometry }: ChartProps) {
+  const { pad, width, fontSize } = app.layout.value;
+  const past = actions.slice(0, (app.pointedAction.value ?? actions.length) + 1);
+  const keysAfter = (wanted: ActionView['type']): readonly string[] =>
+    keys.filter((key) => past.some((action) => action.type === wanted && action.key === key));
+  const [stored, cached] = [keysAfter('write'), keysAfter('late event')];
+  const missing = stored.length - cached.length;
+  const slot = Math.min(100, (geometry.right - geometry.left) / chartLimits.keys);
+  const row = (title: string, present: readonly string[], y: number) => (
+    <g transform={`translate(0 ${y})`} aria-label={`${title}: ${present.length}`}>
+      <text class="strong" x={pad}>
+        {title}
+      </text>
+      {stored.map((key, n) => (
+        <g key={key} transform={`translate(${geometry.left + n * slot})`}>
+          <rect
+            class={present.includes(key) ? 'pod' : 'free'}
+            y={-11}
+            width={slot - 6}
+            height={22}
+            rx={5}
+          />
+          <text x={slot / 2 - 3} text-anchor="middle" font-size={13}>
+            {present.includes(key) && truncateToWidth(nameInKey(key), slot - 10, 13)}
+          </text>
+        </g>
+      ))}
+    </g>
+  );
+  const top = geometry.bottom + 62;
+  return (
+    <g class="cache">
+      <Region
+        title="The controller’s cache"
+        left={pad - 12}
+        right={width - pad + 12}
+        top={geometry.bottom + 12}
+        bottom={geometry.bottom + cacheHeight}
+        fontSize={fontSize}
+      />
+      {row('Pods in the store', stored, top)}
+      {row('Pods in the cache', cached, top + 29)}
+      <text class={missing > 0 ? 'strong error' : 'muted'} x={geometry.right} y={top + 29}>
+        {missing > 0 ? `stale: ${missing} missing` : 'up to date'}
+      </text>
     </g>
   );
 }
@@ -147,12 +213,14 @@ function ActionLines({ app, chart, geometry, action, index }: ActionProps) {
   // Late events of one watch would share a horizontal line, so each gets a diagonal one.
   const route =
     type === 'late event'
-      ? `L${x} ${y}`
-      : `Q${bend} ${fromY} ${bend} ${fromY - 14}V${y + 14}Q${bend} ${y} ${Math.min(x, bend + 12)} ${y}H${x}`;
+      ? `L${x} ${y + 8}`
+      : `Q${bend} ${fromY} ${bend} ${fromY - 14}V${y + 14}Q${bend} ${y} ${Math.min(x - 9, bend + 12)} ${y}H${x - 7}`;
   return (
     <g class={tone}>
       {causeIndex >= 0 && <path class="watch-event" d={`M${fromX} ${fromY}${route}`} />}
-      {type !== 'late event' && <path class="write-line" d={`M${x} ${y}V${geometry.keyY(key)}`} />}
+      {type !== 'late event' && (
+        <path class="write-line" d={`M${x} ${y}V${geometry.keyY(key) - 9}`} />
+      )}
     </g>
   );
 }

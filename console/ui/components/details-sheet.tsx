@@ -1,4 +1,5 @@
 // A panel over the timeline for long content: a YAML value, a key's history or a request's timings.
+import type { FieldSource, SourcedLine } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
 import type { PanelLine } from '../captions/detail-panel.js';
 import { getKeyDetails, reveal } from '../state/use-key-details.js';
@@ -14,6 +15,32 @@ export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
   </div>
 );
 
+const sourceNames: Readonly<Record<FieldSource, string>> = {
+  client: 'sent by the client',
+  default: 'default',
+  admission: 'added by admission',
+  server: 'set by the API server',
+};
+
+const SourcedYaml = ({ lines }: { readonly lines: readonly SourcedLine[] }) => (
+  <div class="sourced">
+    <p>
+      {Object.entries(sourceNames).map(([source, name]) => (
+        <span key={source} class={`source-${source}`}>
+          {name}
+        </span>
+      ))}
+    </p>
+    <pre>
+      {lines.map(({ text, source }, n) => (
+        <div key={n} class={`source-${source}`} title={sourceNames[source]}>
+          {text}
+        </div>
+      ))}
+    </pre>
+  </div>
+);
+
 export function DetailsSheet({
   app,
   sheet,
@@ -23,12 +50,13 @@ export function DetailsSheet({
 }) {
   const selection = app.selection.value;
   const isHidden = selection?.type === 'key' && getKeyDetails(selection.key)?.isHidden === true;
-  const { text, isBig } = sheet;
+  const { text, isBig, sourcedLines = [] } = sheet;
   const { codeSize, terminalSize } = app.layout.value;
   const size = isBig === true ? terminalSize : codeSize;
   return (
     <div class="sheet" style={{ fontSize: `${size}px` }} tabIndex={0}>
-      {text !== undefined && (
+      {sourcedLines.length > 0 && <SourcedYaml lines={sourcedLines} />}
+      {sourcedLines.length === 0 && text !== undefined && (
         <pre>
           {text}
           {isHidden && (

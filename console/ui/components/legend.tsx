@@ -1,6 +1,4 @@
-// The line above the playback bar: the legend of the current view, the switches for what it
-// shows, and the help button.
-import type { Signal } from '@preact/signals';
+// The legend of the current view, above the playback bar.
 import type { AppState } from '../state/app-state.js';
 
 /** The class of each symbol, and its meaning. */
@@ -11,7 +9,7 @@ const timelineItems: Items = [
   ['fresh', 'latest'],
   ['deletion', 'deletion'],
   ['entry', 'log entry'],
-  ['no-revision', 'entry that changes no key'],
+  ['no-revision', 'no key changed'],
 ];
 
 const controllerItems: Items = [
@@ -30,52 +28,35 @@ const flowItems: Items = [
   ['entry', 'earlier entry'],
 ];
 
+const raftItems: Items = [
+  ['entry sent', 'received'],
+  ['entry disk', 'on disk'],
+  ['entry committed', 'committed'],
+  ['heartbeat', 'heartbeat (1 in 10)'],
+  ['timer', 'election timer'],
+];
+
+const itemsByView = {
+  timeline: timelineItems,
+  raft: raftItems,
+  controllers: controllerItems,
+  requests: [],
+};
+
 export function Legend({ app }: { readonly app: AppState }) {
-  const { pad, barY, isNarrow } = app.layout.value;
-  if (isNarrow || app.view.value === 'requests') return null;
-  const items = app.view.value === 'timeline' ? timelineItems : controllerItems;
+  const { pad, barY, isNarrow, memberYs } = app.layout.value;
+  if (isNarrow) return null;
+  const items = app.isFlowView.value ? flowItems : itemsByView[app.view.value];
   return (
-    <div id="legend" style={{ left: `${pad}px`, right: `${pad}px`, top: `${barY - 30}px` }}>
-      <ul aria-label="Legend">
-        {(app.isFlowView.value ? flowItems : items).map(([symbol, meaning]) => (
+    <ul id="legend" aria-label="Legend" style={{ left: `${pad}px`, top: `${barY - 30}px` }}>
+      {items
+        .filter(([symbol]) => memberYs.length > 0 || !symbol.startsWith('entry'))
+        .map(([symbol, meaning]) => (
           <li key={meaning}>
             <i class={symbol} />
             {meaning}
           </li>
         ))}
-      </ul>
-      <Checkbox label="Leases and Events" checked={app.showsBackground} />
-      {app.hello.value?.mayControl === true && (
-        <Checkbox label="Show all controls" checked={app.controls.showsAll} />
-      )}
-      <button
-        type="button"
-        onClick={() => {
-          app.select({ type: 'help' });
-        }}
-      >
-        Help
-      </button>
-    </div>
+    </ul>
   );
 }
-
-export const Checkbox = ({
-  label,
-  checked,
-}: {
-  readonly label: string;
-  readonly checked: Signal<boolean>;
-}) => (
-  <label>
-    <input
-      type="checkbox"
-      checked={checked.value}
-      onChange={({ currentTarget }) => {
-        checked.value = currentTarget.checked;
-        currentTarget.blur();
-      }}
-    />
-    {label}
-  </label>
-);

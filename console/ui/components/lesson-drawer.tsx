@@ -4,13 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { lessons as allLessons } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import {
-  CopyableCommand,
-  InlineMarkdown,
-  CurrentStep,
-  FinishedStep,
-  LatencyTable,
-} from './lesson-step.js';
+import { CopyableCommand, InlineMarkdown, CurrentStep, FinishedStep } from './lesson-step.js';
 
 interface DrawerProps {
   readonly app: AppState;
@@ -46,7 +40,6 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
       <div class="content" ref={content}>
         {openLesson ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
       </div>
-      {openLesson?.progress.lesson.showsLatency && <LatencyTable lessons={lessons} />}
     </aside>
   );
 }

@@ -4,7 +4,6 @@ import { useRef, useState } from 'preact/hooks';
 import type { LessonStep, Prediction } from '../../lessons/lesson.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { formatDuration } from '../captions/format.js';
 
 interface CurrentStepProps {
   readonly app: AppState;
@@ -102,8 +101,8 @@ const Question = ({ lessons, prediction: { question, choices } }: QuestionProps)
 
 function describeAnswer({ choices, answer }: Prediction, choice: number | undefined): string {
   const correct = choices[answer] ?? '';
-  if (choice === answer) return `You predicted correctly: ${correct}`;
-  const own = choice === undefined ? '' : `You predicted: ${choices[choice] ?? ''} `;
+  if (choice === answer) return `✓ You predicted correctly: ${correct}`;
+  const own = choice === undefined ? '' : `✗ You predicted: ${choices[choice] ?? ''} `;
   return `${own}The answer is: ${correct}`;
 }
 
@@ -122,7 +121,13 @@ export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepPr
       {isSkipped ? '–' : '✓'} {step.command}
     </pre>
     {step.prediction && !isSkipped && (
-      <p class="answer">
+      <p
+        class={
+          choice === undefined
+            ? 'answer'
+            : `answer ${choice === step.prediction.answer ? 'right' : 'wrong'}`
+        }
+      >
         <InlineMarkdown text={describeAnswer(step.prediction, choice)} />
       </p>
     )}
@@ -135,23 +140,6 @@ export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepPr
     )}
   </section>
 );
-
-export function LatencyTable({ lessons }: { readonly lessons: LessonsState }) {
-  const rows = lessons.measured.value;
-  if (rows.length === 0) return null;
-  return (
-    <table aria-label="Measured latency">
-      <tbody>
-        {rows.map(({ name, count, from, ms }) => (
-          <tr key={from}>
-            <td>{count === 1 ? name : `${name}, ${count} writes`}</td>
-            <td>{formatDuration(ms)}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
 
 export function CopyableCommand({ text }: { readonly text: string }) {
   const [isCopied, setCopied] = useState(false);

@@ -1,11 +1,10 @@
-// The playback bar: play and step buttons, the time slider with its chapters, the speed, and
-// display options.
+// The playback bar: play and step buttons, the time slider with its chapters, and the settings.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { widthOf } from './truncate-text.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';
-import { playbackSpeeds } from '../playback/player.js';
+import { SettingsMenu } from './view-tabs.js';
 
 const icons = {
   play: 'M5 3l10 6-10 6z',
@@ -78,102 +77,25 @@ export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
       >
         {app.isConnected.value ? 'Live' : 'Offline'}
       </button>
-      <DisplayOptions app={app} lessons={lessons} />
+      <SettingsMenu app={app} />
+      <LessonsButton lessons={lessons} />
     </footer>
   );
 }
 
-const SpeedSelect = ({ app }: Pick<PlaybackBarProps, 'app'>) => (
-  <select
-    aria-label="Speed"
-    value={playbackSpeeds.indexOf(app.speed.value)}
-    onChange={({ currentTarget }) => {
-      app.speed.value = playbackSpeeds[Number(currentTarget.value)] ?? app.speed.value;
-      currentTarget.blur();
-    }}
-  >
-    {playbackSpeeds.map(({ label }, n) => (
-      <option key={label} value={n}>
-        {label}
-      </option>
-    ))}
-  </select>
-);
-
-interface ViewButtonProps {
-  readonly app: AppState;
-  readonly view: AppState['view']['value'];
-  readonly label: string;
-}
-
-/** Switches between a view and the timeline. */
-const ViewButton = ({ app, view, label }: ViewButtonProps) => (
+const LessonsButton = ({ lessons }: Pick<PlaybackBarProps, 'lessons'>) => (
   <button
     type="button"
-    aria-pressed={app.view.value === view}
+    class="outlined"
+    aria-pressed={lessons.isOpen.value}
+    title="Show or hide the lessons (l)"
     onClick={() => {
-      app.closeSelection();
-      app.openKeyBrowser(undefined);
-      app.view.value = app.view.value === view ? 'timeline' : view;
+      lessons.toggle();
     }}
   >
-    {label}
+    Lessons
   </button>
 );
-
-function DisplayOptions({ app, lessons }: PlaybackBarProps) {
-  const root = document.documentElement;
-  const isDark = app.isDark.value;
-  return (
-    <>
-      <SpeedSelect app={app} />
-      <button
-        type="button"
-        title="Follow one request from left to right (f)"
-        aria-pressed={app.isFlowView.value}
-        onClick={() => {
-          app.isFlowView.value = !app.isFlowView.value;
-        }}
-      >
-        Follow
-      </button>
-      <ViewButton app={app} view="controllers" label="Controllers" />
-      {app.hello.value?.hasRequests === true && (
-        <ViewButton app={app} view="requests" label="Requests" />
-      )}
-      {!app.layout.value.isNarrow && (
-        <button
-          type="button"
-          aria-pressed={app.isProjector.value}
-          onClick={() => {
-            app.isProjector.value = !app.isProjector.value;
-          }}
-        >
-          Large
-        </button>
-      )}
-      <button
-        type="button"
-        onClick={() => {
-          app.isDark.value = !isDark;
-          root.dataset['theme'] = isDark ? 'light' : 'dark';
-        }}
-      >
-        {isDark ? 'Light' : 'Dark'}
-      </button>
-      <button
-        type="button"
-        aria-pressed={lessons.isOpen.value}
-        title="Show or hide the lessons (l)"
-        onClick={() => {
-          lessons.toggle();
-        }}
-      >
-        Lessons
-      </button>
-    </>
-  );
-}
 
 function TimeSlider({ app }: { readonly app: AppState }) {
   const { schedule, eventStore } = app.scheduler;

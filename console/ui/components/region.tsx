@@ -1,10 +1,13 @@
 // A titled frame around one part of the system: the API server, the store or the Raft log.
-interface RegionProps {
-  readonly title: string;
+export interface Box {
   readonly left: number;
   readonly top: number;
   readonly right: number;
   readonly bottom: number;
+}
+
+interface RegionProps extends Box {
+  readonly title: string;
   /** The distance of the title from the left edge. */
   readonly indent?: number;
   readonly fontSize: number;

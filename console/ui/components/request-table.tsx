@@ -19,7 +19,7 @@ export function RequestTable({ app }: { readonly app: AppState }) {
   );
   const report = useMemo(() => value && unpackReport(value), [value]);
   return (
-    <div id="requests" style={{ height: `${barY - 4}px` }}>
+    <div id="requests" style={{ height: `${barY - 30}px` }}>
       {report ? (
         <ReportView
           report={report}

@@ -28,7 +28,9 @@ function titleOf(
   const request = eventStore.requests.get(id ?? '');
   switch (scene) {
     case 'request':
-      return request && isInteractive(request) ? nameOf(request) || request.plural : undefined;
+      return request && isInteractive(request)
+        ? `${request.verb} ${nameOf(request) || request.plural}`
+        : undefined;
     case 'rejected':
       return request?.response?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {

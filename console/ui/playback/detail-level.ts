@@ -13,12 +13,7 @@ import type { RequestRecord } from '../state/records.js';
  * A lesson's focus shows only the stages that the lesson is about.
  */
 export type DetailLevel =
-  | 'first'
-  | 'later'
-  | 'hurried'
-  | 'brief'
-  | 'read'
-  | Exclude<LessonFocus, 'election' | 'controllers'>;
+  'first' | 'later' | 'hurried' | 'brief' | 'read' | Exclude<LessonFocus, 'controllers'>;
 
 /**
  * Display times in seconds, for the first write and for later ones. If a time is too short to read,
@@ -124,7 +119,6 @@ export function chooseDetailLevel(
     return backlogSeconds < maxBacklogSeconds.controller && hasRow && !isBusy ? 'brief' : undefined;
   }
   if (isBusy) return 'brief';
-  if (focus === 'election') return 'raft';
   if (focus !== undefined) return focus === 'api-server' && isFirst ? 'first' : focus;
   if (backlogSeconds > maxBacklogSeconds.full) return 'hurried';
   return isFirst ? 'first' : 'later';

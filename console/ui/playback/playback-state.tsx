@@ -11,7 +11,7 @@ import {
 } from './player.js';
 import type { Schedule } from './schedule.js';
 
-const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
+export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 export class PlaybackState {
   readonly playbackTime = signal(0);

@@ -25,8 +25,6 @@ import type { PlaybackCursor } from './cursor.js';
  * still belong to the request.
  */
 const afterResponseMs = 40;
-/** The detail levels of a single write whose whole path matters. */
-const flowLevels: readonly DetailLevel[] = ['first', 'later', 'api-server', 'raft'];
 
 export class RequestNarrator {
   readonly #eventStore: EventStore;
@@ -45,6 +43,10 @@ export class RequestNarrator {
   setFocus(focus: LessonFocus | undefined): void {
     if (focus !== this.#focus) this.#hasNarratedWrite = false;
     this.#focus = focus;
+  }
+
+  get request(): RequestRecord | undefined {
+    return this.#current?.request;
   }
 
   /** The column of the narrated request. It stays at `now` until the response is shown. */
@@ -95,7 +97,8 @@ export class RequestNarrator {
   #startNarration(request: RequestRecord, detailLevel: DetailLevel): void {
     const { playbackTime } = this.#cursor;
     const path: RequestTrack['path'] = [{ from: playbackTime, location: 'client' }];
-    const showsFlow = flowLevels.includes(detailLevel) && this.#focus !== 'election';
+    // A lesson stays in the view that its text describes.
+    const showsFlow = ['first', 'later'].includes(detailLevel) && this.#focus === undefined;
     const track: RequestTrack = {
       request: request.id,
       from: playbackTime,

@@ -1,6 +1,6 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event).
-import type { ConsoleEvent, RequestStage, Time } from '../../events.js';
+import type { ConsoleEvent, RaftMessage, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 /** The locations of a request's marker, from top to bottom. */
@@ -95,6 +95,23 @@ export interface Action {
   readonly request?: string;
 }
 
+/** The name of the client among the senders and receivers of messages. */
+export const clientName = 'client';
+export const flightSeconds = 0.8;
+
+/** A message of the Raft view. The `index` of a response is its status code. */
+export interface Flight extends Omit<RaftMessage, 'kind'> {
+  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response';
+  readonly from: number;
+  readonly at: Time;
+  readonly sender: string;
+  readonly isLost: boolean;
+  /** Set for a message that neither delays playback nor appears in the history. */
+  readonly isIncidental?: true;
+  /** The playback time at which a breakpoint released the message, or Infinity until then. */
+  heldUntil?: number;
+}
+
 interface Scroll {
   readonly from: number;
   /** The column position that scrolls to `now`. */
@@ -119,6 +136,8 @@ export class Schedule {
   readonly tracks: RequestTrack[] = [];
   readonly scrolls: Scroll[] = [];
   readonly actions: Action[] = [];
+  readonly flights: Flight[] = [];
+  readonly heartbeats: Flight[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
   readonly #keyframes: { readonly realTime: Time; readonly playbackTime: number }[] = [];

@@ -9,6 +9,7 @@ import type { MemberStatus } from '../state/records.js';
 import type { CaptionCue, Schedule } from './schedule.js';
 import { PlaybackCursor } from './cursor.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { MessageNarrator } from './message-narrator.js';
 import { MemberNarrator } from './member-narrator.js';
 
 /**
@@ -27,6 +28,7 @@ export class PlaybackScheduler {
   readonly #cursor = new PlaybackCursor();
   readonly #requestNarrator: RequestNarrator;
   readonly #memberNarrator: MemberNarrator;
+  readonly messageNarrator: MessageNarrator;
   readonly #controllerNarrator: ControllerNarrator;
   /** The highest log index that each kind of log event has reported. */
   readonly #highestIndexes = new Map<string, number>();
@@ -40,6 +42,7 @@ export class PlaybackScheduler {
     this.eventStore = eventStore;
     this.#requestNarrator = new RequestNarrator(eventStore, this.#cursor);
     this.#controllerNarrator = new ControllerNarrator(eventStore, this.#cursor);
+    this.messageNarrator = new MessageNarrator(eventStore, this.#cursor);
     this.#memberNarrator = new MemberNarrator(eventStore, this.#cursor);
   }
 
@@ -50,8 +53,7 @@ export class PlaybackScheduler {
   /** Limits the narration of later writes to the subject of a lesson. */
   setFocus(focus: LessonFocus | undefined, lessonStart: Time = 0): void {
     this.#requestNarrator.setFocus(focus);
-    this.#memberNarrator.narratesElections =
-      focus === undefined || focus === 'raft' || focus === 'election';
+    this.#memberNarrator.narratesElections = focus === undefined || focus === 'raft';
     this.#controllerNarrator.narratesActions = focus === 'controllers';
     this.#controllerNarrator.lessonStart = lessonStart;
   }
@@ -85,12 +87,15 @@ export class PlaybackScheduler {
     const count = lastIndexAtMost(this.#pending, now - lookAheadMs, ({ at }) => at) + 1;
     const ready = this.#pending.slice(0, count);
     this.#pending = this.#pending.slice(count);
-    for (const event of ready) this.#scheduleEvent(event);
+    for (const event of ready) {
+      if (event.type === 'message') this.#scheduleMessage(event);
+      else this.#scheduleEvent(event);
+    }
     if (this.#requestNarrator.closeIfFinished(now - lookAheadMs)) this.#advanceTimeline();
     this.#cursor.extendTo(now - lookAheadMs);
   }
 
-  #scheduleEvent(event: ConsoleEvent): void {
+  #scheduleEvent(event: Exclude<ConsoleEvent, { type: 'message' }>): void {
     if (event.type === 'status') this.#detectCompaction(event);
     if (event.type === 'status' && !this.#memberNarrator.isNoteworthy(event)) return;
     this.#cursor.moveTo(event.at);
@@ -98,6 +103,7 @@ export class PlaybackScheduler {
     switch (event.type) {
       case 'request':
         this.#requestNarrator.begin(event.id, this.#isBusy);
+        this.#scheduleClientMessage(event.id);
         return;
       case 'entry':
       case 'saved':
@@ -141,9 +147,26 @@ export class PlaybackScheduler {
       case 'armed':
         return;
       default:
-        if (event.type === 'response') this.#controllerNarrator.onResponse(event);
+        if (event.type === 'response') {
+          this.#controllerNarrator.onResponse(event);
+          this.#scheduleClientMessage(event.id, event.code);
+        }
         this.#requestNarrator.handleEvent(event);
     }
+  }
+
+  #scheduleMessage(event: Extract<ConsoleEvent, { type: 'message' }>): void {
+    const { request } = this.#requestNarrator;
+    if (event.kind === 'heartbeat') this.messageNarrator.onHeartbeat(event);
+    else if (!this.#isBusy && this.messageNarrator.isShown(event, request)) {
+      this.#cursor.moveTo(event.at);
+      this.messageNarrator.onMessage(event, request);
+    }
+  }
+
+  #scheduleClientMessage(id: string, code?: number): void {
+    const { request } = this.#requestNarrator;
+    if (request?.id === id) this.messageNarrator.onClientMessage(request, code);
   }
 
   /** Announces a compaction once, although every member reports it. */
@@ -165,6 +188,7 @@ export class PlaybackScheduler {
   }
 
   #onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
+    if (event.type === 'saved') this.messageNarrator.onSaved(event);
     const { columnNumber } = this.#requestNarrator;
     const narratedColumn =
       columnNumber === undefined ? undefined : this.eventStore.column(columnNumber);

@@ -1,6 +1,6 @@
 // Filters the rows of a run, and folds repetitions such as a retry loop.
 import type { LogRow } from '../../report/report-types.js';
-import { statusFilters } from '../../request-table-types.js';
+import type { statusFilters } from '../../request-table-types.js';
 import { clientNameOf } from '../captions/client-kinds.js';
 
 /** An empty filter matches all rows. */

@@ -132,7 +132,7 @@ const Filters = ({ rows, filter, onChange }: FiltersProps) => (
     <input
       type="search"
       aria-label="Search"
-      placeholder="Search requests and diffs"
+      placeholder="Search"
       value={filter.search}
       onInput={({ currentTarget }) => {
         onChange({ ...filter, search: currentTarget.value });

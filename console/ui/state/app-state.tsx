@@ -14,7 +14,7 @@ import { shortKey } from '../captions/format.js';
 import { KeyBrowserState } from './key-browser.js';
 import { computeFrame, type Frame } from '../view-model/frame.js';
 import type { KeyListItem } from '../view-model/key-list.js';
-import { PlaybackState } from '../playback/playback-state.js';
+import { PlaybackState, reducedMotion } from '../playback/playback-state.js';
 import type { RequestTrack } from '../playback/schedule.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from './api-types.js';
@@ -43,7 +43,7 @@ export class AppState {
    */
   readonly isFlowView = signal(false);
   /** The view that is shown unless the request flow view is open. */
-  readonly view = signal<'timeline' | 'controllers' | 'requests'>('timeline');
+  readonly view = signal<'timeline' | 'raft' | 'controllers' | 'requests'>('timeline');
   /** The column of the controller view that is under the pointer. */
   readonly pointedAction = signal<number | undefined>(undefined);
   /** The controller view starts at this time, which is the start of the open lesson. */
@@ -58,6 +58,8 @@ export class AppState {
   readonly isDark = signal(false);
   /** The subject of the open lesson. */
   readonly focus = signal<LessonFocus | undefined>(undefined);
+  /** True in a lesson that comes before those on Raft. */
+  readonly hidesLog = signal(false);
   readonly window = signal({ width: innerWidth, height: innerHeight });
   /** Incremented to trigger a render when new data arrives. */
   readonly #version = signal(0);
@@ -80,7 +82,7 @@ export class AppState {
   readonly layout = computed(() =>
     layoutFor({
       ...this.window.value,
-      memberCount: this.#memberCount.value,
+      memberCount: this.hidesLog.value ? 0 : this.#memberCount.value,
       isProjector: this.isProjector.value,
       isKeyBrowserOpen: this.keyFilter.value !== undefined,
     }),
@@ -211,6 +213,7 @@ export class AppState {
 
   #scheduleEvents(): void {
     this.scheduler.setFocus(this.focus.value, this.chartSince.value);
+    this.scheduler.messageNarrator.waitsForMessages = this.view.value === 'raft';
     this.#releaseEvents();
     this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
     this.#memberCount.value = this.scheduler.eventStore.memberCount;
@@ -240,7 +243,10 @@ export class AppState {
     const { narrated, members } = this.frame.value;
     const hasTimer =
       narrated?.track.until === Infinity || members.some(({ silenceMs }) => silenceMs > 0);
-    if (!isAtEnd || !hasTimer || at - this.#lastTickAt < tickMs) return;
+    // Heartbeats keep moving while nothing else happens.
+    const intervalMs =
+      this.view.value === 'raft' && !reducedMotion.matches ? 0 : hasTimer ? tickMs : Infinity;
+    if (!isAtEnd || at - this.#lastTickAt < intervalMs) return;
     this.#lastTickAt = at;
     this.#version.value++;
   }

@@ -173,6 +173,7 @@ export class EventStore {
       case 'reconciled':
         this.authors.addCause(event);
         return;
+      case 'message':
       case 'armed':
       case 'snapshot':
       case 'restored':

@@ -9,6 +9,7 @@ export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   /** The time at which the request passed each stage. */
   readonly passed: Partial<Record<RequestStage, Time>>;
   defaulted?: readonly FieldChange[];
+  lines?: EventOfType<'defaulted'>['lines'];
   txn?: EventOfType<'txn'>;
   readonly holds: { readonly breakpoint: Breakpoint; readonly from: Time; to?: Time }[];
   /** The column that the request wrote. */

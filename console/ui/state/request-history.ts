@@ -15,6 +15,7 @@ export function applyRequestEvent(
       return;
     case 'defaulted':
       request.defaulted = event.changes;
+      request.lines = event.lines;
       return;
     case 'txn':
       request.txn = event;

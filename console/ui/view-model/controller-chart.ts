@@ -33,7 +33,9 @@ export function describeAction(eventStore: EventStore, action: Action): ActionVi
   const user = request ? requesterName(request) : writerOf(eventStore, revision);
   const cause = type === 'late event' ? { key, revision } : causeOf(eventStore, revision);
   const state = eventStore.key(key)?.states.findLast((each) => each.revision === revision);
-  return { ...action, user: user ?? 'unknown', cause, state };
+  // The watch has a row of its own, because the code that writes does not see what it has yet to get.
+  const suffix = type === 'late event' ? '’s watch' : '';
+  return { ...action, user: `${user ?? 'unknown'}${suffix}`, cause, state };
 }
 
 /** Returns as many of the actions between `since` and the playback time as fit. */

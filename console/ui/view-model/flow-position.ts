@@ -1,6 +1,7 @@
 // Computes the position of the narrated request in the request flow view.
 import type { FlowLayout, FlowStop } from './flow-layout.js';
 import { clamp, lerp } from '../playback/animation.js';
+import { leaderOf } from './members.js';
 import type { Frame } from './frame.js';
 import type { MarkerLocation } from '../playback/schedule.js';
 import type { RequestPosition } from './request-position.js';
@@ -35,7 +36,7 @@ function pointOf(
   const { y, stops, nextEntryX, revisionX, memberYs } = flow;
   if (location === 'key') return { x: isWritten ? revisionX : stops.transaction, y };
   if (isStop(location, flow)) return { x: stops[location], y };
-  const leader = frame.members.findIndex(({ role }) => role === 'leader');
+  const leader = frame.members.findIndex((member) => member === leaderOf(frame.members));
   return { x: nextEntryX, y: memberYs[Math.max(0, leader)] ?? y };
 }
 

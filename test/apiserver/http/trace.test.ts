@@ -47,6 +47,7 @@ describe('trace', () => {
       'read-only history',
       'breakpoint',
       'bodyReceived',
+      'defaulted',
       'mutated',
       'validated',
       'txnSubmitted',

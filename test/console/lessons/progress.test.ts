@@ -107,3 +107,15 @@ it('matches a stopped member by the role that it last had', () => {
   expect(countCompletedSteps(leader, events)).toBe(1);
   expect(countCompletedSteps(lessonOf({ type: 'member', unhealthy: 2 }), events)).toBe(1);
 });
+
+it('credits a command that was run while the previous step was still completing', () => {
+  const steps = [
+    { completesOn: { type: 'member', unhealthy: 0 } },
+    { completesOn: { type: 'response', verb: 'list', code: 200 } },
+  ];
+  const progress = LessonProgress.begin({ steps }, 0);
+  progress.handleAction({ type: 'response', at: 1, verb: 'list', code: 200 });
+  expect(progress.position.step).toBe(0);
+  progress.handleAction({ type: 'member', at: 2, unhealthy: 0 });
+  expect(progress.position).toEqual({ step: 2, skipped: [], since: 2 });
+});

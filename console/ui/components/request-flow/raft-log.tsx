@@ -2,7 +2,7 @@
 // quorum indicator.
 import type { FlowContext } from './context.js';
 import type { MemberView } from '../../view-model/members.js';
-import { quorumSize } from '../../view-model/members.js';
+import { leaderOf, quorumSize } from '../../view-model/members.js';
 import { easedProgress } from '../../playback/animation.js';
 import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
 import type { ColumnView, EntryState } from '../../view-model/types.js';
@@ -20,29 +20,24 @@ export function FlowRaftLogs(context: FlowContext) {
   const entryStates = narratedColumn?.entryStates ?? [];
   // A breakpoint is withholding the followers' acknowledgments from the leader.
   const areRepliesParked = frame.narrated?.breakpoint === 'followers';
-  const savedCount = countSaved(entryStates);
-  const acknowledgedCount = areRepliesParked ? Math.min(1, savedCount) : savedCount;
+  const acknowledged = frame.members.map(
+    ({ role }, n) => countSaved([entryStates[n]]) > 0 && (!areRepliesParked || role === 'leader'),
+  );
+  const acknowledgedCount = acknowledged.filter(Boolean).length;
   const hasQuorum =
     acknowledgedCount >= quorumSize(frame.members.length) && entryStates.includes('committed');
   const opacity = frame.narrated?.opacity ?? 0;
   const quorumHalfHeight = 12 + 9 * frame.members.length;
+  const toRevision = `M${flow.quorumX} ${flow.y}H${flow.revisionX}`;
   const logProps = { ...context, narratedColumn };
   return (
     <g>
+      <PathsToLogs {...logProps} />
       {frame.members.map((member, memberIndex) => (
         <MemberLog key={member.name} {...logProps} member={member} memberIndex={memberIndex} />
       ))}
-      <line class="path" x1={flow.quorumX} x2={flow.revisionX} y1={flow.y} y2={flow.y} />
-      {hasQuorum && (
-        <line
-          class="path active"
-          x1={flow.quorumX}
-          x2={flow.revisionX}
-          y1={flow.y}
-          y2={flow.y}
-          opacity={opacity}
-        />
-      )}
+      <path class="path" d={toRevision} />
+      {hasQuorum && <path class="path active" d={toRevision} opacity={opacity} />}
       <rect
         class="quorum"
         x={flow.quorumX - 12}
@@ -54,7 +49,7 @@ export function FlowRaftLogs(context: FlowContext) {
       {frame.members.map(({ name }, n) => (
         <circle
           key={name}
-          class={n < acknowledgedCount && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
+          class={acknowledged[n] === true && opacity > 0.2 ? 'fill-active' : 'acknowledgment'}
           cx={flow.quorumX}
           cy={flow.y + (n - (frame.members.length - 1) / 2) * 18}
           r={5}
@@ -70,6 +65,33 @@ export function FlowRaftLogs(context: FlowContext) {
           {`${acknowledgedCount} of ${frame.members.length}`}
         </text>
       )}
+    </g>
+  );
+}
+
+/** A write enters only the leader's log. From there, its entry is copied to each follower. */
+function PathsToLogs({
+  flow,
+  frame,
+  narratedColumn,
+}: FlowContext & { narratedColumn: ColumnView | undefined }) {
+  const leader = leaderOf(frame.members);
+  if (leader === undefined) return null;
+  const leaderY = flow.memberYs[frame.members.indexOf(leader)] ?? flow.y;
+  const [forkX, x] = [flow.stops['before:disk'], flow.nextEntryX];
+  const isWritten = narratedColumn !== undefined && (frame.narrated?.opacity ?? 0) > 0.2;
+  return (
+    <g>
+      <path
+        class={`path to-leader ${isWritten ? 'active' : ''}`}
+        d={`M${forkX} ${flow.y}V${leaderY}H${flow.logFrom}`}
+      />
+      {flow.memberYs.map((y, n) => {
+        if (!isWritten || y === leaderY || narratedColumn.entryStates[n] === undefined) return null;
+        const [edge, bendX] = [x + flow.entrySize / 2, x + 22 + Math.abs(y - leaderY) / 4];
+        const path = `M${edge} ${leaderY}C${bendX} ${leaderY} ${bendX} ${y} ${edge} ${y + Math.sign(leaderY - y) * 12}`;
+        return <path key={y} class="replication" d={path} />;
+      })}
     </g>
   );
 }

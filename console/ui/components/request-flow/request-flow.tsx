@@ -7,6 +7,7 @@ import { createTimelineContext } from '../timeline/context.js';
 import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
 import { getFlowPosition, type FlowPosition } from '../../view-model/flow-position.js';
 import { computeFlowLayout, type FlowStop } from '../../view-model/flow-layout.js';
+import { Arrowheads } from '../arrowheads.js';
 import { Region, titleOffset } from '../region.js';
 import { FlowResult } from './result.js';
 import { FlowRaftLogs } from './raft-log.js';
@@ -35,9 +36,10 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   const { width, height } = layout;
   // On a narrow screen, pan to keep the request visible.
   const pan = clamp(width * 0.45 - (marker?.x ?? 0), Math.min(0, width - flow.width), 0);
-  const end = layout.memberYs.length === 0 ? flow.revisionX - 30 : flow.logFrom;
+  const end = layout.memberYs.length === 0 ? flow.revisionX - 30 : flow.stops['before:disk'];
   return (
     <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
+      <Arrowheads />
       <g transform={`translate(${pan})`}>
         {!layout.isNarrow && <Regions {...flowContext} />}
         <line class="path" x1={flow.stops.client} x2={end} y1={flow.y} y2={flow.y} />

@@ -25,11 +25,13 @@ export function createTimelineContext(app: AppState): TimelineContext {
   return { app, layout, frame, x, fade };
 }
 
-export const bottomOf = ({ memberYs, logY }: Layout): number => (memberYs.at(-1) ?? logY) + 16;
+export const bottomOf = ({ memberYs, logY }: Layout): number => (memberYs.at(-1) ?? logY - 56) + 16;
+
+export const minLabelSize = 13;
 
 /** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
 export function labelInterval({ layout, frame }: TimelineContext): number {
-  const labelWidth = String(frame.revision).length * layout.fontSize * 0.75 + 8;
+  const labelWidth = String(frame.revision).length * minLabelSize * 0.6 + 8;
   const needed = labelWidth / (layout.columnWidth / frame.density);
   return [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000].find((each) => each >= needed) ?? 5000;
 }

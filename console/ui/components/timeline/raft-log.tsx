@@ -15,6 +15,7 @@ const squareClasses: Readonly<Record<EntryState, string>> = {
 
 export function TimelineRaftLogs(context: TimelineContext) {
   const { layout, frame, x } = context;
+  if (layout.memberYs.length === 0) return null;
   return (
     <g>
       {frame.members.map((member, memberIndex) => (

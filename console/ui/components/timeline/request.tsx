@@ -1,5 +1,6 @@
 // Draws the narrated request on the timeline as a marker that moves down through the stages to the
 // log and back up, labeled with the elapsed real time.
+import { leaderOf } from '../../view-model/members.js';
 import { requestStages, type RequestStage } from '../../../events.js';
 import { truncateToWidth } from '../truncate-text.js';
 import { clamp, easedProgress, lerp } from '../../playback/animation.js';
@@ -30,7 +31,7 @@ function locationY(context: TimelineContext, location: MarkerLocation): number {
   const { layout, frame } = context;
   if (location === 'key') return rowY(context, keyOf(context));
   if (location !== 'log') return layout.markerYs[location];
-  const leader = frame.members.findIndex(({ role }) => role === 'leader');
+  const leader = frame.members.findIndex((member) => member === leaderOf(frame.members));
   return layout.memberYs[Math.max(0, leader)] ?? layout.logY;
 }
 

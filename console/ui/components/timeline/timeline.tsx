@@ -6,9 +6,12 @@ import {
   conflictingRevision,
   createTimelineContext,
   labelInterval,
+  minLabelSize,
   type TimelineContext,
 } from './context.js';
 import { Region, titleOffset } from '../region.js';
+import { Arrowheads } from '../arrowheads.js';
+import { BackupMarks } from './backup.js';
 import { TimelineKeys } from './keys.js';
 import { TimelineRaftLogs } from './raft-log.js';
 import { RequestMarker, TimelineRequest } from './request.js';
@@ -38,6 +41,8 @@ export function Timeline({ app }: { readonly app: AppState }) {
       <CompactedArea {...context} />
       <line class="rail" x1={nowX} x2={nowX} y1={markerYs.client} y2={bottomOf(layout)} />
       <Columns {...context} />
+      <Arrowheads />
+      <BackupMarks {...context} />
       <TimelineWatchers {...context} />
       <TimelineKeys {...context} />
       <TimelineRaftLogs {...context} />
@@ -200,15 +205,21 @@ function ColumnLabel({
   const showsRange = firstRevision !== revision && frame.density === 1 && hasSpace;
   const label = showsRange ? `${firstRevision ?? ''}–${revision ?? ''}` : (revision ?? '–');
   const sizeChange = showsRange ? -3 : (isNarrated && isApplied) || isDisplayedRevision ? 3 : 1;
+  // Long numbers get a smaller font, so that neighbors do not touch.
+  const fittingSize = showsRange
+    ? Infinity
+    : Math.max(minLabelSize, (layout.columnWidth - 8) / (String(revision).length * 0.6));
   const isMuted = revision === undefined || revision < frame.compacted;
   return (
     <g class="clickable" opacity={fade(column.columnNumber)} onClick={select} text-anchor="middle">
       {(isApplied || isPast) && (
         <text
-          class={`halo ${isNarrated ? 'wide' : ''} ${isMuted ? 'muted' : 'strong'} ${tone}`}
+          class={`halo ${isMuted ? 'muted' : 'strong'} ${tone}`}
           x={labelX}
           y={rulerY}
-          font-size={revision === undefined ? smallFontSize : fontSize + sizeChange}
+          font-size={
+            revision === undefined ? smallFontSize : Math.min(fontSize + sizeChange, fittingSize)
+          }
         >
           {label}
         </text>

@@ -1,0 +1,156 @@
+// The Raft view: the members with the messages between them, their logs, and the order of the
+// latest messages.
+import type { WriteLatency } from '../../../lessons/write-latency.js';
+import { formatDuration } from '../../captions/format.js';
+import type { AppState } from '../../state/app-state.js';
+import type { Column } from '../../state/records.js';
+import type { Point } from '../../view-model/flow-position.js';
+import { recentMessages } from '../../view-model/raft-messages.js';
+import { Arrowheads } from '../arrowheads.js';
+import { Region, type Box } from '../region.js';
+import { MemberRing } from './member-ring.js';
+import { MessageHistory } from './message-history.js';
+
+const captionHeight = 176;
+const cellSize = 30;
+const nameWidth = 104;
+const timingWidth = 140;
+
+interface RaftViewProps {
+  readonly app: AppState;
+  /** The measurements of the lesson on latency, which take the place of the message history. */
+  readonly latencies: readonly WriteLatency[] | undefined;
+}
+
+export function RaftView({ app, latencies }: RaftViewProps) {
+  const { width, height, pad, barY, fontSize } = app.layout.value;
+  const frame = app.frame.value;
+  const messages = recentMessages(app.scheduler.schedule, frame, app.chartSince.value);
+  const [middle, bottom] = [Math.round(width * 0.44), barY - 46];
+  const ring = { left: pad - 12, right: middle, top: captionHeight, bottom };
+  const logsBottom = captionHeight + 46 + frame.members.length * (cellSize + 8);
+  const logs = { ...ring, left: middle + 12, right: width - pad + 12, bottom: logsBottom };
+  const lower = { ...logs, top: logsBottom + 12, bottom };
+  const lowerTitle = latencies ? 'Latency of your writes' : 'Messages, in order';
+  return (
+    <svg
+      id="diagram"
+      viewBox={`0 0 ${width} ${height}`}
+      role="group"
+      aria-label="Raft"
+      font-size={fontSize}
+    >
+      <Arrowheads />
+      <Region {...ring} title="Members" fontSize={fontSize} />
+      <Region {...logs} title="Raft logs" fontSize={fontSize} />
+      <Region {...lower} title={lowerTitle} fontSize={fontSize} />
+      <MemberRing app={app} box={ring} messages={messages} />
+      <Logs app={app} box={logs} />
+      {latencies ? (
+        <LatencyBars box={lower} rows={latencies} />
+      ) : (
+        <MessageHistory box={lower} members={frame.members} messages={messages} />
+      )}
+    </svg>
+  );
+}
+
+/** Each row shows what that member knows. A follower learns of a commit after the leader. */
+function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
+  const { eventStore } = app.scheduler;
+  const { realTime, revision } = app.frame.value;
+  const capacity = (box.right - box.left - nameWidth - timingWidth - 12) / (cellSize + 4);
+  const entries: (Column & { readonly index: number })[] = [];
+  for (let n = eventStore.nextColumnNumber - 1; entries.length + 1 <= capacity; n--) {
+    const column = eventStore.column(n);
+    if (column?.index === undefined) break;
+    if (column.at <= realTime) entries.unshift({ ...column, index: column.index });
+  }
+  const last = entries.at(-1);
+  const xOf = (position: number): number => box.left + nameWidth + position * (cellSize + 4);
+  return (
+    <g font-size={14}>
+      <text class="muted" x={box.right - 12} y={box.top + 19} text-anchor="end">
+        {`store revision ${revision}`}
+      </text>
+      {entries.map(
+        ({ term }, n) =>
+          term !== entries[n - 1]?.term && (
+            <text key={n} class="muted term" x={xOf(n)} y={box.top + 33} font-size={11}>
+              {entries[n + 1] && entries[n + 1]?.term !== term ? `t${term}` : `term ${term}`}
+            </text>
+          ),
+      )}
+      {[...eventStore.members.values()].map(({ name, received, saved, committed }, row) => {
+        const y = box.top + 57 + row * (cellSize + 8);
+        const stateOf = (index: number): string | undefined => {
+          const has = (series: typeof saved): boolean => (series.valueAt(realTime) ?? 0) >= index;
+          if (has(saved)) return has(committed) ? 'committed' : 'disk';
+          return has(received) ? 'sent' : undefined;
+        };
+        const savedAt = saved.whenReached(last?.index ?? Infinity) ?? Infinity;
+        return (
+          <g key={name} class="log" aria-label={`Log of ${name}`}>
+            <text class="strong" x={box.left + 12} y={y}>
+              {name}
+            </text>
+            {entries.map(({ index }, n) => (
+              <Cell key={index} x={xOf(n)} y={y} index={index} state={stateOf(index)} />
+            ))}
+            {last && savedAt <= realTime && (
+              <text class="muted" x={box.right - 12} y={y} text-anchor="end" font-size={12}>
+                {`on disk after ${formatDuration(Math.max(0, savedAt - last.at))}`}
+              </text>
+            )}
+          </g>
+        );
+      })}
+    </g>
+  );
+}
+
+interface CellProps extends Point {
+  readonly index: number;
+  /** The class of the entry, or undefined if the member lacks it. */
+  readonly state: string | undefined;
+}
+
+const Cell = ({ x, y, index, state }: CellProps) => (
+  <g transform={`translate(${x} ${y - cellSize / 2})`}>
+    <rect class={state ? `cell ${state}` : 'free'} width={cellSize} height={cellSize} rx={4} />
+    <text
+      class={state === 'committed' ? 'on strong' : 'strong'}
+      x={cellSize / 2}
+      y={cellSize / 2}
+      text-anchor="middle"
+      font-size={index < 1000 ? 14 : 10}
+    >
+      {state && index}
+    </text>
+  </g>
+);
+
+function LatencyBars({ box, rows }: { readonly box: Box; readonly rows: readonly WriteLatency[] }) {
+  const left = box.left + 150;
+  const unitsPerMs = (box.right - left - 76) / Math.max(500, ...rows.map(({ ms }) => ms));
+  const rowHeight = Math.min(34, (box.bottom - box.top - 40) / Math.max(7, rows.length));
+  return (
+    <g role="list" aria-label="Measured latency" font-size={14}>
+      {rows.map(({ name, count, from, ms }, n) => (
+        <g key={from} role="listitem" transform={`translate(0 ${box.top + 48 + n * rowHeight})`}>
+          <text x={box.left + 12}>{count === 1 ? name : `${name}, ${count} writes`}</text>
+          <rect
+            class={n === rows.length - 1 ? 'fill-active' : 'cell'}
+            x={left}
+            y={-8}
+            width={Math.max(2, ms * unitsPerMs)}
+            height={16}
+          />
+          <text class="strong" x={left + ms * unitsPerMs + 8}>
+            {formatDuration(ms)}
+          </text>
+        </g>
+      ))}
+    </g>
+  );
+}

@@ -1,0 +1,83 @@
+// The tabs that switch between the views, and the menu of settings.
+import type { Signal } from '@preact/signals';
+import { playbackSpeeds } from '../playback/player.js';
+import { Switch } from '../report/run-table.js';
+import type { AppState } from '../state/app-state.js';
+
+export function ViewTabs({ app }: { readonly app: AppState }) {
+  const { pad, barY, isNarrow } = app.layout.value;
+  const { members = [], hasRequests = false } = app.hello.value ?? {};
+  const tabs = [
+    ['timeline', 'Timeline', true],
+    ['flow', 'Request flow', true],
+    ['raft', 'Raft', members.length > 1 && !isNarrow],
+    ['controllers', 'Controllers', true],
+    ['requests', 'Requests', hasRequests],
+  ] as const;
+  const current = app.isFlowView.value ? 'flow' : app.view.value;
+  return (
+    <div id="tabs" role="tablist" style={{ right: `${pad}px`, top: `${barY - 33}px` }}>
+      {tabs
+        .filter(([, , isAvailable]) => isAvailable)
+        .map(([view, title]) => (
+          <button
+            key={view}
+            type="button"
+            role="tab"
+            aria-selected={view === current}
+            onClick={() => {
+              app.closeSelection();
+              app.openKeyBrowser(undefined);
+              app.isFlowTemporary = false;
+              if (view === 'flow') app.isFlowView.value = true;
+              else app.view.value = view;
+            }}
+          >
+            {title}
+          </button>
+        ))}
+    </div>
+  );
+}
+
+export function SettingsMenu({ app }: { readonly app: AppState }) {
+  const toggle = (label: string, setting: Signal<boolean>) => (
+    <Switch label={label} isOn={setting.value} onChange={(isOn) => (setting.value = isOn)} />
+  );
+  return (
+    <details id="settings">
+      <summary>Settings</summary>
+      <div>
+        <label>
+          Speed
+          <select
+            value={playbackSpeeds.indexOf(app.speed.value)}
+            onChange={({ currentTarget }) => {
+              app.speed.value = playbackSpeeds[Number(currentTarget.value)] ?? app.speed.value;
+              currentTarget.blur();
+            }}
+          >
+            {playbackSpeeds.map(({ label }, n) => (
+              <option key={label} value={n}>
+                {label}
+              </option>
+            ))}
+          </select>
+        </label>
+        {toggle('Dark theme', app.isDark)}
+        {toggle('Large text', app.isProjector)}
+        {toggle('Leases and Events', app.showsBackground)}
+        {app.hello.value?.mayControl === true && toggle('Show all controls', app.controls.showsAll)}
+        <button
+          type="button"
+          onClick={({ currentTarget }) => {
+            currentTarget.closest('details')?.removeAttribute('open');
+            app.select({ type: 'help' });
+          }}
+        >
+          Keyboard shortcuts
+        </button>
+      </div>
+    </details>
+  );
+}

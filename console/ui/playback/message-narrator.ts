@@ -1,0 +1,131 @@
+// Schedules the messages between members. While the Raft view is open, playback waits for each
+// message to arrive, so that its effect is never drawn before it.
+import type { ConsoleEvent, Time } from '../../events.js';
+import { isWrite } from '../captions/client-kinds.js';
+import type { EventStore } from '../state/event-store.js';
+import type { RequestRecord } from '../state/records.js';
+import { membersAt } from '../view-model/members.js';
+import type { PlaybackCursor } from './cursor.js';
+import { clientName, flightSeconds, type Flight } from './schedule.js';
+
+type MessageEvent = Extract<ConsoleEvent, { type: 'message' }>;
+
+/** Equal messages within this time were sent together, to different members. */
+const broadcastMs = 5;
+/** With more playback left than this, messages no longer delay it. */
+const maxBacklogSeconds = 14;
+const maxHeartbeats = 4000;
+
+const isAboutEntry = (kind: MessageEvent['kind']): boolean =>
+  kind === 'append' || kind === 'append-reply' || kind === 'commit';
+
+export class MessageNarrator {
+  readonly #eventStore: EventStore;
+  readonly #cursor: PlaybackCursor;
+  waitsForMessages = false;
+
+  constructor(eventStore: EventStore, cursor: PlaybackCursor) {
+    this.#eventStore = eventStore;
+    this.#cursor = cursor;
+  }
+
+  /** Heartbeats take no playback time, because an idle cluster would otherwise never be skipped. */
+  onHeartbeat(event: MessageEvent): void {
+    const { heartbeats } = this.#cursor.schedule;
+    heartbeats.push(...this.#toFlight(event));
+    if (heartbeats.length > 2 * maxHeartbeats) heartbeats.splice(0, maxHeartbeats);
+  }
+
+  /** Returns false for a message about a hidden entry, or about a request that is not narrated. */
+  isShown({ kind, index, member }: MessageEvent, narrated: RequestRecord | undefined): boolean {
+    if (kind === 'forward') return narrated?.member === member;
+    return !isAboutEntry(kind) || this.#eventStore.columnNumberOfEntry(index) !== undefined;
+  }
+
+  onMessage(event: MessageEvent, narrated: RequestRecord | undefined): void {
+    const { kind, index } = event;
+    const isHeld =
+      kind === 'append-reply' &&
+      narrated?.holds.some(({ breakpoint }) => breakpoint === 'followers') === true &&
+      narrated.columnNumber === this.#eventStore.columnNumberOfEntry(index) &&
+      !this.#isCommitted(index, event.at);
+    for (const flight of this.#toFlight(event)) {
+      if (this.#isIncidental(event))
+        this.#cursor.schedule.flights.push({ ...flight, isIncidental: true });
+      else this.#add(isHeld ? { ...flight, heldUntil: Infinity } : flight);
+    }
+  }
+
+  /** Members also write entries of their own. Only the first of a term belongs to an election. */
+  #isIncidental({ kind, index, term: currentTerm }: MessageEvent): boolean {
+    if (!isAboutEntry(kind)) return false;
+    const columnNumber = this.#eventStore.columnNumberOfEntry(index) ?? Infinity;
+    const { request, term = 0 } = this.#eventStore.column(columnNumber) ?? {};
+    const startsTerm = term > (this.#eventStore.column(columnNumber - 1)?.term || Infinity);
+    // A new leader also confirms the entries of earlier terms, which the followers already have.
+    const isConfirmation = kind !== 'append' && term < currentTerm;
+    return isConfirmation || (request === undefined && !startsTerm);
+  }
+
+  #isCommitted(index: number, at: Time): boolean {
+    const members = [...this.#eventStore.members.values()];
+    return members.some(({ committed }) => (committed.valueAt(at) ?? 0) >= index);
+  }
+
+  /** The leader reports a follower's disk when it processes the acknowledgment. */
+  onSaved({ member, by, index }: Extract<ConsoleEvent, { type: 'saved' }>): void {
+    if (member === by) return;
+    const held = this.#cursor.schedule.flights
+      .slice(-50)
+      .filter((flight) => flight.heldUntil === Infinity && flight.index <= index);
+    for (const flight of held) flight.heldUntil = this.#cursor.playbackTime;
+    if (held.length > 0) this.#wait();
+  }
+
+  /** Adds the narrated request or its response, between the client and the member that got it. */
+  onClientMessage(request: RequestRecord, code?: number): void {
+    const ends = { sender: clientName, to: request.member };
+    const requestKind = isWrite(request) ? 'write' : 'read';
+    this.#add({
+      ...(code === undefined ? ends : { sender: ends.to, to: ends.sender }),
+      kind: code === undefined ? requestKind : 'response',
+      from: this.#cursor.playbackTime,
+      at: this.#cursor.now,
+      term: 0,
+      index: code ?? 0,
+      isRefusal: (code ?? 0) >= 400,
+      isLost: false,
+    });
+  }
+
+  /** A member sends no events while it starts, so what became of a message to it is unknown. */
+  #toFlight({ member: sender, at, kind, to, term, index, isRefusal }: MessageEvent): Flight[] {
+    const members = membersAt(this.#eventStore, at);
+    const stateOf = (name: string) => members.find((member) => member.name === name)?.state;
+    if (stateOf(to) === 'starting' || stateOf(to) === undefined) return [];
+    const isUnreachable = ['down', 'cut off', 'paused'].includes(stateOf(to) ?? '');
+    const isLost = isUnreachable || stateOf(sender) === 'cut off';
+    const from = this.#cursor.playbackTime;
+    return [{ from, at, sender, to, kind, term, index, isRefusal, isLost }];
+  }
+
+  #add(flight: Flight): void {
+    const { flights } = this.#cursor.schedule;
+    const last = flights.at(-1);
+    const isBroadcast =
+      last?.sender === flight.sender &&
+      last.kind === flight.kind &&
+      last.to !== flight.to &&
+      flight.at - last.at < broadcastMs;
+    flights.push(isBroadcast ? { ...flight, from: last.from } : flight);
+    // A member without a quorum asks for votes forever, and playback must not fall behind.
+    const isFutile = flight.isLost && flight.kind === 'pre-vote';
+    const hasWaited = isBroadcast && !(last.isLost && last.kind === 'pre-vote');
+    if (!hasWaited && !isFutile) this.#wait();
+  }
+
+  #wait(): void {
+    if (this.waitsForMessages && this.#cursor.backlogSeconds < maxBacklogSeconds)
+      this.#cursor.showFor(flightSeconds);
+  }
+}
