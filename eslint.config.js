@@ -200,6 +200,7 @@ export const mayImport = {
     ...apiBase,
     'apiserver/kinds',
     'apiserver/rest/rest-request',
+    'apiserver/schema/validate-input',
     'apiserver/storage/cache/entry',
     'apiserver/admission',
     'controllers',
@@ -283,7 +284,7 @@ export const mayImport = {
 const packageImporters = {
   lmdb: ['store/backend/lmdb-file'],
   express: ['apiserver/http/endpoints/non-resource-routes', 'console/app'],
-  ajv: ['apiserver/schema/compile-validators'],
+  ajv: ['apiserver/schema/compile-validators', 'scripts/build-validators'],
   '@grpc/grpc-js': [
     'store/etcd-server/',
     'store/etcd-client/',

@@ -3,11 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import {
-  isJsonObject,
-  type Json,
-  type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+import { type Json, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
   readDocuments,
   toManifests,

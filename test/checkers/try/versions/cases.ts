@@ -80,7 +80,7 @@ const slice = (spec) => [
 const device = (fields) => slice({ devices: [{ name: 'gpu', ...fields }] });
 
 const text = { type: 'string', maxLength: 20 };
-const crd = (validation, { properties = {}, ...version }: any = {}) =>
+const crd = (validation, { properties = {}, ...version } = {}) =>
   object(
     'apiextensions.k8s.io/v1',
     'CustomResourceDefinition',
@@ -148,7 +148,7 @@ const inCel = (expression) => [crd({ rule: expression }), ...inPolicy(expression
 interface Probe {
   name: string;
   feature?: object;
-  objects: any[];
+  objects: object[];
   /**
    * No server of 1.35 is recorded. If 1.34 and 1.36 differ, this is the answer that follows from
    * https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/.
@@ -157,7 +157,7 @@ interface Probe {
 }
 
 /** `path` is a type and a field. `value` is a regular expression, and `noEffect` a harmless value. */
-function field(path, objects, { in135, ...conditions }: any = {}): Probe {
+function field(path, objects, { in135, ...conditions } = {}): Probe {
   const [type, name] = path.split(' ');
   const suffix = conditions.value === undefined ? '' : ` ${conditions.value}`;
   return { name: path + suffix, feature: { type, field: name, ...conditions }, objects, in135 };
@@ -169,7 +169,7 @@ const kind = (value, in135?): Probe => ({
   objects: [value],
   in135,
 });
-const cel = (name, expression, { place = inCel, in135 }: any = {}): Probe => ({
+const cel = (name, expression, { place = inCel, in135 } = {}): Probe => ({
   in135,
   name: `CEL ${name}`,
   feature: { cel: name },

@@ -19,7 +19,7 @@ export function formatTable(answers): string {
   const releases = Object.keys(answersOf(probes[0], answers));
   const rows = probes
     .filter(({ feature }) => feature !== undefined)
-    .flatMap((probe: any) => {
+    .flatMap((probe) => {
       const byRelease = answersOf(probe, answers);
       const words = { rejected: 'rejected', dropped: 'dropped', unknown: probe.feature.field };
       const lists = Object.entries(words)
