@@ -41,7 +41,7 @@ const briefFactor = 0.4;
  * As the backlog grows, narration first shortens users' requests (`full`), then leaves out those of
  * controllers (`controller`), and then stops (`any`).
  */
-const maxBacklogSeconds = { full: 12, controller: 16, any: 25 };
+const maxBacklogSeconds = { full: 12, controller: 16, any: 25, raft: 45 };
 /**
  * A read that the same client follows with another request within this time is part of the same
  * command.
@@ -109,7 +109,9 @@ export function chooseDetailLevel(
   context: NarrationContext,
 ): DetailLevel | undefined {
   const { backlogSeconds, isBusy, rows, isFirst, focus } = context;
-  if (backlogSeconds > maxBacklogSeconds.any || isBackgroundNoise(request) || request.plural === '')
+  // An election alone takes about as long as the usual limit, and the write that follows belongs to it.
+  const limit = focus === 'raft' ? maxBacklogSeconds.raft : maxBacklogSeconds.any;
+  if (backlogSeconds > limit || isBackgroundNoise(request) || request.plural === '')
     return undefined;
   // ControllerNarrator describes the writes of these lessons.
   if (focus === 'controllers') return undefined;

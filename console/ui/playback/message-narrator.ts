@@ -6,14 +6,14 @@ import type { EventStore } from '../state/event-store.js';
 import type { RequestRecord } from '../state/records.js';
 import { membersAt } from '../view-model/members.js';
 import type { PlaybackCursor } from './cursor.js';
-import { clientName, flightSeconds, type Flight } from './schedule.js';
+import { clientName, flightSecondsOf, type Flight } from './schedule.js';
 
 type MessageEvent = Extract<ConsoleEvent, { type: 'message' }>;
 
 /** Equal messages within this time were sent together, to different members. */
 const broadcastMs = 5;
 /** With more playback left than this, messages no longer delay it. */
-const maxBacklogSeconds = 14;
+const maxBacklogSeconds = 60;
 const maxHeartbeats = 4000;
 
 const isAboutEntry = (kind: MessageEvent['kind']): boolean =>
@@ -49,11 +49,9 @@ export class MessageNarrator {
       narrated?.holds.some(({ breakpoint }) => breakpoint === 'followers') === true &&
       narrated.columnNumber === this.#eventStore.columnNumberOfEntry(index) &&
       !this.#isCommitted(index, event.at);
-    for (const flight of this.#toFlight(event)) {
-      if (this.#isIncidental(event))
-        this.#cursor.schedule.flights.push({ ...flight, isIncidental: true });
-      else this.#add(isHeld ? { ...flight, heldUntil: Infinity } : flight);
-    }
+    const isIncidental = this.#isIncidental(event);
+    for (const flight of this.#toFlight(event))
+      this.#add({ ...flight, isIncidental, ...(isHeld && { heldUntil: Infinity }) });
   }
 
   /** Members also write entries of their own. Only the first of a term belongs to an election. */
@@ -79,7 +77,7 @@ export class MessageNarrator {
       .slice(-50)
       .filter((flight) => flight.heldUntil === Infinity && flight.index <= index);
     for (const flight of held) flight.heldUntil = this.#cursor.playbackTime;
-    if (held.length > 0) this.#wait();
+    if (held[0]) this.#wait(held[0]);
   }
 
   /** Adds the narrated request or its response, between the client and the member that got it. */
@@ -121,11 +119,11 @@ export class MessageNarrator {
     // A member without a quorum asks for votes forever, and playback must not fall behind.
     const isFutile = flight.isLost && flight.kind === 'pre-vote';
     const hasWaited = isBroadcast && !(last.isLost && last.kind === 'pre-vote');
-    if (!hasWaited && !isFutile) this.#wait();
+    if (!hasWaited && !isFutile) this.#wait(flight);
   }
 
-  #wait(): void {
+  #wait(flight: Flight): void {
     if (this.waitsForMessages && this.#cursor.backlogSeconds < maxBacklogSeconds)
-      this.#cursor.showFor(flightSeconds);
+      this.#cursor.showFor(flightSecondsOf(flight));
   }
 }

@@ -97,7 +97,8 @@ export interface Action {
 
 /** The name of the client among the senders and receivers of messages. */
 export const clientName = 'client';
-export const flightSeconds = 0.8;
+export const flightSecondsOf = ({ isIncidental }: Pick<Flight, 'isIncidental'>): number =>
+  isIncidental === true ? 0.25 : 0.8;
 
 /** A message of the Raft view. The `index` of a response is its status code. */
 export interface Flight extends Omit<RaftMessage, 'kind'> {
@@ -106,8 +107,8 @@ export interface Flight extends Omit<RaftMessage, 'kind'> {
   readonly at: Time;
   readonly sender: string;
   readonly isLost: boolean;
-  /** Set for a message that neither delays playback nor appears in the history. */
-  readonly isIncidental?: true;
+  /** Set for a message that travels quickly, and is left out of the history. */
+  readonly isIncidental?: boolean;
   /** The playback time at which a breakpoint released the message, or Infinity until then. */
   heldUntil?: number;
 }

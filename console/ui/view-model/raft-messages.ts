@@ -1,6 +1,6 @@
 // Computes the messages of the Raft view for a frame: where each is, and what it says.
 import { clamp } from '../playback/animation.js';
-import { flightSeconds, type Flight, type Schedule } from '../playback/schedule.js';
+import { flightSecondsOf, type Flight, type Schedule } from '../playback/schedule.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { Frame } from './frame.js';
 
@@ -39,7 +39,7 @@ function toView(flight: Flight, elapsed: number, playbackTime: number): MessageV
   if (elapsed < stopsAt) return { ...view, progress: elapsed, state: 'on its way' };
   if (heldUntil === undefined) return { ...view, progress: stopsAt, state: 'lost' };
   if (playbackTime < heldUntil) return { ...view, progress: stopsAt, state: 'held' };
-  const progress = clamp(stopsAt + (playbackTime - heldUntil) / flightSeconds);
+  const progress = clamp(stopsAt + (playbackTime - heldUntil) / flightSecondsOf(flight));
   return { ...view, progress, state: progress < 1 ? 'on its way' : 'delivered' };
 }
 
@@ -53,7 +53,9 @@ export function recentMessages(
   return flights
     .slice(Math.max(0, end - maxRecent), end)
     .filter(({ at }) => at > since)
-    .map((flight) => toView(flight, (playbackTime - flight.from) / flightSeconds, playbackTime));
+    .map((flight) =>
+      toView(flight, (playbackTime - flight.from) / flightSecondsOf(flight), playbackTime),
+    );
 }
 
 /** Heartbeats move in real time, so they are hidden while narration has nearly stopped it. */

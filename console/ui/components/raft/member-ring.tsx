@@ -1,6 +1,6 @@
 // The members on a circle, with the client beside them and each message on its way.
 import { lerp } from '../../playback/animation.js';
-import { clientName, flightSeconds } from '../../playback/schedule.js';
+import { clientName, flightSecondsOf } from '../../playback/schedule.js';
 import type { AppState } from '../../state/app-state.js';
 import type { Point } from '../../view-model/flow-position.js';
 import { isResponsive, type MemberView } from '../../view-model/members.js';
@@ -31,8 +31,10 @@ export function MemberRing({ app, box, messages }: MemberRingProps) {
       y: centerY - radiusY * squeeze * Math.cos(angle),
     };
   };
-  const isVisible = ({ state, from }: MessageView): boolean =>
-    state === 'lost' ? playbackTime - from < flightSeconds : state !== 'delivered';
+  const isVisible = (message: MessageView): boolean =>
+    message.state === 'lost'
+      ? playbackTime - message.from < flightSecondsOf(message)
+      : message.state !== 'delivered';
   const moving = messages.filter(isVisible);
   const heartbeats = moving.length > 0 ? [] : heartbeatsAt(app.scheduler.schedule, frame);
   return (
@@ -78,8 +80,10 @@ function noteOf({ app, member, messages }: MemberProps): string {
   if (!isResponsive(member)) return '';
   const { members, realTime } = app.frame.value;
   const outOf = (count: number): string => `${count} of ${members.length}`;
-  const own = messages.findLast(({ sender }) => sender === name);
-  if (role === 'candidate' && (own?.kind === 'vote' || own?.kind === 'pre-vote')) {
+  const own = messages.findLast(
+    ({ sender, kind }) => sender === name && (kind === 'vote' || kind === 'pre-vote'),
+  );
+  if (role === 'candidate' && own) {
     const isVote = ({ kind, at }: MessageView): boolean =>
       kind === `${own.kind}-reply` && at > own.at - 5;
     return `${own.kind}s: ${outOf(1 + countReplies(messages, name, isVote))}`;
