@@ -1,5 +1,6 @@
 // Performs the action of a step, and checks its conditions.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { joinPath } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -7,9 +8,12 @@ import {
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { inNamespace, type Environment } from './environment.js';
 import { Command } from '../command.js';
+import type { Difference } from './compare.js';
+import { keyOfItem } from './flatten.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
 
@@ -38,7 +42,7 @@ export async function performAction(
   if (action.type === 'run') return runCommand(action, context);
   if (action.type === 'advanceTime') return environment.controls.advanceTime(action.ms);
   const { type, manifests } = action;
-  const hasCrd = manifests.some(({ object }) => object.kind === 'CustomResourceDefinition');
+  const hasCrd = manifests.some(({ object }) => isCrd(object));
   // Objects are deleted before the objects that they may depend on.
   for (const { object, source } of type === 'delete' ? [...manifests].reverse() : manifests) {
     for (let retries = 0; ; retries++) {
@@ -77,38 +81,74 @@ async function runCommand(
     throw new InconclusiveError(`the command ${end.description}`, output);
 }
 
-/** Returns a description of each condition that does not hold. */
+const getOrError = (client: LocalClient, object: KubeObject): Promise<KubeObject | ApiError> =>
+  client.get<KubeObject>(object).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error;
+    return error;
+  });
+
+/** Whether an object that the step deletes still exists. */
+export async function isTerminating(
+  { action }: Step,
+  client: LocalClient,
+  namespace: string,
+): Promise<boolean> {
+  const manifests = action.type === 'delete' ? action.manifests : [];
+  const reads = manifests.map(({ object }) => getOrError(client, inNamespace(object, namespace)));
+  return (await Promise.all(reads)).some((result) => !(result instanceof ApiError));
+}
+
+/** Describes each condition that does not hold. */
 export async function unmetConditions(
   { conditions }: Step,
   client: LocalClient,
   namespace: string,
-): Promise<string[]> {
-  const describe = async ({ object, isDeleted }: WaitCondition): Promise<string[]> => {
-    const { kind, metadata } = object;
-    const live = await client.get(inNamespace(object, namespace)).catch((error: unknown) => {
-      if (!(error instanceof ApiError)) throw error;
-      return error;
-    });
-    const subject = `${kind} ${metadata.name ?? ''}`;
-    if (live instanceof ApiError)
-      return isDeleted && live.code === 404 ? [] : [`${subject}: ${live.message}`];
-    if (isDeleted) return [`${subject}: still exists`];
-    return Object.entries(object)
-      .filter(([name, expected]) => !matchesSubset(live[name], expected))
-      .map(([name]) => `${subject}: ${name} is ${stringifyJson(live[name] ?? null).slice(0, 300)}`);
+): Promise<Difference[]> {
+  const check = async ({ object, isDeleted }: WaitCondition): Promise<Difference[]> => {
+    const live = await getOrError(client, inNamespace(object, namespace));
+    const subject = `${object.kind} ${object.metadata.name ?? ''}`;
+    let lines: string[];
+    if (live instanceof ApiError) lines = isDeleted && live.code === 404 ? [] : [live.message];
+    else lines = isDeleted ? ['still exists'] : findMismatches('', live, object);
+    return lines.map((line) => ({
+      type: 'condition',
+      object: subject,
+      message: `${subject}: ${line}`,
+    }));
   };
-  return (await Promise.all(conditions.map(describe))).flat();
+  return (await Promise.all(conditions.map(check))).flat();
 }
 
-/** Each item of an expected list must match some item. An expected null matches an unset field. */
-function matchesSubset(actual: Json | undefined, expected: Json | undefined): boolean {
-  if (Array.isArray(expected))
-    return expected.every(
-      (wanted) => Array.isArray(actual) && actual.some((item) => matchesSubset(item, wanted)),
+const show = (value: Json | undefined): string =>
+  value === undefined || value === null ? 'unset' : stringifyJson(value).slice(0, 300);
+
+/**
+ * Each item of an expected list must match some item, and an empty list matches no items. An
+ * expected null matches an unset field.
+ */
+export function findMismatches(path: string, actual: Json | undefined, expected?: Json): string[] {
+  const mismatch = [`${path} is ${show(actual)}, expected ${show(expected)}`];
+  if (isJsonObject(expected)) {
+    if (!isJsonObject(actual)) return mismatch;
+    return Object.entries(expected).flatMap(([name, wanted]) =>
+      findMismatches(joinPath(path, name), actual[name], wanted),
     );
-  if (!isJsonObject(expected)) return (actual ?? null) === expected;
-  return (
-    isJsonObject(actual) &&
-    Object.entries(expected).every(([name, wanted]) => matchesSubset(actual[name], wanted))
-  );
+  }
+  if (!Array.isArray(expected)) {
+    if ((actual ?? null) === (expected ?? null)) return [];
+    const isUnquoted =
+      typeof actual === 'string' && typeof expected !== 'string' && expected !== null;
+    const hint = '; the field is a string, so quote the value, as in "True" instead of True';
+    return isUnquoted ? mismatch.map((line) => line + hint) : mismatch;
+  }
+  const items = actual ?? [];
+  if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return mismatch;
+  return expected.flatMap((wanted) => {
+    if (items.some((item) => findMismatches(path, item, wanted).length === 0)) return [];
+    const key = keyOfItem(wanted);
+    const namesake = key === '*' ? undefined : items.find((item) => keyOfItem(item) === key);
+    return namesake === undefined
+      ? `${path} is ${show(actual)}, expected an item ${show(wanted)}`
+      : findMismatches(`${path}[${key}]`, namesake, wanted);
+  });
 }

@@ -1,60 +1,83 @@
 // Holds the state after each step of the clean runs (the runs without faults). Runs with a fault
 // are compared with it.
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../cluster/test-controls/match.js';
 import type { Checkpoint } from './clean-run.js';
 import { compare, writesBetween, type Difference } from './compare.js';
-import type { Snapshot } from './journal.js';
-import { keyOf, learnRandomSuffixes, normalize, type State } from './normalize.js';
-import { isBackground } from './run.js';
-import type { IgnoreRule } from './scenario.js';
+import type { ObjectHistory, Snapshot } from './journal.js';
+import {
+  findTimestamps,
+  keyOf,
+  learnRandomSuffixes,
+  normalize,
+  type NormalizeOptions,
+  type State,
+} from './normalize.js';
+import type { Scenario } from './scenario.js';
+
+/** Returns kubectl's notation, such as `deployments.apps`. */
+export const resourceNameOf = ({ resource, group }: Pick<RequestRecord, 'resource' | 'group'>) =>
+  group === '' ? resource : `${resource}.${group}`;
+
+export const isWatch = (record: RequestRecord): boolean =>
+  record.verb === 'watch' && !isRejected(record);
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {
   /** The checkpoints of the first clean runs, by run and step. */
   readonly runs: readonly (readonly Checkpoint[])[];
-  /** Replaces the random suffix of an object's key with `*`. */
-  readonly reduceKey: (key: string) => string;
-  /** The resources that the controller watches once it has started. */
+  /** The resources that the controller watches once it has started, by `resourceNameOf`. */
   readonly watchedResources: readonly string[];
-  readonly #ignore: readonly IgnoreRule[];
+  /** The messages of the writes that the controller makes from time to time, without a cause. */
+  readonly periodicWrites = new Set<string>();
+  readonly #options: NormalizeOptions;
   /** The normalized states, by step and run. */
   readonly #states: State[][] = [];
-  /** The fields that the controller changes from time to time, without a cause. */
-  readonly #periodic = new Set<string>();
 
-  constructor(runs: readonly (readonly Checkpoint[])[], ignore: readonly IgnoreRule[]) {
+  constructor(
+    runs: readonly (readonly Checkpoint[])[],
+    { ignore, steps }: Pick<Scenario, 'ignore' | 'steps'>,
+  ) {
     this.runs = runs;
-    this.#ignore = ignore;
-    this.reduceKey = learnRandomSuffixes(
-      runs.map((run) =>
-        [...(run.at(-1)?.snapshot.histories.values() ?? [])].map(({ latest }) => keyOf(latest)),
-      ),
+    const keysOf = ({ histories, timeMs }: Snapshot) => histories.map((it) => keyOf(it, timeMs));
+    const reduceKey = learnRandomSuffixes(
+      runs.map((run) => [...new Set(run.flatMap(({ snapshot }) => keysOf(snapshot)))]),
     );
-    for (const run of runs) this.add(run);
+    const manifests = steps.flatMap(({ action }) =>
+      'manifests' in action ? action.manifests : [],
+    );
+    const timestamps = manifests.flatMap(({ object }) => findTimestamps(stringifyJson(object)));
+    this.#options = { ignore, reduceKey, fixedTimestamps: new Set(timestamps) };
+    for (const run of runs) this.#add(run);
     // Step 0 starts the controller. Only a resource that it watches in every run counts.
-    const watched = this.checkpoints(0).map(({ requests }) =>
-      requests
-        .filter((record) => record.verb === 'watch' && !isRejected(record) && !isBackground(record))
-        .map(({ resource }) => resource),
-    );
-    this.watchedResources = watched.reduce((common, ofRun) =>
-      common.filter((resource) => ofRun.includes(resource)),
-    );
+    this.watchedResources = this.checkpoints(0)
+      .map(({ requests }) => requests.filter(isWatch).map(resourceNameOf))
+      .reduce((common, ofRun) => common.filter((resource) => ofRun.includes(resource)));
   }
 
   checkpoints(index: number): Checkpoint[] {
     return this.runs.flatMap((run) => run[index] ?? []);
   }
 
+  states(index: number): readonly State[] {
+    return this.#states[index] ?? [];
+  }
+
+  /** The controller's requests in all clean runs. */
+  get requests(): RequestRecord[] {
+    return this.runs.flat().flatMap(({ requests }) => requests);
+  }
+
+  keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
+    return this.#options.reduceKey(keyOf(history, timeMs));
+  }
+
   normalize(snapshot: Snapshot): State {
-    return normalize(snapshot, { ignore: this.#ignore, reduceKey: this.reduceKey });
+    return normalize(snapshot, this.#options);
   }
 
-  compare(index: number, state: State): Difference[] {
-    return compare(this.#states[index] ?? [], state);
-  }
-
-  add(run: readonly Checkpoint[]): void {
+  #add(run: readonly Checkpoint[]): void {
     for (const [index, { snapshot }] of run.entries())
       (this.#states[index] ??= []).push(this.normalize(snapshot));
   }
@@ -63,19 +86,15 @@ export class Baseline {
    * Adds a clean run that went on waiting after its last step. Returns how the state changed
    * during that wait. Any such difference means that the clean runs were cut short.
    */
-  addLongRun(run: readonly Checkpoint[], lateSnapshot: Snapshot): Difference[] {
-    this.add(run);
-    const index = run.length - 1;
-    const states = this.#states[index] ?? [];
-    const state = this.normalize(lateSnapshot);
-    const differences = this.compare(index, state).filter(({ type }) => type !== 'changes');
+  addLongRun(run: readonly Checkpoint[], state: State): Difference[] {
+    this.#add(run);
+    const states = this.#states[run.length - 1] ?? [];
+    const differences = compare(states, state).filter(
+      ({ type, excess = 1 }) => type !== 'changes' && excess > 0,
+    );
     for (const { message } of writesBetween(states.at(-1) ?? state, state))
-      this.#periodic.add(message);
+      this.periodicWrites.add(message);
     states.push(state);
     return differences;
-  }
-
-  isPeriodic({ message }: Difference): boolean {
-    return this.#periodic.has(message);
   }
 }

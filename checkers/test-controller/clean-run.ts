@@ -1,5 +1,6 @@
 // Runs the scenario without faults, and records the state after each step.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { writeVerbs } from '../../cluster/test-controls/match.js';
 import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
 import { seconds, Stopwatch, type Run } from './run.js';
@@ -11,6 +12,10 @@ export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
   readonly requests: readonly RequestRecord[];
+  /** The resources that it has read with streaming lists so far. */
+  readonly streamedResources: readonly string[];
+  /** Its latest output. */
+  readonly log: readonly string[];
   readonly idleMs: number;
   readonly writeCount: number;
 }
@@ -18,6 +23,8 @@ export interface Checkpoint {
 const maxConnectMs = 15_000;
 /** A controller that writes this often until the timeout is never idle for long enough. */
 const manyWrites = 200;
+/** A field that changes this often in one step is probably updated periodically. */
+const manyChanges = 4;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
@@ -37,12 +44,19 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
     if ((isQuiet || isExpired) && run.isConnected) {
       const unmet = await run.unmetConditions(step);
       if (isQuiet && unmet.length === 0) break;
-      if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
+      if (isExpired)
+        throw await diagnoseTimeout(
+          run,
+          afterId,
+          unmet.map(({ message }) => message),
+        );
     }
     stopwatch.checkProgress(timeoutMs);
   }
   const { idleMs, writeCount } = stopwatch;
-  return { snapshot: await run.snapshot(), requests: run.requests(afterId), idleMs, writeCount };
+  const { streamedResources, controller } = run;
+  const [snapshot, requests] = [await run.snapshot(), run.requests(afterId)];
+  return { snapshot, requests, streamedResources, log: [...controller.log], idleMs, writeCount };
 }
 
 function checkProcess(run: Run, stopwatch: Stopwatch): void {
@@ -71,20 +85,53 @@ async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly string
     line.startsWith('Pod '),
   );
   const details = [...unmet, ...summarizeWrites(run, afterId), ...pods];
-  return unmet.length > 0
-    ? new InconclusiveError(`a wait condition was not met ${within}`, details)
-    : new InconclusiveError(`the controller did not settle ${within}`, [
-        ...details,
-        'If it updates a field periodically, list the field under "ignore" in a scenario.',
-      ]);
+  if (unmet.length > 0)
+    return new InconclusiveError(`a wait condition was not met ${within}`, details);
+  const periodic = (await run.snapshot()).histories.flatMap(({ kindName, changes }) =>
+    [...changes].flatMap(([field, count]) => (count < manyChanges ? [] : `${kindName} ${field}`)),
+  );
+  const writes = run
+    .requests(afterId)
+    .filter(({ verb, changed }) => writeVerbs.includes(verb) && changed !== false);
+  const distinct = new Set(writes.map(({ verb, path, name }) => `${verb} ${path} ${name}`));
+  // Writes that rarely repeat are progress, and not a loop.
+  if (periodic.length === 0 && distinct.size > writes.length / 2)
+    return new InconclusiveError(
+      `the controller was still making progress after ${seconds(run.settings.timeoutMs)}`,
+      [...details, 'Raise --timeout, or use a smaller sample.'],
+    );
+  const fields = [...new Set(periodic)].slice(0, 3).join(', ');
+  const advice = `If it updates ${fields} periodically, list that under "ignore" in a scenario.`;
+  return new InconclusiveError(
+    `the controller did not settle ${within}`,
+    fields === '' ? details : [...details, advice],
+  );
+}
+
+/** @throws InconclusiveError if the run gives nothing to test. */
+export function checkActivity(run: Run): void {
+  if (run.controllerChangeCount > 0) return;
+  const rejections = summarizeWrites(run, 0);
+  throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
+    ...rejections,
+    rejections.length > 0
+      ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
+      : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
+  ]);
 }
 
 /** Waits for as long as a run with a fault may, to reveal work that follows a long pause. */
-export async function waitForLateWrites(run: Run, timeoutMs: number): Promise<Snapshot> {
+export async function waitForLateWrites(
+  run: Run,
+  timeoutMs: number,
+): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
+  let longestPauseMs = 0;
   while (stopwatch.idleMs < timeoutMs || run.quietMs < run.settings.quietMs / 3) {
+    const { quietMs, changeCount } = run;
     await run.tick();
+    if (run.changeCount > changeCount) longestPauseMs = Math.max(longestPauseMs, quietMs);
     stopwatch.checkProgress(timeoutMs);
   }
-  return run.snapshot();
+  return { snapshot: await run.snapshot(), longestPauseMs };
 }

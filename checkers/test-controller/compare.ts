@@ -1,44 +1,84 @@
 // Compares the state of a run with the states of the clean runs after the same step. Whatever
 // differs among the clean runs is masked.
-import { isStatusPath, valueAt, type Fields } from './flatten.js';
+import { isStatusPath, valueAt, wholeItemsSuffix, type Fields } from './flatten.js';
 import { isGeneratedKey, learnRandomSuffixes, type ObjectGroup, type State } from './normalize.js';
 
+/**
+ * The first five describe the present, which the controller can still change. The others describe
+ * what it has done, and are permanent.
+ */
+export type DifferenceType =
+  | 'count'
+  | 'field'
+  /** A wait condition does not hold. */
+  | 'condition'
+  /** An object was not replaced or created, or a command was not run. */
+  | 'skipped'
+  /** The last write to an object was rejected. */
+  | 'rejected'
+  /** More objects have been created. */
+  | 'surplus'
+  /** A masked field has changed more often. */
+  | 'changes'
+  /** A write followed a restart. */
+  | 'write'
+  /** An upgrade replaced an object. */
+  | 'replaced'
+  /** A command that no clean run ran. */
+  | 'command';
+
 export interface Difference {
-  /**
-   * `count` and `field` describe the present state. `surplus` (more objects have been created) and
-   * `changes` (a masked field has changed more often) describe the history, and so are permanent.
-   */
-  readonly type: 'count' | 'field' | 'surplus' | 'changes';
+  readonly type: DifferenceType;
   readonly object: string;
-  readonly field?: string;
+  readonly field?: string | undefined;
   /** A sentence that starts with the object. */
   readonly message: string;
-  /** For `surplus`, the number of additional objects. */
+  /** For `count` and `field`, whether this run has less than the clean runs, or more. */
+  readonly side?: 'missing' | 'extra' | undefined;
+  /** For `count` and `field`, the texts that the message shows. */
+  readonly actual?: string;
+  readonly expected?: string;
+  /** For `surplus`, the number of additional objects, apart from those of a deleted owner. */
   readonly excess?: number;
 }
 
+export const isCorrectable = ({ type }: Difference): boolean =>
+  ['count', 'field', 'condition', 'skipped', 'rejected'].includes(type);
+
 const noFields: Fields = new Map();
 const emptyGroup: ObjectGroup = {
+  histories: [],
   uids: [],
-  total: 0,
   isTouched: false,
+  isScheduled: false,
   fields: () => noFields,
   changes: () => new Map(),
 };
 
+export const groupOf = (state: State | undefined, key: string): ObjectGroup =>
+  state?.objects.get(key) ?? emptyGroup;
+
+function selectKeys(states: readonly State[], isSelected: (group: ObjectGroup) => boolean) {
+  const entries = states.flatMap(({ objects }) => [...objects]);
+  return [...new Set(entries.filter(([, group]) => isSelected(group)).map(([key]) => key))].sort();
+}
+
+const isTouched = (group: ObjectGroup): boolean => group.isTouched;
+export const isPod = ({ histories: [first] }: ObjectGroup): boolean =>
+  first?.group === '' && first.kind === 'Pod';
+
 export function compare(cleanStates: readonly State[], state: State): Difference[] {
-  const touched = [...cleanStates, state].flatMap((each) =>
-    [...each].filter(([, { isTouched }]) => isTouched).map(([key]) => key),
-  );
-  const differences = [...new Set(touched)].sort().flatMap((key) => {
-    const clean = cleanStates.map((each) => each.get(key) ?? emptyGroup);
-    const actual = state.get(key) ?? emptyGroup;
+  const differences = selectKeys([...cleanStates, state], isTouched).flatMap((key) => {
+    const clean = cleanStates.map((each) => groupOf(each, key));
+    const actual = groupOf(state, key);
     const counts = clean.map(({ uids }) => uids.length);
-    const isComparable = counts.every((count) => count === actual.uids.length);
+    // Runs that have the object can be compared with each other, although others lack it.
+    const peers = clean.filter(({ uids }) => uids.length === actual.uids.length);
+    const isComparable = peers.length === clean.length || peers.length > 2;
     return [
       ...compareCounts(key, counts, actual.uids.length),
       ...compareTotals(key, clean, actual),
-      ...(isComparable ? compareFields(key, clean, actual) : []),
+      ...(isComparable ? compareFields(key, peers, actual) : []),
     ];
   });
   // A report shows only the first differences, and a missing object says more than a field.
@@ -51,53 +91,80 @@ const formatRange = (values: readonly number[]): string =>
 
 function compareCounts(object: string, clean: readonly number[], count: number): Difference[] {
   if (count >= Math.min(...clean) && count <= Math.max(...clean)) return [];
-  const text = isGeneratedKey(object)
-    ? `${count} exist, expected ${formatRange(clean)}`
-    : count === 0
-      ? 'is missing'
-      : 'exists, but should not';
-  return [{ type: 'count', object, message: `${object}: ${text}` }];
+  const side = count < Math.min(...clean) ? 'missing' : 'extra';
+  const [actual, expected] = [String(count), formatRange(clean)];
+  const namedText = side === 'missing' ? 'is missing' : 'exists, but should not';
+  const text = isGeneratedKey(object) ? `${actual} exist, expected ${expected}` : namedText;
+  return [{ type: 'count', object, side, actual, expected, message: `${object}: ${text}` }];
 }
+
+const totalOf = ({ histories }: ObjectGroup): number => histories.length;
+const ownedTotalOf = ({ histories }: ObjectGroup): number =>
+  histories.filter(({ exists, hadDeletedOwner }) => exists || !hadDeletedOwner).length;
 
 function compareTotals(
   object: string,
   clean: readonly ObjectGroup[],
   actual: ObjectGroup,
 ): Difference[] {
-  const totals = clean.map(({ total }) => total);
-  const excess = actual.total - Math.max(...totals);
-  if (excess <= 0) return [];
-  const deletionsOf = ({ total, uids }: ObjectGroup): number => total - uids.length;
+  const totals = clean.map(totalOf);
+  const excess = ownedTotalOf(actual) - Math.max(...clean.map(ownedTotalOf));
+  if (excess <= 0 && totalOf(actual) <= Math.max(...totals)) return [];
+  const deletionsOf = (group: ObjectGroup): number => totalOf(group) - group.uids.length;
   const message =
-    `${object}: ${actual.total} created and ${deletionsOf(actual)} deleted, ` +
+    `${object}: ${totalOf(actual)} created and ${deletionsOf(actual)} deleted, ` +
     `expected ${formatRange(totals)} and ${formatRange(clean.map(deletionsOf))}`;
   return [{ type: 'surplus', object, message, excess }];
 }
+
+const pathsOf = (group: ObjectGroup): string[] => [...group.fields().keys()];
+
+const isMaskedIn = (clean: readonly ObjectGroup[], field: string): boolean =>
+  new Set(clean.map((group) => valueAt(group.fields(), field))).size > 1;
 
 function compareFields(
   object: string,
   clean: readonly ObjectGroup[],
   actual: ObjectGroup,
 ): Difference[] {
-  const cleanPaths = clean.map((group) => [...group.fields().keys()]);
+  const cleanPaths = clean.map(pathsOf);
   const reducePath = learnRandomSuffixes(cleanPaths);
-  const paths = new Set([...cleanPaths.flat(), ...actual.fields().keys()]);
-  return [...paths].flatMap((field): Difference[] => {
+  const paths = [...new Set([...cleanPaths.flat(), ...pathsOf(actual)])];
+  const differences = paths.flatMap((field): Difference[] => {
     // A path with a random part, such as a generated map key, has no counterpart in other runs.
     if (reducePath(field) !== field) return [];
-    const [expected, ...others] = clean.map((group) => valueAt(group.fields(), field));
+    const values = clean.map((group) => valueAt(group.fields(), field));
     const value = valueAt(actual.fields(), field);
-    const isMasked = others.some((other) => other !== expected);
-    const isMissing = value === undefined && ![expected, ...others].includes(undefined);
-    // A masked field may have any value, but it must be set if every clean run sets it.
-    if (isMasked && !isMissing) return compareChanges(object, field, clean, actual);
-    if (value === expected) return [];
-    const isSecret = object.startsWith('Secret ') && /^data\b/.test(field);
-    const [actualText, expectedText] = describeValues(value, expected, isSecret || isMasked);
-    const message = `${object}: ${field} is ${actualText}, expected ${expectedText}`;
-    return [{ type: 'field', object, field, message }];
+    const isMasked = isMaskedIn(clean, field);
+    // A masked field may have any value, but it must have one if it does in every clean run.
+    const isLost = isBlank(value) && !values.some(isBlank);
+    if (isMasked && !isLost) return compareChanges(object, field, clean, actual);
+    if (value === values[0]) return [];
+    const isSecret = /^Secret\b/.test(object) && /^data\b/.test(field);
+    const [shown = '', expected = ''] = describeValues(value, values[0], isSecret || isMasked);
+    const message = `${object}: ${field} is ${shown}, expected ${expected}`;
+    const extraSide = values[0] === undefined ? 'extra' : undefined;
+    const side = value === undefined ? 'missing' : extraSide;
+    return [{ type: 'field', object, field, message, side, actual: shown, expected }];
   });
+  return differences.filter((difference) => !isImplied(difference, differences, paths));
 }
+
+const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
+
+/** Whether a difference in a map or a list only repeats what the paths inside it show. */
+function isImplied(difference: Difference, all: readonly Difference[], paths: readonly string[]) {
+  const { field = '', actual, expected } = difference;
+  if (field.endsWith(wholeItemsSuffix)) {
+    const list = field.slice(0, -wholeItemsSuffix.length);
+    return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
+  }
+  const isInside = (path: string) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
+  return isEmptyOrUnset(actual, expected) && !field.endsWith('[*]') && paths.some(isInside);
+}
+
+export const isEmptyOrUnset = (...texts: readonly (string | undefined)[]): boolean =>
+  texts.every((text) => text === '{}' || text === '[]' || text === 'unset');
 
 /** A masked value, such as a password, should still be generated as often as in the clean runs. */
 function compareChanges(
@@ -110,7 +177,8 @@ function compareChanges(
     (group) => group.changes().get(field) ?? 0,
   );
   const isRepeatable = others.every((other) => other === expected) && !isStatusPath(field);
-  if (!isRepeatable || count <= expected || actual.total !== clean[0]?.total) return [];
+  const hasSameObjects = clean.some((group) => ownedTotalOf(group) === ownedTotalOf(actual));
+  if (!isRepeatable || count <= expected || !hasSameObjects) return [];
   const message = `${object}: ${field} was changed ${formatTimes(count)}, expected ${formatTimes(expected)}`;
   return [{ type: 'changes', object, field, message }];
 }
@@ -128,28 +196,98 @@ function describeValues(a: string | undefined, b: string | undefined, isHidden: 
   start = start < maxValueLength - contextLength ? 0 : start - contextLength;
   return [a, b].map((text, index) => {
     if (text === undefined) return 'unset';
-    if (isHidden) return index === 0 && b !== undefined ? 'different' : 'a value (not shown)';
+    if (isHidden && !['""', '{}'].includes(text))
+      return index === 0 && b !== undefined ? 'different' : 'a value (not shown)';
     const end = start + maxValueLength;
     return `${start > 0 ? '…' : ''}${text.slice(start, end)}${text.length > end ? '…' : ''}`;
   });
 }
 
+/** Returns the fields of each object that `compare` masks. `*` stands for all of them. */
+export function findMasked(cleanStates: readonly State[]): Map<string, string[]> {
+  const entries = selectKeys(cleanStates, isTouched).map((key): [string, string[]] => {
+    const clean = cleanStates.map((state) => groupOf(state, key));
+    if (new Set(clean.map(({ uids }) => uids.length)).size > 1) return [key, ['*']];
+    const paths = clean.map(pathsOf);
+    const masked = paths
+      .flat()
+      .filter((it) => isMaskedIn(clean, it) && !it.endsWith(wholeItemsSuffix));
+    return [key, [...new Set(masked.map(learnRandomSuffixes(paths)))]];
+  });
+  return new Map(entries.filter(([, fields]) => fields.length > 0));
+}
+
+/** Finds the work of one step that leaves no trace in the state, such as the restart of a Pod. */
+export function compareWork(cleanStates: readonly State[], state: State): Difference[] {
+  const keptOf = ({ histories }: ObjectGroup): number =>
+    histories.filter(({ exists, isNew }) => exists && !isNew).length;
+  const hasCreated = ({ histories }: ObjectGroup): boolean =>
+    histories.some(({ isNew, hadDeletedOwner }) => isNew && !hadDeletedOwner);
+  const keys = selectKeys(cleanStates, (group) => group.isTouched || isPod(group));
+  const objects = keys.flatMap((object): Difference[] => {
+    const clean = cleanStates.map((each) => groupOf(each, object));
+    const actual = groupOf(state, object);
+    const isTouchedInClean = clean.some(isTouched);
+    // `compare` reports another number of objects.
+    if (isTouchedInClean && clean.some(({ uids }) => uids.length !== actual.uids.length)) return [];
+    if (clean.every((group) => keptOf(group) < keptOf(actual)))
+      return [{ type: 'skipped', object, message: `${object}: was not replaced` }];
+    if (!isTouchedInClean || !clean.every(hasCreated) || hasCreated(actual)) return [];
+    return [{ type: 'skipped', object, message: `${object}: was never created` }];
+  });
+  const known = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
+  const expected = known.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
+  const missing = expected.filter((command) => !state.commands.has(command));
+  // If the commands of the clean runs vary, those of this run can, too.
+  const others = known.length > expected.length ? [] : [...state.commands];
+  const describe = (type: DifferenceType, text: string) => (object: string) => ({
+    type,
+    object,
+    message: `${object} ${text}`,
+  });
+  return [
+    ...objects,
+    ...missing.map(describe('skipped', 'was not run')),
+    ...others.filter((it) => !known.includes(it)).map(describe('command', 'ran only in this run')),
+  ];
+}
+
 /** Lists what the controller has created, deleted or changed between two states of one run. */
 export function writesBetween(before: State, after: State): Difference[] {
-  return [...after].flatMap(([object, group]): Difference[] => {
-    const earlier = before.get(object) ?? emptyGroup;
-    if (!group.isTouched) return [];
-    if (group.total > earlier.total)
-      return [{ type: 'surplus', object, message: `${object}: was created` }];
-    if (group.uids.length < earlier.uids.length)
-      return [{ type: 'count', object, message: `${object}: was deleted` }];
+  return selectKeys([after], isTouched).flatMap((object): Difference[] => {
+    const [earlier, group] = [groupOf(before, object), groupOf(after, object)];
+    const write = (text: string, field?: string): Difference => ({
+      type: 'write',
+      object,
+      field,
+      message: `${object}: ${text}`,
+    });
+    if (ownedTotalOf(group) > ownedTotalOf(earlier)) return [write('was created')];
+    if (group.uids.length < earlier.uids.length) return [write('was deleted')];
     return [...group.changes()]
       .filter(([field, count]) => count > (earlier.changes().get(field) ?? 0))
-      .map(([field]) => ({
-        type: 'changes',
+      .map(([field]) => write(`${field} was changed`, field));
+  });
+}
+
+/** Lists the Pods and the random values that an upgrade has replaced, and the recreated objects. */
+export function findReplaced(cleanStates: readonly State[], before: State, after: State) {
+  const keys = selectKeys([before], (group) => group.isTouched || isPod(group));
+  return keys.flatMap((object): Difference[] => {
+    const [earlier, group] = [groupOf(before, object), groupOf(after, object)];
+    if (earlier.uids.some((uid) => !group.uids.includes(uid))) {
+      const isReplaced = isPod(earlier) || group.uids.some((uid) => !earlier.uids.includes(uid));
+      return isReplaced ? [{ type: 'replaced', object, message: `${object}: was replaced` }] : [];
+    }
+    const clean = cleanStates.map((state) => groupOf(state, object));
+    return pathsOf(earlier)
+      .filter((field) => (group.changes().get(field) ?? 0) > (earlier.changes().get(field) ?? 0))
+      .filter((field) => !isStatusPath(field) && isMaskedIn(clean, field))
+      .map((field) => ({
+        type: 'replaced',
         object,
         field,
-        message: `${object}: ${field} was changed`,
+        message: `${object}: ${field} was generated again`,
       }));
   });
 }

@@ -2,24 +2,50 @@
 import { summarizeByCount } from '../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { matchesPattern } from '../../runtime/wildcard.js';
 import { formatKey } from './normalize.js';
-import { isBackground, type Run } from './run.js';
+import type { Run } from './run.js';
+import type { Evidence } from './types.js';
 
-export interface Evidence {
-  /** The last writes and rejected requests, oldest first. */
-  readonly requests: readonly string[];
-  readonly log: readonly string[];
+/** What a finding is about, so that the excerpts can leave out the rest. */
+interface Focus {
+  /** The keys of the objects that differ. */
+  readonly objects?: readonly string[];
+  /** The output of a clean run's start. */
+  readonly startupLog?: readonly string[] | undefined;
 }
 
 const maxRequests = 8;
 const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
+const maxFocusedWrites = 6;
+
 /** The last alternative is klog's prefix for errors. */
-const errorPattern = /(?:error|exception|panic|fatal)\b|^[EF]\d{4} /i;
+export const isErrorLine = (line: string): boolean =>
+  /(?:error|exception|panic|fatal)\b|^[EF]\d{4} /i.test(line);
+
+/** Removes the times, IDs and other numbers that differ between two occurrences of a message. */
+export const shapeOfLine = (line: string): string =>
+  line.replace(/\w*\d[\w-]*/g, '0').slice(0, 300);
+
+/** Keeps only the innermost frame of each stack trace of Go, Node.js and Java, and none of Python. */
+export function withoutStackFrames(lines: readonly string[]): string[] {
+  const isGoLocation = (line = ''): boolean => /^\t\S+\.(?:go|s):\d+/.test(line);
+  const isPythonLocation = (line = ''): boolean => /^\s+File ".*", line \d+/.test(line);
+  const isAt = (line = ''): boolean => /^\s+at /.test(line);
+  return lines.filter((line, index) => {
+    const [previous, next] = [lines[index - 1], lines[index + 1]];
+    if (isGoLocation(line)) return !isGoLocation(lines[index - 2]);
+    if (isAt(line)) return !isAt(previous);
+    const isPythonSource =
+      /^\s/.test(line) && (isPythonLocation(previous) || /^[\s^~]+$/.test(line));
+    return !isGoLocation(next) && !isPythonLocation(line) && !isPythonSource;
+  });
+}
 
 /** Returns text such as `patch Website/status default/shop`. */
-function describeRequest(record: RequestRecord): string {
+export function describeRequest(record: RequestRecord): string {
   const { verb, kind, resource, subresource, namespace, generateName, path } = record;
   const name = record.name || (generateName === undefined ? '' : `${generateName}*`);
   const target = `${kind || resource || path}${subresource && `/${subresource}`}`;
@@ -27,21 +53,17 @@ function describeRequest(record: RequestRecord): string {
 }
 
 function isNotable(record: RequestRecord): boolean {
-  const isWrite = writeVerbs.includes(record.verb);
-  const isError = isRejected(record) && (isWrite || record.code !== 404);
-  // A controller that cannot acquire its Lease does nothing else.
-  if (record.resource === 'leases') return isError;
-  return !isBackground(record) && (isWrite || isError);
+  const { verb, code, changed, fault } = record;
+  if (writeVerbs.includes(verb)) return changed !== false || fault !== undefined;
+  // A stale view refuses streaming lists with 422.
+  return isRejected(record) && code !== 404 && !(verb === 'watch' && code === 422);
 }
 
-function describeOutcome(
-  { code, reason, changed, fault }: RequestRecord,
-  crashRuleId?: number,
-): string {
+function describeOutcome({ code, reason, fault }: RequestRecord, crashRuleId?: number): string {
   if (fault !== undefined && fault.id === crashRuleId)
     return 'committed, then the controller was killed';
   if (fault?.type === 'lost-response') return 'committed, but the response was lost';
-  const note = fault ? '(injected)' : changed === false ? '(no change)' : '';
+  const note = fault?.type === 'hold' ? '(held)' : fault && '(injected)';
   return [code ?? 'no response', reason, note].filter(Boolean).join(' ');
 }
 
@@ -62,7 +84,7 @@ function excerpt(
 export function excerptLog(lines: readonly string[], count: number): string[] {
   const start = lines.length - count;
   const errors = lines
-    .flatMap((line, index) => (index < start && errorPattern.test(line) ? [index] : []))
+    .flatMap((line, index) => (index < start && isErrorLine(line) ? [index] : []))
     .slice(-maxEarlierErrors);
   return excerpt(
     lines,
@@ -71,8 +93,15 @@ export function excerptLog(lines: readonly string[], count: number): string[] {
   );
 }
 
-/** Returns the last requests, after the one that met the fault and the first distinct errors. */
-export function excerptRequests(records: readonly RequestRecord[], crashRuleId?: number): string[] {
+/**
+ * Returns the last effective writes and rejections. Of the earlier ones, it keeps the one that met the
+ * fault, the first distinct errors, and the first deletions and writes of the objects that differ.
+ */
+export function excerptRequests(
+  records: readonly RequestRecord[],
+  crashRuleId?: number,
+  objects: readonly string[] = [],
+): string[] {
   const notable = records.filter(isNotable);
   const lines = notable.map(
     (record) => `${describeRequest(record)}: ${describeOutcome(record, crashRuleId)}`,
@@ -81,7 +110,17 @@ export function excerptRequests(records: readonly RequestRecord[], crashRuleId?:
   const errors = [...new Set(lines.filter((_, index) => rejected[index]))]
     .slice(0, maxEarlierErrors)
     .map((line) => lines.indexOf(line));
+  const differs = ({ kind, group, namespace, name }: RequestRecord): boolean =>
+    [kind, `${kind}.${group}`].some((kindName) =>
+      objects.some((key) => matchesPattern(key, formatKey(kindName, namespace, name))),
+    );
+  const effective = [...notable.entries()].filter(([, { changed }]) => changed === true);
+  const focused = [
+    ...effective.filter(([, { verb }]) => verb.startsWith('delete')).slice(0, maxFocusedWrites),
+    ...effective.filter(([, record]) => differs(record)).slice(0, maxFocusedWrites),
+  ].map(([index]) => index);
   const isKept = (index: number): boolean =>
+    focused.includes(index) ||
     index >= lines.length - maxRequests ||
     errors.includes(index) ||
     notable[index]?.fault !== undefined;
@@ -89,15 +128,19 @@ export function excerptRequests(records: readonly RequestRecord[], crashRuleId?:
 }
 
 /** Covers the requests after `afterId`. */
-export const collectEvidence = (run: Run, afterId: number): Evidence => ({
-  requests: excerptRequests(run.requests(afterId), run.crashRuleId),
-  log: excerptLog(run.controller.log, maxLogLines),
-});
+export function collectEvidence(run: Run, afterId: number, focus: Focus = {}): Evidence {
+  const startup = new Set(focus.startupLog?.map(shapeOfLine));
+  const log = withoutStackFrames(run.controller.log).filter((it) => !startup.has(shapeOfLine(it)));
+  return {
+    requests: excerptRequests(run.requests(afterId), run.crashRuleId, focus.objects),
+    log: excerptLog(log, maxLogLines),
+  };
+}
 
 /** Returns lines such as `40 x update Website/status default/shop: 200`. */
 export const summarizeWrites = (run: Run, afterId: number): string[] =>
   summarizeByCount(
-    run.requests(afterId).filter((record) => isNotable(record) && record.changed !== false),
+    run.requests(afterId).filter(isNotable),
     (record) => {
       const name = record.generateName === undefined ? record.name : '';
       return `${describeRequest({ ...record, name })}: ${record.code ?? 'no response'}`;

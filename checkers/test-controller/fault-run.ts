@@ -1,56 +1,81 @@
-// Runs the scenario with one fault, and judges the state after each step.
-import type { Baseline } from './baseline.js';
-import { writesBetween, type Difference } from './compare.js';
-import { collectEvidence, summarizeWrites, type Evidence } from './evidence.js';
-import { applyFault, type ActiveFault } from './faults.js';
-import { isStatusPath } from './flatten.js';
-import { isGeneratedKey, type State } from './normalize.js';
+// Runs the scenario with one fault, and observes the state after each step for the verdict.
+import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { isAccepted, type AcceptRule } from './acceptance.js';
+import { classify, type Classification, type Remark } from './assumptions.js';
+import { resourceNameOf, type Baseline } from './baseline.js';
+import {
+  compare,
+  compareWork,
+  findReplaced,
+  groupOf,
+  isCorrectable,
+  writesBetween,
+  type Difference,
+} from './compare.js';
+import { collectEvidence, summarizeWrites } from './evidence.js';
+import { applyFault, NeverFiredError, type ActiveFault } from './faults.js';
+import { formatKey, type State } from './normalize.js';
 import type { PlannedRun } from './plan.js';
-import { isBackground, seconds, Stopwatch, type Run } from './run.js';
+import { seconds, Stopwatch, type Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
+import type { ControllerFindingType, Evidence } from './types.js';
+import { judgeStep, minQuietMs, phaseOf, type Observation, type Verdict } from './verdict.js';
 
-export type ProblemType =
-  | 'different-end-state'
-  | 'extra-creations'
-  | 'no-recovery'
-  | 'never-at-rest'
-  | 'writes-after-restart'
-  | 'denied-request';
-
-export interface Problem {
-  readonly type: ProblemType;
-  readonly summary: string;
-  readonly differences: readonly string[];
+/** The differences after a step, which the controller may yet correct. */
+export interface Suspicion {
+  readonly index: number;
+  /** It is the same for two runs with the same differences. */
+  readonly signature: string;
 }
 
 /** A step that ended differently from the clean runs. */
-export interface Deviation extends Problem, Evidence {
-  readonly index: number;
+export interface Deviation extends Suspicion, Evidence {
+  /** Undefined if all differences are warnings. */
+  readonly type: ControllerFindingType | undefined;
+  readonly summary: string;
+  readonly differences: readonly string[];
+  /** The objects and fields that differ, without their values. */
+  readonly subjects: readonly string[];
+  readonly warnings: readonly Remark[];
   /** Whether the controller has had the whole timeout to correct it. */
   readonly hasTimedOut: boolean;
+  /** An additional object whose name holds the current time. */
+  readonly scheduledObject: string | undefined;
+  readonly allRequests: readonly RequestRecord[];
   /** Compares again, including the clean runs that have been added since. */
   persists(): boolean;
 }
 
 export interface FaultRunOptions {
   readonly baseline: Baseline;
-  readonly planned: PlannedRun;
+  /** Undefined for a run that only verifies the baseline. */
+  readonly planned: PlannedRun | undefined;
   /** The idle time that the controller has to recover, on top of what a step normally takes. */
   readonly timeoutMs: number;
+  readonly checksSkippedWork: boolean;
+  readonly accept: readonly AcceptRule[];
+  /** Is called when the state has differed for a whole quiet period. */
+  readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
 }
 
-/** Once a step without a fault has its expected result, there is little reason to wait. */
-const minQuietMs = 200;
+const noFault: ActiveFault = { hasFired: () => true, quietMs: minQuietMs };
 
 export class FaultRun {
-  readonly warnings = new Set<string>();
+  readonly warnings: Pick<Remark, 'type' | 'message'>[] = [];
+  readonly notes: Remark[] = [];
   readonly #run: Run;
   readonly #options: FaultRunOptions;
-  /** The ID of the last request before the step with the fault. */
+  /** The revision after the action of each step. */
+  readonly #revisions: number[] = [];
+  /** The fault, once it has been applied. */
+  #applied: PlannedRun | undefined;
+  /** The ID of the last request before the fault. */
   #afterId = 0;
-  /** For a fault that follows its step, the state before the restart. */
-  #beforeRestart: State | undefined;
+  /** For a fault that follows its step, the state before it. */
+  #before: State | undefined;
+  #observed: { readonly activity: string; readonly state: State } | undefined;
 
   constructor(run: Run, options: FaultRunOptions) {
     this.#run = run;
@@ -61,132 +86,144 @@ export class FaultRun {
   async perform(): Promise<Deviation | undefined> {
     const run = this.#run;
     const { planned } = this.#options;
-    const { requestLog, controls } = run.environment;
-    let staleRevision = requestLog.revision;
-    for (const [index, step] of run.settings.scenario.steps.entries()) {
-      const finishStep = async (): Promise<void> => {
-        await run.perform(step);
-        if (index < planned.index) staleRevision = requestLog.revision;
-        const earlyDeviation = await this.#wait(index, step, undefined);
-        if (earlyDeviation === undefined) return;
-        const message = 'the run differed from the clean runs before the fault';
-        throw new InconclusiveError(message, [
-          earlyDeviation.summary,
-          ...earlyDeviation.differences,
-        ]);
-      };
-      if (index < planned.index) {
-        await finishStep();
-        continue;
-      }
-      const fault =
-        index === planned.index
-          ? await this.#applyFault(staleRevision, finishStep)
-          : await run.perform(step).then(() => ({ hasFired: () => true, quietMs: minQuietMs }));
-      const deviation = await this.#wait(index, step, fault);
-      if (deviation !== undefined) {
-        const stepSuffix = index === planned.index ? '' : `, at the end of ${describeStep(step)}`;
-        return { ...deviation, summary: deviation.summary + stepSuffix };
-      }
-      for (const handle of controls.faults()) handle.remove();
+    const { steps } = run.settings.scenario;
+    for (const [index, step] of steps.slice(0, planned?.index).entries())
+      await this.#finishStep(index, step);
+    if (planned === undefined) return undefined;
+    const fault = await this.#applyFault(planned);
+    this.#applied = planned;
+    const isLast = planned.type === 'drift' || planned.type === 'fresh-creation';
+    for (const [index, step] of steps.entries()) {
+      if (index < planned.endIndex) continue;
+      const isLater = index > planned.endIndex;
+      if (isLater && (isLast || step.isRecreation === true)) break;
+      if (isLater) await run.perform(step);
+      const deviation = await this.#wait(index, step, isLater ? noFault : fault);
+      const stepSuffix = step === planned.step ? '' : `, at the end of ${describeStep(step)}`;
+      if (deviation !== undefined) return { ...deviation, summary: deviation.summary + stepSuffix };
+      for (const handle of run.environment.controls.faults()) handle.remove();
     }
     // The restart hides a panic from the comparison.
-    for (const exit of run.controller.exits)
-      this.warnings.add(`the controller ${exit}, and recovered after a restart`);
+    for (const exit of run.controller.exits) {
+      const message = `the controller ${exit}, and recovered after a restart`;
+      this.warnings.push({ type: 'controller-exit', message });
+    }
     return undefined;
   }
 
-  #applyFault(staleRevision: number, finishStep: () => Promise<void>): Promise<ActiveFault> {
+  async #finishStep(index: number, step: Step): Promise<void> {
+    await this.#run.perform(step);
+    this.#revisions[index] = this.#run.environment.requestLog.revision;
+    const deviation = await this.#wait(index, step, noFault);
+    if (deviation === undefined) return;
+    const message = 'the run differed from the clean runs before the fault';
+    throw new InconclusiveError(message, [deviation.summary, ...deviation.differences]);
+  }
+
+  #applyFault(planned: PlannedRun): Promise<ActiveFault> {
     const run = this.#run;
-    const { planned, baseline } = this.#options;
+    const { type, index, endIndex, step } = planned;
     this.#afterId = run.lastRequestId;
-    return applyFault[planned.type]({
+    return applyFault[type]({
       run,
       planned,
-      staleRevision,
-      finishStep: async () => {
-        await finishStep();
+      steps: run.settings.scenario.steps.slice(index, endIndex + 1),
+      cleanIdleMs: this.#cleanMax(index, 'idleMs') + this.#cleanMax(0, 'idleMs'),
+      revisionAfter: (each) => this.#revisions[each] ?? 0,
+      finishStep: () => this.#finishStep(index, step),
+      recordState: async () => {
         this.#afterId = run.lastRequestId;
-        this.#beforeRestart = baseline.normalize(await run.snapshot());
+        return (this.#before = await this.#observeState());
       },
+      isReady: () => this.#isReady(),
     });
   }
 
-  /**
-   * Waits until the state after a step is that of the clean runs, and then returns undefined.
-   * Returns a deviation if the controller never stops writing, has done something that it cannot
-   * undo, or has not reached that state at the timeout. `fault` is undefined before the fault is
-   * applied.
-   */
-  async #wait(index: number, step: Step, fault?: ActiveFault): Promise<Deviation | undefined> {
-    const run = this.#run;
+  /** Returns the most that a clean run has spent on a step, or on all steps of the fault. */
+  #cleanMax(index: number, measure: 'idleMs' | 'writeCount'): number {
     const { baseline } = this.#options;
-    const clean = baseline.checkpoints(index);
-    const extraMs = fault === undefined ? run.settings.quietMs : this.#options.timeoutMs;
-    const timeoutMs = extraMs + Math.max(...clean.map(({ idleMs }) => idleMs));
-    // A controller that keeps writing may never be idle, so writes and real time limit it too.
-    const maxWrites = 20 + 5 * Math.max(...clean.map(({ writeCount }) => writeCount));
+    const from = index === this.#applied?.endIndex ? this.#applied.index : index;
+    const totals = baseline.runs.map((run) =>
+      run.slice(from, index + 1).reduce((sum, checkpoint) => sum + checkpoint[measure], 0),
+    );
+    return Math.max(...totals);
+  }
+
+  /** Waits until the step has a verdict, and returns undefined if it has passed. */
+  async #wait(index: number, step: Step, fault: ActiveFault): Promise<Deviation | undefined> {
+    const run = this.#run;
+    const extraMs = this.#applied === undefined ? run.settings.quietMs : this.#options.timeoutMs;
+    const limits = {
+      timeoutMs: extraMs + this.#cleanMax(index, 'idleMs'),
+      quietMs: fault.quietMs,
+      maxWrites: 20 + 5 * this.#cleanMax(index, 'writeCount'),
+    };
     const stopwatch = new Stopwatch(run);
-    let observed: { changeCount: number; state: State; differences: Difference[] } | undefined;
+    let judged: { readonly state: State; readonly result: Classification } | undefined;
     for (;;) {
       await run.tick();
-      stopwatch.checkProgress(timeoutMs);
-      const isQuiet = run.quietMs >= (fault?.quietMs ?? minQuietMs);
-      const keepsWriting =
-        !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > maxWrites;
-      const isExpired = stopwatch.idleMs >= timeoutMs && run.quietMs >= minQuietMs;
-      const hasTimedOut = keepsWriting || isExpired;
-      const isAtRest = isQuiet && this.#isReady();
-      if (!hasTimedOut && !isAtRest) continue;
-      // A snapshot lists every written kind, so it is reused until an object changes.
-      const { changeCount } = run;
-      if (observed?.changeCount !== changeCount) {
-        const state = baseline.normalize(await run.snapshot());
-        observed = { changeCount, state, differences: baseline.compare(index, state) };
-      }
-      const { state, differences } = observed;
-      const unmet = await run.unmetConditions(step);
-      const isAsExpected = unmet.length === 0 && !differences.some(isCorrectable);
-      // The state proves nothing until the fault has fired.
-      if (fault?.hasFired() === false) {
-        if (hasTimedOut || (isAsExpected && run.quietMs >= run.settings.quietMs))
-          throw new InconclusiveError('the fault never applied, because the request was not sent');
-        continue;
-      }
-      const judgeHistory = () => this.#judgeHistory(index, state);
-      const irreversible = judgeHistory();
-      const report = (problem: Problem, persists: () => boolean): Deviation => ({
-        ...problem,
-        ...collectEvidence(run, this.#afterId),
-        index,
-        hasTimedOut,
-        persists,
-      });
-      if (keepsWriting) return report(this.#describeEndlessWrites(irreversible), () => true);
-      if (irreversible !== undefined)
-        return report(irreversible, () => judgeHistory() !== undefined);
-      if (isAsExpected && this.#isReady()) {
-        this.#noteWarnings(index, state);
+      stopwatch.checkProgress(limits.timeoutMs);
+      const phase = phaseOf(stopwatch, limits);
+      if (phase === 'working' || (phase === 'quiet' && !this.#isReady())) continue;
+      const state = await this.#observeState();
+      if (judged?.state !== state || step.conditions.length > 0)
+        judged = { state, result: this.#classify(index, state, await run.unmetConditions(step)) };
+      const { result } = judged;
+      const isLongQuiet = run.quietMs >= run.settings.quietMs;
+      const observation = this.#observe(phase, result, fault, stopwatch);
+      const verdict = judgeStep(observation);
+      if (verdict.type === 'never-fired') throw new NeverFiredError();
+      if (verdict.type === 'never-ready')
+        throw new InconclusiveError('the controller did not start its watches again');
+      if (verdict.type === 'passed') {
+        if (this.#applied !== undefined) this.warnings.push(...result.warnings);
+        this.notes.push(...result.notes);
         return undefined;
       }
-      if (!hasTimedOut) continue;
-      // If the state is right at the timeout, only `#isReady` can have failed.
-      if (isAsExpected && !stopwatch.isCrashLooping)
-        throw new InconclusiveError('the controller did not start its watches again');
-      const lines = [...unmet, ...differences.filter(isCorrectable).map(({ message }) => message)];
-      // Further clean runs can explain a difference, but not an unmet condition or a crash loop.
-      const isCertain = unmet.length > 0 || (isAsExpected && stopwatch.isCrashLooping);
-      return report(
-        this.#describeTimeout(stopwatch, lines),
-        () => isCertain || baseline.compare(index, state).some(isCorrectable),
-      );
+      if (verdict.type !== 'wait') return this.#describe(index, verdict, observation, judged);
+      if (isLongQuiet && this.#applied !== undefined && observation.fault === 'fired')
+        this.#options.onSuspicion?.({ index, signature: signatureOf(index, observation) });
     }
+  }
+
+  #observe(
+    phase: Observation['phase'],
+    { errors, warnings }: Classification,
+    fault: ActiveFault,
+    stopwatch: Stopwatch,
+  ): Observation {
+    const run = this.#run;
+    const unfired = run.quietMs >= run.settings.quietMs ? 'overdue' : 'pending';
+    const unready = stopwatch.isCrashLooping ? 'crash-looping' : 'starting';
+    const requests = phase === 'quiet' ? [] : run.requests(this.#afterId);
+    const last = requests.findLast((it) => it.changed === true || it.fault !== undefined);
+    return {
+      phase,
+      fault: fault.hasFired() ? 'fired' : unfired,
+      controller: this.#isReady() ? 'ready' : unready,
+      hasResumed: last?.changed === true && last.fault === undefined,
+      errors,
+      // There is no need to wait for the controller to correct what the user has accepted.
+      warnings: warnings
+        .filter(({ type, message }) => !isAccepted(this.#options.accept, type, message))
+        .map(({ difference }) => difference),
+    };
+  }
+
+  /** A snapshot lists every written kind, so it is reused until something happens. */
+  async #observeState(): Promise<State> {
+    const { activity } = this.#run;
+    if (this.#observed?.activity !== activity) {
+      const state = this.#options.baseline.normalize(await this.#run.snapshot());
+      this.#observed = { activity, state };
+    }
+    return this.#observed.state;
   }
 
   /** A process that has just started is quiet, but has not yet had a chance to act. */
   #isReady(): boolean {
     const run = this.#run;
-    const watched = new Set(run.watches().map(({ resource }) => resource));
+    const watched = new Set(run.watches().map(resourceNameOf));
     return (
       run.controller.isRunning &&
       run.isConnected &&
@@ -194,85 +231,116 @@ export class FaultRun {
     );
   }
 
-  /** Finds what the controller has done and cannot undo. */
-  #judgeHistory(index: number, state: State): Problem | undefined {
-    const differences = this.#options.baseline
-      .compare(index, state)
-      .filter((difference) => !this.#isUnavoidable(difference, state));
-    const lines = differences.map(({ message }) => message);
-
-    const writes = this.#writesAfterRestart(index, state).filter((write) => !isStatusWrite(write));
-    if (writes.length > 0) {
-      const summary = 'the controller wrote after a restart, although nothing had changed';
-      const messages = writes.map(({ message }) => message);
-      return { type: 'writes-after-restart', summary, differences: messages };
-    }
-    if (differences.every(isCorrectable)) return undefined;
-    return differences.some(({ type }) => type === 'surplus')
-      ? { type: 'extra-creations', summary: 'extra creations or deletions', differences: lines }
-      : { type: 'different-end-state', summary: 'a value was generated again', differences: lines };
+  #classify(index: number, state: State, unmet: readonly Difference[]): Classification {
+    const { periodicWrites } = this.#options.baseline;
+    const { type: fault, span } = this.#applied ?? {};
+    const differences = this.#findDifferences(index, state, unmet);
+    return classify(differences, { fault, span, state, before: this.#before, periodicWrites });
   }
 
-  #writesAfterRestart(index: number, state: State): Difference[] {
-    const { planned, baseline } = this.#options;
-    if (planned.type !== 'restart' || index !== planned.index) return [];
-    const writes = writesBetween(this.#beforeRestart ?? state, state);
-    return writes.filter((write) => !baseline.isPeriodic(write));
+  #findDifferences(index: number, state: State, unmet: readonly Difference[]): Difference[] {
+    const { baseline, checksSkippedWork } = this.#options;
+    const clean = baseline.states(index);
+    const differences = [...unmet, ...compare(clean, state)];
+    const { type, drift, span, endIndex } = this.#applied ?? {};
+    const before = index === endIndex ? this.#before : undefined;
+    // In these runs, the objects have another history on purpose.
+    const present = differences.filter(isCorrectable);
+    if (type === 'drift') return present.filter(({ object }) => object === drift?.key);
+    if (type === 'fresh-creation') return present;
+    if (type === 'upgrade')
+      return [
+        ...(before ? findReplaced(clean, before, state) : []),
+        ...findRejected(this.#run.requests(this.#afterId), baseline),
+        ...present,
+      ];
+    const writes = before && type === 'restart' ? writesBetween(before, state) : [];
+    const work = checksSkippedWork && span === undefined ? compareWork(clean, state) : [];
+    return [...writes, ...differences, ...work];
   }
 
-  /** Whether a correct controller can cause this difference in history, too. */
-  #isUnavoidable({ type, object, excess }: Difference, state: State): boolean {
-    const fault = this.#options.planned.type;
-    if (type !== 'surplus') return false;
-    // The controller cannot know the name of an object whose response it never got.
-    if (fault === 'crash' || fault === 'lost-response')
-      return excess === 1 && isGeneratedKey(object);
-    if (fault !== 'stale-list') return false;
-    // A stale cache makes it repeat earlier work. That does harm only if it replaces an object.
-    const before = this.#beforeRestart?.get(object)?.uids ?? [];
-    const after = state.get(object)?.uids ?? [];
-    return (
-      isGeneratedKey(object) || after.length === 0 || before.every((uid) => after.includes(uid))
-    );
-  }
-
-  #noteWarnings(index: number, state: State): void {
-    const { planned, baseline } = this.#options;
-    if (index !== planned.index) return;
-    for (const { message } of baseline.compare(index, state))
-      this.warnings.add(`${message}; the surplus was removed again`);
-    for (const { message } of this.#writesAfterRestart(index, state))
-      this.warnings.add(`${message} after a restart`);
-  }
-
-  #describeEndlessWrites(irreversible: Problem | undefined): Problem {
-    const writes = summarizeWrites(this.#run, this.#afterId);
-    const differences = [...(irreversible?.differences ?? []), ...writes];
-    return { type: 'never-at-rest', summary: 'the controller never comes to rest', differences };
-  }
-
-  #describeTimeout(stopwatch: Stopwatch, differences: readonly string[]): Problem {
+  #describe(
+    index: number,
+    verdict: Verdict,
+    observation: Observation,
+    { state, result }: { readonly state: State; readonly result: Classification },
+  ): Deviation {
     const run = this.#run;
+    const type = verdict.type === 'finding' ? verdict.finding : undefined;
+    const { errors, warnings, phase, controller } = observation;
+    const writes = errors.filter((difference) => difference.type === 'write');
+    const shown = [writes, errors, warnings].find(({ length }) => length > 0) ?? [];
+    const isRestless = type === 'never-at-rest';
+    const lines = shown.filter((it) => !isRestless || !isCorrectable(it)).map((it) => it.message);
+    // Further clean runs can explain a difference, but not an unmet condition or a crash loop.
+    const isCertain =
+      isRestless || controller === 'crash-looping' || shown.some((it) => it.type === 'condition');
+    const isPermanent = errors.some((difference) => !isCorrectable(difference));
+    const { baseline } = this.#options;
+    const objects = shown.map(({ object }) => object);
+    return {
+      index,
+      signature: signatureOf(index, observation),
+      type,
+      summary: this.#summarize(type, observation),
+      differences: isRestless ? [...lines, ...summarizeWrites(run, this.#afterId)] : lines,
+      subjects: shown.map(({ object, field = '' }) => `${object} ${field}`),
+      warnings: result.warnings,
+      hasTimedOut: phase !== 'quiet' && !isPermanent,
+      scheduledObject: shown.find(
+        ({ type, object }) => type === 'surplus' && groupOf(state, object).isScheduled,
+      )?.object,
+      allRequests: run.requests(),
+      ...collectEvidence(run, this.#afterId, {
+        objects,
+        startupLog: baseline.checkpoints(0)[0]?.log,
+      }),
+      persists: () => {
+        const again = this.#classify(index, state, []);
+        const remaining =
+          type === undefined ? again.warnings.map((it) => it.difference) : again.errors;
+        return isCertain || remaining.some((it) => isCorrectable(it) !== isPermanent);
+      },
+    };
+  }
+
+  #summarize(type: ControllerFindingType | undefined, { controller, errors }: Observation): string {
     const timeout = seconds(this.#options.timeoutMs);
-    if (stopwatch.isCrashLooping) {
-      const summary = `no recovery: the controller keeps exiting (it ${run.controller.exits.at(-1)})`;
-      return { type: 'no-recovery', summary, differences };
-    }
-    const last = run
-      .requests(this.#afterId)
-      .filter((record) => !isBackground(record))
-      .findLast(({ changed, fault }) => changed === true || fault !== undefined);
-    // A successful write after the last injected fault shows that the controller did resume work.
-    return last?.changed === true && last.fault === undefined
-      ? {
-          type: 'different-end-state',
-          summary: `different end state after ${timeout}`,
-          differences,
-        }
-      : { type: 'no-recovery', summary: `no recovery within ${timeout}`, differences };
+    if (type === 'no-recovery' && controller === 'crash-looping')
+      return `no recovery: the controller keeps exiting (it ${this.#run.controller.exits.at(-1)})`;
+    if (type === 'different-end-state' && errors.some((error) => error.type === 'changes'))
+      return 'a value was generated again';
+    return {
+      'different-end-state': `different end state after ${timeout}`,
+      'no-recovery': `no recovery within ${timeout}`,
+      'extra-creations': 'extra creations or deletions',
+      'never-at-rest': 'the controller never comes to rest',
+      'writes-after-restart': 'the controller wrote after a restart, although nothing had changed',
+      'skipped-work': `work of the clean runs was not done within ${timeout}`,
+      'replaced-in-upgrade': 'the upgrade replaced what the old version had created',
+      'rejected-in-upgrade': 'a write of the new version is rejected',
+      'denied-request': 'RBAC denied a request',
+    }[type ?? 'different-end-state'];
   }
 }
 
-/** Whether the difference is in the present state, which the controller can still change. */
-const isCorrectable = ({ type }: Difference): boolean => type === 'count' || type === 'field';
-const isStatusWrite = ({ field }: Difference): boolean => isStatusPath(field ?? '');
+const signatureOf = (index: number, { errors, warnings }: Observation): string =>
+  JSON.stringify([index, [...errors, ...warnings].map(({ message }) => message)]);
+
+/** Finds the objects whose last write was invalid, although no clean run had such a write. */
+function findRejected(requests: readonly RequestRecord[], baseline: Baseline): Difference[] {
+  const lastWrites = new Map(
+    requests
+      .filter(({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404)
+      .map((record) => [formatKey(record.kind, record.namespace, record.name), record]),
+  );
+  const isUsual = ({ path, code }: RequestRecord): boolean =>
+    baseline.requests.some((record) => record.path === path && record.code === code);
+  return [...lastWrites]
+    .filter(([, record]) => isRejected(record) && !isUsual(record))
+    .map(([object, { verb, message = '' }]) => ({
+      type: 'rejected',
+      object,
+      message: `${object}: ${verb} was rejected: ${message}`,
+    }));
+}

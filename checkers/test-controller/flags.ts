@@ -11,12 +11,14 @@ import {
   oneOf,
 } from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
-import { defaultFaultTypes, faultTypes, type FaultType } from './fault-types.js';
+import { parseAcceptRule } from './acceptance.js';
+import { allFaultTypes, defaultFaultTypes, faultTypes, type FaultType } from './fault-types.js';
 
 function parseFaultTypes(text: string): readonly FaultType[] {
-  const names = list(text).map(oneOf(...faultTypes, 'default'));
+  const names = list(text).map(oneOf(...faultTypes, 'default', 'all'));
   if (names.length === 0) throw new Error('name at least one fault');
-  return names.flatMap((name) => (name === 'default' ? defaultFaultTypes : name));
+  const sets = { default: defaultFaultTypes, all: allFaultTypes };
+  return names.flatMap((name) => (name === 'default' || name === 'all' ? sets[name] : name));
 }
 
 function parseServiceAccount(text: string): { namespace: string | undefined; name: string } {
@@ -82,10 +84,16 @@ export const sweepFlags = {
   },
   faults: {
     value: 'LIST',
-    default: 'default',
-    help: `Faults to apply: ${faultTypes.join(', ')}. "default" is all but watch-stall.`,
+    default: undefined,
+    help: `Faults to apply: default, all, or any of ${faultTypes.join(', ')}. Without this flag, --as-pod selects all.`,
     isRepeated: true,
     parse: parseFaultTypes,
+  },
+  'upgrade-from': {
+    value: 'COMMAND',
+    default: undefined,
+    help: 'Shell command of an older version. After each step, the controller takes over from it.',
+    parse: nonEmpty,
   },
   replay: {
     value: 'RUN',
@@ -96,7 +104,7 @@ export const sweepFlags = {
   parallel: {
     value: 'COUNT',
     default: undefined,
-    help: 'Number of concurrent runs. Defaults to 1, or to twice the number of cores (at most 8) if the command has a {port} placeholder.',
+    help: 'Number of active runs; above 1, runs that only wait do not count. Defaults to 1, to 8 in the sandbox of --as-pod, and to twice the number of cores (at most 8) with a {port} placeholder.',
     parse: integerIn(1, 64),
   },
   'time-budget': {
@@ -134,7 +142,7 @@ export const sweepFlags = {
     default: undefined,
     help: 'Accept the warnings or notes of a type, or those whose message starts with the pattern. Repeatable.',
     isRepeated: true,
-    parse: list,
+    parse: (text: string) => list(text).map(parseAcceptRule),
   },
   'simulated-nodes': {
     value: 'COUNT',

@@ -1,53 +1,96 @@
 // Derives the history of each object from the recorder: who wrote it, and which fields changed.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { isKind, type ObjectRecord, type RecordedWrite, type Recorder } from '../recorder.js';
+import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import {
+  isKind,
+  type GroupKind,
+  type ObjectRecord,
+  type RecordedWrite,
+  type Recorder,
+} from '../recorder.js';
 import { changedPaths, flatten } from './flatten.js';
 import { isIgnored, type IgnoreRule } from './scenario.js';
 
 /** The history of one UID. */
-export interface ObjectHistory {
+export interface ObjectHistory extends GroupKind {
+  /** The kind, with its group if it is a custom resource and another group has the same kind. */
+  readonly kindName: string;
   readonly latest: KubeObject;
+  readonly exists: boolean;
+  /** Whether it was created during the current step. */
+  readonly isNew: boolean;
   /** Whether the controller or a step has written it. Only such objects are compared. */
   readonly isTouched: boolean;
   readonly isCreatedByController: boolean;
-  /**
-   * Whether it was created after the deletion of its owner. Any controller does that if it sees the
-   * garbage collector delete a dependent before it sees that the owner is gone.
-   */
+  /** Whether it was created after the deletion of its owner. */
   readonly hadDeletedOwner: boolean;
+  /** False if its status belongs to a built-in controller. */
+  readonly hasOwnStatus: boolean;
   /** How often the controller has changed each field. */
   readonly changes: ReadonlyMap<string, number>;
+  /** The fields that the current step has changed. A creation or a deletion is `wholeObject`. */
+  readonly stepChanges: readonly string[];
 }
 
+export interface ExecutedCommand {
+  readonly pod: string;
+  readonly command: string;
+}
+
+/** Plain data, so that the cache can hold it. */
 export interface Snapshot {
-  /** The existing objects of each kind that has been written. */
-  readonly objects: readonly KubeObject[];
-  readonly histories: ReadonlyMap<string, ObjectHistory>;
-  /** The kinds whose status is compared. Any other status belongs to a built-in controller. */
-  readonly statusKinds: ReadonlySet<string>;
+  readonly timeMs: number;
+  readonly histories: readonly ObjectHistory[];
+  /** The addresses, Nodes and zones that the simulation has assigned, each with its placeholder. */
+  readonly assigned: ReadonlyMap<string, string>;
+  /** What the controller has run in Pods during the current step. */
+  readonly commands: readonly ExecutedCommand[];
 }
 
 export interface JournalOptions {
   readonly controllerUser: string;
   readonly stepUser: string;
   readonly ignore: readonly IgnoreRule[];
+  readonly resources: readonly Resource[];
+  readonly commands: readonly ExecutedCommand[];
+  /** The start of the current step, on the recorder's clock. */
+  readonly stepStartMs: number;
 }
 
-/** Before Leases, leader election kept its record in this annotation of a ConfigMap. */
+export const wholeObject = '*';
+/** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */
 export const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
 export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
 
 /** Leader election records are renewed all the time, so they are not compared. */
-export const isLock = (record: ObjectRecord): boolean =>
-  isKind(record, leaseKind) ||
-  record.writes.some(({ object }) => object.metadata.annotations?.[leaderAnnotation] !== undefined);
+export function isLock(record: ObjectRecord): boolean {
+  const isHeld = ({ metadata, spec }: KubeObject): boolean =>
+    isKind(record, leaseKind)
+      ? isJsonObject(spec) && ('holderIdentity' in spec || 'renewTime' in spec)
+      : record.group === '' && metadata.annotations?.[leaderAnnotation] !== undefined;
+  // A restart removes the annotation, but one of the first writes has it.
+  return isHeld(record.latest) || record.writes.slice(0, 3).some(({ object }) => isHeld(object));
+}
 
-const subjectOf = ({ kind, latest }: ObjectRecord) => ({ kind, name: latest.metadata.name });
+const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
+  group,
+  kind,
+  name: latest.metadata.name,
+});
 
-function pathsOf(record: ObjectRecord, write: RecordedWrite): string[] {
-  const before = record.writes[record.writes.lastIndexOf(write) - 1];
-  if (before === undefined || write.effect !== 'changed') return [];
-  return changedPaths(flatten([before.object]), flatten([write.object]));
+/** A run takes many snapshots, and each would compare all versions of each object again. */
+const pathsByWrite = new WeakMap<RecordedWrite, string[]>();
+
+function pathsOf({ writes }: ObjectRecord, write: RecordedWrite): string[] {
+  let paths = pathsByWrite.get(write);
+  if (paths !== undefined) return paths;
+  const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
+  const isNewer =
+    Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
+  paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
+  pathsByWrite.set(write, paths);
+  return paths;
 }
 
 /** Whether a write changed something that is compared. */
@@ -55,42 +98,106 @@ export function isChange(
   record: ObjectRecord,
   write: RecordedWrite,
   ignore: readonly IgnoreRule[],
-) {
+): boolean {
   const subject = subjectOf(record);
   if (write.effect === 'unchanged' || write.request.subresource === 'scale') return false;
   if (isLock(record) || isIgnored(ignore, subject)) return false;
-  const paths = ignore.length === 0 ? [] : pathsOf(record, write);
+  const paths = ignore.length > 0 && write.effect === 'changed' ? pathsOf(record, write) : [];
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
+}
+
+function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
+  const { group, kind } = wanted;
+  const namesakes = resources.filter((resource) => resource.kind === kind);
+  const isBuiltIn = namesakes.some((it) => it.group === group && it.isCustom !== true);
+  return !isBuiltIn && namesakes.some((it) => it.group !== group) ? `${kind}.${group}` : kind;
 }
 
 /** The recorder must have been refreshed. */
 export function takeSnapshot(recorder: Recorder, options: JournalOptions): Snapshot {
-  const { controllerUser, stepUser, ignore } = options;
-  const records = recorder.records.filter((record) => !isLock(record));
-  const histories = new Map<string, ObjectHistory>();
-  const statusKinds = new Set<string>();
-  for (const record of records) {
-    const [first] = record.writes;
-    if (first === undefined || isIgnored(ignore, subjectOf(record))) continue;
-    const own = record.writes.filter(({ request }) => request.user === controllerUser);
-    const changes = new Map<string, number>();
-    for (const path of own.flatMap((write) => pathsOf(record, write)))
-      if (!isIgnored(ignore, subjectOf(record), path))
-        changes.set(path, (changes.get(path) ?? 0) + 1);
-    if (first.request.resource.isCustom || own.some((w) => w.request.subresource === 'status'))
-      statusKinds.add(record.kind);
-    const wasDeleted = ({ effect, request }: RecordedWrite): boolean =>
-      effect === 'deleted' && request.endedAtMs <= first.request.endedAtMs;
-    histories.set(record.uid, {
-      latest: record.latest,
-      isTouched: own.length > 0 || record.writes.some(({ request }) => request.user === stepUser),
-      isCreatedByController: own[0]?.effect === 'created',
-      hadDeletedOwner: (first.object.metadata.ownerReferences ?? []).some(({ uid }) =>
-        recorder.get(uid)?.writes.some(wasDeleted),
-      ),
-      changes,
-    });
-  }
-  const objects = records.filter(({ isGone }) => !isGone).map(({ latest }) => latest);
-  return { objects, histories, statusKinds };
+  const { controllerUser, stepStartMs, ignore } = options;
+  const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
+  const own = recorder.requests.filter(({ user }) => user === controllerUser);
+  const statusKinds = new Set([
+    ...options.resources.filter(({ isCustom }) => isCustom),
+    ...own.flatMap(({ verb, subresource, resource }) =>
+      subresource === 'status' && verb !== 'get' ? [resource] : [],
+    ),
+  ]);
+  return {
+    timeMs: Date.now(),
+    histories: records.map((record) => ({
+      ...historyOf(record, recorder, options),
+      hasOwnStatus: [...statusKinds].some((kind) => isKind(kind, record)),
+    })),
+    assigned: new Map(findAssigned(recorder)),
+    commands: options.commands,
+  };
 }
+
+function historyOf(record: ObjectRecord, recorder: Recorder, options: JournalOptions) {
+  const { controllerUser, stepUser, ignore, resources, stepStartMs } = options;
+  const { group, kind, latest, writes, isGone } = record;
+  const own = writes.filter(({ request }) => request.user === controllerUser);
+  const bySteps = writes.filter(({ request }) => request.user === stepUser);
+  const changes = new Map<string, number>();
+  for (const path of own.flatMap((write) => pathsOf(record, write)))
+    if (!isIgnored(ignore, subjectOf(record), path))
+      changes.set(path, (changes.get(path) ?? 0) + 1);
+  const creation = writes.find(({ effect }) => effect === 'created');
+  const createdAtMs = creation?.request.endedAtMs ?? -Infinity;
+  const precedesCreation = ({ effect, request }: RecordedWrite): boolean =>
+    effect === 'deleted' && request.startedAtMs <= createdAtMs;
+  return {
+    group,
+    kind,
+    kindName: kindNameOf(record, resources),
+    latest,
+    exists: !isGone,
+    isNew: createdAtMs >= stepStartMs,
+    isTouched: own.length + bySteps.length > 0,
+    isCreatedByController: creation?.request.user === controllerUser,
+    hadDeletedOwner: (creation?.object.metadata.ownerReferences ?? []).some(({ uid }) =>
+      recorder.get(uid)?.writes.some(precedesCreation),
+    ),
+    changes,
+    stepChanges: bySteps
+      .filter(({ request, effect }) => request.startedAtMs >= stepStartMs && effect !== 'unchanged')
+      .flatMap((write) => (write.effect === 'changed' ? pathsOf(record, write) : wholeObject)),
+  };
+}
+
+/** The recorder must have listed the Nodes. */
+function findAssigned(recorder: Recorder): [value: string, placeholder: string][] {
+  const objectsOf = (kind: string, group = '') =>
+    recorder.list({ group, kind }).map(({ latest }) => latest);
+  const pods = objectsOf('Pod');
+  // Which Nodes get a Pod is chance, so all are masked once any is in use.
+  const isScheduled = pods.some((pod) => getString(pod, 'spec', 'nodeName') !== '');
+  const nodes = isScheduled ? objectsOf('Node') : [];
+  const services = objectsOf('Service');
+  const addresses = [
+    ...pods.map((pod) => getString(pod, 'status', 'podIP')),
+    ...services.map((service) => getString(service, 'spec', 'clusterIP')),
+    ...[...services, ...objectsOf('Ingress', 'networking.k8s.io')]
+      .flatMap((object) => getObjects(object, 'status', 'loadBalancer', 'ingress'))
+      .map((ingress) => getString(ingress, 'ip')),
+    ...nodes
+      .flatMap((node) => getObjects(node, 'status', 'addresses'))
+      .map((entry) => getString(entry, 'address')),
+  ].filter((address) => /^[\d.]+$/.test(address));
+  const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
+  const label = (values: readonly string[], placeholder: string) =>
+    values.map((value): [string, string] => [value, placeholder]);
+  return [
+    // A Pod's DNS name has its address with dashes.
+    ...label([...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))], '<address>'),
+    ...label(
+      nodes.map(({ metadata }) => metadata.name),
+      '<node>',
+    ),
+    ...label(zones, '<zone>'),
+  ];
+}
+
+const zoneLabel = 'topology.kubernetes.io/zone';

@@ -1,25 +1,32 @@
-// Removes from a snapshot what differs between any two runs: UIDs, generated names, timestamps,
-// addresses and the choice of Node.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+// Removes from a snapshot what differs between any two runs: UIDs, generated names, times, and the
+// addresses and Nodes that the simulation chose.
+import { dayMs } from '../../runtime/time-units.js';
+import { append } from '../append.js';
 import { flatten, isStatusPath, type Fields } from './flatten.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
 import { isIgnored, type IgnoreRule } from './scenario.js';
 
 /** The objects that have the same kind and name, once generated names are reduced to a prefix. */
 export interface ObjectGroup {
+  /** All that have existed so far. */
+  readonly histories: readonly ObjectHistory[];
   /** The UIDs of the objects that exist. */
   readonly uids: readonly string[];
-  /** The number of objects that have existed so far. */
-  readonly total: number;
   readonly isTouched: boolean;
+  /** Whether the names hold the current time, as those of a CronJob's Jobs do. */
+  readonly isScheduled: boolean;
   /** The fields of all existing objects together. They are computed on first use. */
   fields(): Fields;
   /** How often the controller has changed each field. */
   changes(): ReadonlyMap<string, number>;
 }
 
-/** The key is the kind and the name, as in `Pod default/web-*`. */
-export type State = ReadonlyMap<string, ObjectGroup>;
+export interface State {
+  /** The key is the kind and the name, as in `Pod default/web-*`. */
+  readonly objects: ReadonlyMap<string, ObjectGroup>;
+  /** Each is a text such as `Pod db-0: exec "pg_ctl reload"`. */
+  readonly commands: ReadonlySet<string>;
+}
 
 export const isGeneratedKey = (key: string): boolean => key.includes('*');
 
@@ -57,85 +64,110 @@ function commonLength(a: string, b: string): number {
 }
 
 const uidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+const timestampPattern = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d)?/g;
+/** A date, optionally with a time of day, in the forms that fit into a name. */
+const datePattern =
+  /(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)(?:[-_.t]?\d\d(?:[-.]?\d\d){0,2})?(?!\d)/gi;
+/** Milliseconds per unit of a Unix time, from minutes to nanoseconds. */
+const epochUnits = [60_000, 1000, 1, 1e-3, 1e-6];
+
+/** Replaces each number or date that is within two days of `nowMs`. */
+function replaceCurrentTimes(text: string, nowMs: number, replacement: string): string {
+  const isCurrent = (ms: number): boolean => Math.abs(ms - nowMs) < 2 * dayMs;
+  return text
+    .replace(/\d{8,}/g, (digits) =>
+      epochUnits.some((unit) => isCurrent(Number(digits) * unit)) ? replacement : digits,
+    )
+    .replace(datePattern, (date, year: string, month: string, day: string) =>
+      isCurrent(Date.parse(`${year}-${month}-${day}T12:00Z`)) ? replacement : date,
+    );
+}
+
+export const findTimestamps = (text: string): string[] => text.match(timestampPattern) ?? [];
 
 export const formatKey = (kind: string, namespace: string | undefined, name: string): string =>
   `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
 
-export function keyOf({ kind, metadata }: KubeObject): string {
-  const { namespace, name = '', generateName } = metadata;
+export function keyOf({ kindName, latest }: ObjectHistory, nowMs: number): string {
+  const { namespace, name = '', generateName } = latest.metadata;
   // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
   const isGenerated = generateName && !/^\d{1,4}$/.test(name.slice(generateName.length));
-  const reduced = isGenerated ? `${generateName}*` : name;
-  return formatKey(kind, namespace, reduced).replace(uidPattern, '*');
+  const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
+  return replaceCurrentTimes(key.replace(uidPattern, '*'), nowMs, '*');
 }
 
 export const nameInKey = (key: string): string => /[^ /]*$/.exec(key)?.[0] ?? '';
-
-const replacements: readonly (readonly [RegExp, string])[] = [
-  [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d)?/g, '<time>'],
-  [/\b10(?:\.\d{1,3}){3}\b/g, '<address>'],
-  [/(?<![\w-])node-\d+(?![\w-])/g, '<node>'],
-  [/(?<![\w-])zone-[abc](?![\w-])/g, '<zone>'],
-  [/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*'],
-];
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];
   /** The result of `learnRandomSuffixes` for the keys of the clean runs. */
   readonly reduceKey: (key: string) => string;
+  /** The timestamps in the scenario's manifests, which are the same in each run. */
+  readonly fixedTimestamps: ReadonlySet<string>;
 }
 
-export function normalize(snapshot: Snapshot, { ignore, reduceKey }: NormalizeOptions): State {
-  const members = new Map<string, { objects: KubeObject[]; histories: ObjectHistory[] }>();
+export function normalize(snapshot: Snapshot, options: NormalizeOptions): State {
+  const { timeMs } = snapshot;
+  const members = new Map<string, ObjectHistory[]>();
   const aliases = new Map<string, string>();
-  const membersOf = (object: KubeObject) => {
-    const key = reduceKey(keyOf(object));
-    if (isGeneratedKey(nameInKey(key))) aliases.set(object.metadata.name ?? '', nameInKey(key));
-    const found = members.get(key) ?? { objects: [], histories: [] };
-    members.set(key, found);
-    return found;
-  };
-  for (const history of snapshot.histories.values())
-    membersOf(history.latest).histories.push(history);
-  for (const object of snapshot.objects) {
-    const { kind, metadata } = object;
-    if (isIgnored(ignore, { kind, name: metadata.name ?? '' })) continue;
-    membersOf(object).objects.push(object);
-    aliases.set(metadata.uid ?? '', `<uid of ${reduceKey(keyOf(object))}>`);
+  for (const history of snapshot.histories) {
+    const { name = '', uid = '' } = history.latest.metadata;
+    const key = options.reduceKey(keyOf(history, timeMs));
+    append(members, key, history);
+    if (isGeneratedKey(nameInKey(key))) aliases.set(name, nameInKey(key));
+    if (history.exists) aliases.set(uid, `<uid of ${key}>`);
   }
-  const rewrite = createRewriter(aliases);
-  const groups = [...members].map(([key, { objects, histories }]): [string, ObjectGroup] => {
-    const kind = key.slice(0, key.indexOf(' '));
-    const name = (objects[0] ?? histories[0]?.latest)?.metadata.name ?? '';
-    const isCompared = ([path]: readonly [string, unknown]): boolean =>
-      (snapshot.statusKinds.has(kind) || !isStatusPath(path)) &&
-      !isIgnored(ignore, { kind, name }, path);
-    const uids = objects.map(({ metadata }) => metadata.uid ?? '');
-    const counted = histories.filter(({ hadDeletedOwner }) => !hadDeletedOwner);
-    const group = {
-      uids,
-      total: new Set([...uids, ...counted.map(({ latest }) => latest.metadata.uid)]).size,
+  const rewrite = createRewriter(aliases, snapshot, options.fixedTimestamps);
+  const groupOf = (histories: readonly ObjectHistory[]): ObjectGroup => {
+    const objects = histories.filter(({ exists }) => exists).map(({ latest }) => latest);
+    const { group = '', kind = '', hasOwnStatus = false, latest } = histories[0] ?? {};
+    const name = (objects[0] ?? latest)?.metadata.name ?? '';
+    const isCompared = (path: string): boolean =>
+      (hasOwnStatus || !isStatusPath(path)) &&
+      !isIgnored(options.ignore, { group, kind, name }, path);
+    return {
+      histories,
+      uids: objects.map(({ metadata }) => metadata.uid ?? ''),
       isTouched: histories.some(({ isTouched }) => isTouched),
-      fields: once(() => new Map([...flatten(objects, rewrite)].filter(isCompared))),
+      isScheduled: replaceCurrentTimes(name, timeMs, '') !== name,
+      fields: once(() => flatten(objects, { rewrite, isCompared })),
       changes: once(() => sumChanges(histories, rewrite)),
     };
-    return [key, group];
-  });
-  return new Map(groups);
+  };
+  return {
+    objects: new Map([...members].map(([key, histories]) => [key, groupOf(histories)])),
+    commands: new Set(
+      snapshot.commands.map(({ pod, command }) => rewrite(`Pod ${pod}: exec "${command}"`)),
+    ),
+  };
 }
 
-/** Returns a function that replaces the given names and UIDs, also inside longer strings. */
-function createRewriter(aliases: ReadonlyMap<string, string>): (text: string) => string {
-  const names = [...aliases.keys()].filter((name) => name !== '');
+/** Returns a function that replaces what varies, also inside longer strings. */
+function createRewriter(
+  aliases: ReadonlyMap<string, string>,
+  { assigned, timeMs }: Snapshot,
+  fixedTimestamps: ReadonlySet<string>,
+): (text: string) => string {
+  const names = [...aliases.keys()].filter((name) => name !== '' && !isUid(name));
   names.sort((a, b) => b.length - a.length);
   const escaped = names.map((name) => name.replace(/[^\w-]/g, '\\$&'));
-  const pattern = new RegExp(escaped.join('|') || '(?!)', 'g');
+  const namePattern = new RegExp([...escaped, uidPattern.source].join('|'), 'g');
+  // The year 1 and 1970 are the zero values of Go and Unix.
+  const isFixed = (time: string): boolean => fixedTimestamps.has(time) || time < '1971';
   return (text) =>
-    replacements.reduce(
-      (result, [search, replacement]) => result.replace(search, replacement),
-      text.replace(pattern, (name) => aliases.get(name) ?? name),
-    );
+    replaceCurrentTimes(
+      text
+        .replace(namePattern, (name) => aliases.get(name) ?? name)
+        .replace(timestampPattern, (time) => (isFixed(time) ? time : '<time>')),
+      timeMs,
+      '<time>',
+    )
+      .replace(assignablePattern, (value) => assigned.get(value) ?? value)
+      .replace(/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*');
 }
+
+const isUid = (text: string): boolean => text.replace(uidPattern, '') === '';
+const assignablePattern = /\b10(?:[.-]\d{1,3}){3}\b|(?<![\w-])(?:node|zone)-\w+(?![\w-])/g;
 
 function sumChanges(histories: readonly ObjectHistory[], rewrite: (text: string) => string) {
   const sums = new Map<string, number>();

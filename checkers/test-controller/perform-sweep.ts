@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import { requireFlag, type Flag } from '../../runtime/flag-parser.js';
+import type { Flag } from '../../runtime/flag-parser.js';
+import { CleanRunCache } from './clean-cache.js';
 import { sweepFlags, type SweepFlags } from './flags.js';
-import { chooseParallelism, readInputs } from './read-inputs.js';
+import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
 import { seconds } from './run.js';
 import { InconclusiveError } from './settings.js';
 import { Sweep, type KeptRun, type SweepResult } from './sweep.js';
@@ -23,6 +24,8 @@ export interface SweepHooks {
   /** Ends the sweep early, with a diagnosis. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((line: string) => void) | undefined;
+  /** Where to keep the clean runs for a later replay. */
+  readonly cacheDirectory?: string;
   /** Receives the result before `inspectFailedRun` is called. */
   readonly onResult?: (result: SweepResult) => Promise<void> | void;
   /** The cluster of the first failed run stays open until this resolves. */
@@ -35,10 +38,20 @@ export async function performSweep(
   hooks: SweepHooks,
 ): Promise<SweepResult> {
   const { flags, command } = invocation;
-  const { signal, onProgress = () => undefined, onResult, inspectFailedRun } = hooks;
+  const {
+    signal,
+    onProgress = () => undefined,
+    onResult,
+    inspectFailedRun,
+    cacheDirectory,
+  } = hooks;
   const inputs = await readInputs(flags, command);
   const options = {
-    faults: requireFlag(flags, 'faults'),
+    faults: selectFaults(flags),
+    accept: flags.accept ?? [],
+    failOnWarning: flags['fail-on-warning'],
+    failOnNote: flags['fail-on-note'],
+    cache: cacheDirectory === undefined ? undefined : new CleanRunCache(cacheDirectory, inputs),
     replay: flags.replay,
     parallel: chooseParallelism(flags, inputs),
     replayCommand: (id: string) => formatReplayCommand(invocation, id),
@@ -85,7 +98,7 @@ const takesNoValue = (word: string): boolean =>
     ([name, { value }]) => word.split('=')[0] === `--${name}` && value === '',
   );
 
-function formatReplayCommand({ args, command }: Invocation, id: string): string {
+function formatReplayCommand({ flags, args, command }: Invocation, id: string): string {
   const keptArgs: string[] = [];
   for (let index = 0; index < args.length;) {
     const word = args[index] ?? '';
@@ -96,6 +109,8 @@ function formatReplayCommand({ args, command }: Invocation, id: string): string 
     if (!droppedFlag.test(word)) keptArgs.push(...(pair ?? args.slice(index, index + wordCount)));
     index += wordCount;
   }
+  // This name adds a check to the run, and not a run.
+  if (flags.faults?.includes('skipped-work') === true) keptArgs.push('--faults', 'all');
   const words = ['frontdesk', 'test-controller', ...keptArgs, '--replay', id, '--', ...command];
   return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
 }

@@ -4,6 +4,7 @@ import type { PolicyRule } from '../../apiserver/auth/authorization/authorizer.j
 import { readRules } from '../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
+import { resourceNameOf } from './baseline.js';
 import type { ServiceAccountRef } from './settings.js';
 
 interface Binding {
@@ -70,11 +71,18 @@ export class PermissionUse {
     this.#grants = grants;
   }
 
-  recordUse(record: RequestRecord): void {
+  /** @param streamedResources The resources that the controller reads with streaming lists. */
+  recordUse(record: RequestRecord, streamedResources: readonly string[] = []): void {
     if (denialOf(record) !== undefined) return;
     // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
     const needsCreate = record.code === 201 || record.subresource === 'exec';
-    for (const verb of needsCreate ? [record.verb, 'create'] : [record.verb])
+    // A client falls back to a list if a server cannot stream it.
+    const needsList = record.verb === 'watch' && streamedResources.includes(resourceNameOf(record));
+    for (const verb of [
+      record.verb,
+      ...(needsCreate ? ['create'] : []),
+      ...(needsList ? ['list'] : []),
+    ])
       this.#used.set(`${verb} ${record.path}`, { ...record, verb });
   }
 

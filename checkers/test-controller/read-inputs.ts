@@ -1,9 +1,10 @@
 // Turns the flags into the settings of a sweep, and rejects those that do not fit together.
 import { availableParallelism } from 'node:os';
 import { requireFlag, UsageError } from '../../runtime/flag-parser.js';
+import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
 import type { SweepFlags } from './flags.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
-import { loadScenario, scenarioFromSamples, splitPaths } from './scenario.js';
+import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './scenario.js';
 import { defaultTimeoutMs, type Settings } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
 
@@ -26,6 +27,9 @@ export async function readInputs(
   let scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
   if (flags.webhooks === true)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
+  if (sample !== undefined && needsRecreation(flags, scenario.steps.length))
+    scenario = withRecreation(scenario);
+  const upgradeFrom = readUpgradeCommand(flags);
   const namespace = requireFlag(flags, 'namespace');
   const { manifests, pod, notes } = await loadSetup({
     files: flags.filename === undefined ? [] : splitPaths(flags.filename),
@@ -43,6 +47,7 @@ export async function readInputs(
     throw new UsageError(`${source}: optionalPermissions needs --service-account`);
   return {
     command,
+    upgradeFrom,
     setup: manifests,
     pod,
     setupNotes: notes,
@@ -56,6 +61,39 @@ export async function readInputs(
     timeoutMs: timeout ?? defaultTimeoutMs,
     stallTimeoutMs: timeout ?? defaultStallTimeoutMs,
   };
+}
+
+export function selectFaults(flags: SweepFlags): readonly FaultType[] {
+  const isPod = flags['as-pod'] !== undefined && flags['as-pod'] !== false;
+  const faults = flags.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
+  // Alone, these two have no runs.
+  const isOnlyExtension = faults.every((type) => type === 'skipped-work' || type === 'every-write');
+  return [
+    ...faults,
+    ...(isOnlyExtension ? defaultFaultTypes : []),
+    ...(flags['upgrade-from'] === undefined ? [] : (['upgrade'] as const)),
+  ];
+}
+
+/** The additional step lengthens the clean runs, so the default faults do without it. */
+function needsRecreation(flags: SweepFlags, stepNumber: number): boolean {
+  const [replayedStep, replayedType] = flags.replay?.split('/') ?? [];
+  const types = [...selectFaults(flags), replayedType];
+  const isNeeded = ['recreate', 'stale-view', 'skipped-step'].some((type) => types.includes(type));
+  return isNeeded || replayedStep === String(stepNumber);
+}
+
+function readUpgradeCommand(flags: SweepFlags): string[] | undefined {
+  const text = flags['upgrade-from']?.trim();
+  if (text === undefined) {
+    if (flags.faults?.includes('upgrade') !== true) return undefined;
+    throw new UsageError('the fault upgrade needs --upgrade-from');
+  }
+  // With --as-pod, the container's arguments follow the command.
+  if (/^\S*=|[^\w @%+=:,./{}-]/.test(text)) return ['sh', '-c', `${text} "$@"`, 'sh'];
+  const words = text.split(/ +/);
+  checkProgram(words);
+  return words;
 }
 
 /** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */

@@ -5,22 +5,31 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import { performAction, unmetConditions } from './actions.js';
+import { isKind } from '../recorder.js';
+import { isTerminating, performAction, unmetConditions } from './actions.js';
+import { isWatch, resourceNameOf } from './baseline.js';
+import type { Difference } from './compare.js';
 import { ControllerProcess } from './controller-process.js';
 import { openEnvironment, stepUser, type Environment } from './environment.js';
-import { isChange, isLock, leaderAnnotation, takeSnapshot, type Snapshot } from './journal.js';
+import {
+  isChange,
+  isLock,
+  leaderAnnotation,
+  leaseKind,
+  takeSnapshot,
+  type Snapshot,
+} from './journal.js';
 import type { Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 
 const tickMs = 25;
-/** After this many ticks without work, a late tick is trusted to have been idle for longer. */
+/** After this many ticks without work, ticks are longer, and a late one is trusted to have been idle. */
 const ticksUntilSteady = 8;
+const steadyTickMs = 100;
 /** A simulated timer that is due within this time counts as work in progress. */
 const timerHorizonMs = 1000;
-
-/** Leader election and Events go on while a controller is at rest. */
-export const isBackground = ({ resource }: RequestRecord): boolean =>
-  resource === 'leases' || resource === 'events';
+/** After this much quiet time, a run is only waiting. */
+const waitingAfterMs = 250;
 
 export class Run {
   readonly settings: Settings;
@@ -37,15 +46,27 @@ export class Run {
   isKept = false;
   /** The fault rule that holds the write after which the controller is killed. */
   crashRuleId: number | undefined;
+  /** Whether the next start runs the version to upgrade from. */
+  usesPreviousVersion = false;
+  /** The ID of the last request of that version. */
+  upgradeId = 0;
   onTick: (() => Promise<void>) | undefined;
+  /** Is called at each tick in which the run is only waiting. */
+  onWaiting: (() => void) | undefined;
+  /** The number of the controller's finished requests, apart from those in the background. */
+  requestCount = 0;
+  /** All of them, because the request log keeps only the latest. */
+  readonly #finished: RequestRecord[] = [];
+  readonly #finishedWatches: RequestRecord[] = [];
+  #lastFinishedId = 0;
+  #stepStart = { timeMs: 0, afterId: 0 };
   /** The number of the controller's requests that were rejected, and that it should retry. */
   #rejectionCount = 0;
   /** The distinct requests of the current process. The first of each counts as activity. */
   readonly #distinctRequests = new Set<string>();
-  /** The activity counters at the last tick, joined into one string for comparison. */
+  /** The value of `activity` at the last tick. */
   #lastActivity = '';
-  /** Whether a request has finished since the last tick. */
-  #hasRequested = false;
+  #lastRequestCount = 0;
   /** The number of consecutive ticks without any work. */
   #idleTicks = 0;
   /** The ID of the last request before the current process started. */
@@ -68,19 +89,27 @@ export class Run {
   private constructor(settings: Settings, environment: Environment) {
     this.settings = settings;
     this.environment = environment;
-    const { command, controllerEnv: env, requestLog, user } = environment;
+    const { controllerEnv: env, requestLog, user } = environment;
+    const command = () =>
+      this.usesPreviousVersion ? environment.previousCommand : environment.command;
     const prepare = () => this.#prepareStart();
-    this.controller = new ControllerProcess({ command: () => command, env, prepare });
+    this.controller = new ControllerProcess({ command, env, prepare });
     environment.cluster.recorder.onWrite((record, write) => {
       if (!isChange(record, write, settings.scenario.ignore)) return;
       this.changeCount += 1;
       if (write.request.user === user) this.controllerChangeCount += 1;
     });
     requestLog.onFinished((record) => {
-      if (record.user !== user || isBackground(record)) return;
+      if (record.user !== user) return;
+      this.#finished.push(record);
+      this.#lastFinishedId = Math.max(this.#lastFinishedId, record.id);
+      if (this.#isBackground(record)) return;
+      if (isWatch(record)) this.#finishedWatches.push(record);
       const { verb, path, name, code = 0, reason } = record;
-      this.#hasRequested = true;
-      this.#distinctRequests.add(`${verb} ${path} ${name} ${code}`);
+      this.requestCount += 1;
+      this.#distinctRequests.add(
+        `${verb} ${path} ${name} ${code} ${record.command?.join(' ') ?? ''}`,
+      );
       // Many controllers create or delete on each resync, and ignore these two errors.
       const isExpected = reason === 'AlreadyExists' || code === 404;
       if (writeVerbs.includes(verb) && isRejected(record) && !isExpected) this.#rejectionCount += 1;
@@ -92,65 +121,125 @@ export class Run {
     return this.controllerChangeCount + this.#rejectionCount;
   }
 
-  get lastRequestId(): number {
-    return this.requests().at(-1)?.id ?? 0;
+  /** Changes whenever something happens that a verdict can depend on. */
+  get activity(): string {
+    return `${this.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size} ${this.#stepStart.timeMs}`;
   }
 
-  /** Returns the controller's requests. */
+  get lastRequestId(): number {
+    return Math.max(this.#lastFinishedId, ...this.#openRequests().map(({ id }) => id));
+  }
+
+  #openRequests(): RequestRecord[] {
+    return this.environment.requestLog.findOpen(this.environment.user);
+  }
+
+  /** Returns the controller's requests, in the order of their arrival. */
+  allRequests(afterId = 0): RequestRecord[] {
+    return [...this.#finished, ...this.#openRequests()]
+      .filter(({ id }) => id > afterId)
+      .sort((a, b) => a.id - b.id);
+  }
+
+  /** Leaves out the background, except for rejections that can keep the controller from leading. */
   requests(afterId = 0): RequestRecord[] {
-    const { requestLog, user } = this.environment;
-    return requestLog.find({ user, afterId });
+    return this.allRequests(afterId).filter(
+      (record) => !this.#isBackground(record) || (isRejected(record) && record.kind !== 'Event'),
+    );
+  }
+
+  /** Leader election and Events go on while a controller is at rest. */
+  #isBackground(record: RequestRecord): boolean {
+    const { group, kind, namespace, name } = record;
+    if (kind === 'Event') return group === '' || group === 'events.k8s.io';
+    const known = this.environment.cluster.recorder.named(record, namespace, name).at(-1);
+    return known === undefined ? isKind(record, leaseKind) : isLock(known);
   }
 
   /** Whether the current process has sent a request. */
   get isConnected(): boolean {
-    return this.requests(this.#startId).length > 0;
+    return this.lastRequestId > this.#startId;
   }
 
   /** Returns the watches that the current process has started. */
   watches(): RequestRecord[] {
-    return this.requests(this.#startId).filter(
-      (record) => record.verb === 'watch' && !isRejected(record) && !isBackground(record),
+    return [...this.#finishedWatches, ...this.#openRequests()].filter(
+      (record) => record.id > this.#startId && isWatch(record) && !this.#isBackground(record),
     );
+  }
+
+  /** The resources that the controller reads with streaming lists, by `resourceNameOf`. */
+  get streamedResources(): string[] {
+    const { cluster, user } = this.environment;
+    const names = cluster.recorder.requests
+      .filter((it) => it.user === user && it.query.get('sendInitialEvents') === 'true')
+      .map(({ resource: { plural, group } }) => resourceNameOf({ resource: plural, group }));
+    return [...new Set(names)];
   }
 
   async snapshot(): Promise<Snapshot> {
     const { cluster, client, user: controllerUser } = this.environment;
-    const { ignore } = this.settings.scenario;
-    await cluster.recorder.refresh(client);
-    return takeSnapshot(cluster.recorder, { controllerUser, stepUser, ignore });
+    const { recorder } = cluster;
+    // The Nodes are older than the recorder.
+    const unlisted = recorder.list({ group: '', kind: 'Node' }).length === 0;
+    const nodes = unlisted ? [{ apiVersion: 'v1', kind: 'Node' }] : [];
+    await recorder.refresh(client, [...recorder.writtenKinds, ...nodes]);
+    return takeSnapshot(recorder, {
+      controllerUser,
+      stepUser,
+      ignore: this.settings.scenario.ignore,
+      resources: cluster.resources(),
+      stepStartMs: this.#stepStart.timeMs,
+      commands: this.allRequests(this.#stepStart.afterId).flatMap((record) =>
+        record.command && !isRejected(record)
+          ? [{ pod: record.name, command: record.command.join(' ') }]
+          : [],
+      ),
+    });
   }
 
-  unmetConditions(step: Step): Promise<string[]> {
+  unmetConditions(step: Step): Promise<Difference[]> {
     return unmetConditions(step, this.environment.client, this.settings.namespace);
+  }
+
+  /** Whether an object that the step has deleted still exists. */
+  isDeleting(step: Step): Promise<boolean> {
+    return isTerminating(step, this.environment.client, this.settings.namespace);
   }
 
   /** Lets a short time pass. Rejects if the sweep is stopped. */
   async tick(): Promise<void> {
     const startMs = performance.now();
-    await delay(tickMs);
+    const isSteady = this.#idleTicks > ticksUntilSteady;
+    await delay(isSteady ? steadyTickMs : tickMs);
     this.settings.signal.throwIfAborted();
     await this.onTick?.();
     await this.controller.restartIfDue();
-    const { cluster } = this.environment;
-    const { busy = [], timers = [] } = cluster.simulation?.pendingWork(timerHorizonMs) ?? {};
-    const open = this.requests(this.#startId).filter((record) => record.open);
-    const isBusy =
-      this.#hasRequested ||
-      busy.length + timers.length > 0 ||
-      open.some(({ verb, subresource }) => verb !== 'watch' && subresource !== 'log') ||
-      this.controller.isRunnable;
+    const isBusy = this.#isBusy();
     // While this process is blocked or descheduled, the controller gets no responses or events.
     // A late tick therefore counts for more only after several ticks without any work.
-    this.#idleTicks = isBusy ? 0 : this.#idleTicks + 1;
-    const maxIdleMs = (this.#idleTicks > ticksUntilSteady ? 8 : 1.2) * tickMs;
+    const maxIdleMs = isSteady ? 4 * steadyTickMs : 1.2 * tickMs;
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxIdleMs);
-    this.#hasRequested = false;
-    const activity = `${this.changeCount} ${this.#rejectionCount} ${this.#distinctRequests.size}`;
+    const isActive = this.activity !== this.#lastActivity;
+    this.#idleTicks = isBusy || isActive ? 0 : this.#idleTicks + 1;
     this.idleMs += idleMs;
-    this.quietMs = activity === this.#lastActivity ? this.quietMs + idleMs : 0;
-    if (activity !== this.#lastActivity) this.#idleTicks = 0;
-    this.#lastActivity = activity;
+    this.quietMs = isActive ? 0 : this.quietMs + idleMs;
+    this.#lastActivity = this.activity;
+    this.#lastRequestCount = this.requestCount;
+    if (this.quietMs >= waitingAfterMs) this.onWaiting?.();
+  }
+
+  #isBusy(): boolean {
+    if (this.requestCount !== this.#lastRequestCount) return true;
+    const { simulation } = this.environment.cluster;
+    const { busy = [], timers = [] } = simulation?.pendingWork(timerHorizonMs) ?? {};
+    const isServed = ({ id, verb, subresource, fault }: RequestRecord): boolean =>
+      id > this.#startId && verb !== 'watch' && subresource !== 'log' && fault?.type !== 'hold';
+    return (
+      busy.length + timers.length > 0 ||
+      this.#openRequests().some(isServed) ||
+      this.controller.isRunnable
+    );
   }
 
   /**
@@ -159,6 +248,7 @@ export class Run {
    * @throws InconclusiveError if the action fails or does not end.
    */
   async perform({ action }: Step, onBlocked?: () => Promise<void>): Promise<void> {
+    this.#stepStart = { timeMs: performance.now(), afterId: this.lastRequestId };
     if (action.type === 'start') return this.controller.start();
     const { environment, settings } = this;
     const { signal } = this.#ended;
@@ -207,12 +297,12 @@ export class Run {
   /** Releases the previous process's leadership, which would otherwise take 15 s to expire. */
   async #prepareStart(): Promise<void> {
     const { client, cluster, user } = this.environment;
-    for (const { latest: lock, writes } of cluster.recorder.records.filter(isLock)) {
+    for (const record of cluster.recorder.records.filter(isLock)) {
+      const { latest: lock, writes } = record;
       if (!writes.some(({ request }) => request.user === user)) continue;
-      const release =
-        lock.kind === 'Lease'
-          ? { spec: { holderIdentity: '' } }
-          : { metadata: { annotations: { [leaderAnnotation]: null } } };
+      const release = isKind(record, leaseKind)
+        ? { spec: { holderIdentity: '' } }
+        : { metadata: { annotations: { [leaderAnnotation]: null } } };
       await client.patch(lock, release).catch((error: unknown) => {
         if (!(error instanceof ApiError)) throw error;
       });
@@ -231,15 +321,19 @@ export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))
 /** Measures one wait from its creation. */
 export class Stopwatch {
   readonly #run: Run;
-  readonly #start: { wallMs: number; idleMs: number; writeCount: number; exitCount: number };
+  readonly #start: Record<
+    'wallMs' | 'idleMs' | 'writeCount' | 'requestCount' | 'exitCount',
+    number
+  >;
 
   constructor(run: Run) {
-    const { idleMs, writeCount, controller } = run;
+    const { idleMs, writeCount, requestCount, controller } = run;
     this.#run = run;
     this.#start = {
       wallMs: performance.now(),
       idleMs,
       writeCount,
+      requestCount,
       exitCount: controller.exits.length,
     };
   }
@@ -254,6 +348,14 @@ export class Stopwatch {
 
   get writeCount(): number {
     return this.#run.writeCount - this.#start.writeCount;
+  }
+
+  get quietMs(): number {
+    return this.#run.quietMs;
+  }
+
+  get requestCount(): number {
+    return this.#run.requestCount - this.#start.requestCount;
   }
 
   get isCrashLooping(): boolean {

@@ -37,6 +37,8 @@ export interface Step {
   readonly action: Action;
   /** These come from the `wait` entries that follow the action. */
   readonly conditions: WaitCondition[];
+  /** Whether it applies the samples again. Only the faults that need a recreation perform it. */
+  readonly isRecreation?: boolean;
 }
 
 /** Each member is a pattern with `*`. An undefined one matches everything. */
@@ -90,6 +92,24 @@ export async function scenarioFromSamples(samples: string): Promise<Scenario> {
   }
   add('delete the samples', { type: 'delete', manifests: all });
   return { ...defaults, steps };
+}
+
+/** Appends a step that creates the last version of each object that the last step deletes. */
+export function withRecreation(scenario: Scenario): Scenario {
+  const { steps } = scenario;
+  const deletion = steps.at(-1)?.action;
+  const identify = ({ object: { apiVersion, kind, metadata } }: SourceManifest): string =>
+    [apiVersion.replace(/\/.*/, ''), kind, metadata.namespace, metadata.name].join('/');
+  const deleted = deletion?.type === 'delete' ? deletion.manifests : [];
+  const manifests = inApplyOrder([...new Map(deleted.map((it) => [identify(it), it])).values()]);
+  const step: Step = {
+    number: steps.length,
+    title: 'create the samples again',
+    action: { type: 'apply', manifests },
+    conditions: [],
+    isRecreation: true,
+  };
+  return { ...scenario, steps: [...steps, step] };
 }
 
 function checkManifests(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
@@ -162,12 +182,12 @@ async function addStep(steps: Step[], entry: StepEntry, number: number, director
 /** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */
 export const isIgnored = (
   rules: readonly IgnoreRule[],
-  object: { readonly kind: string; readonly name: string },
+  object: { readonly group?: string; readonly kind: string; readonly name: string },
   path?: string,
 ): boolean =>
   rules.some(
     ({ kind, name, field }) =>
-      matchesPattern(kind, object.kind) &&
+      (matchesPattern(kind, object.kind) || kind === `${object.kind}.${object.group ?? ''}`) &&
       matchesPattern(name, object.name) &&
       (field === undefined ||
         (path !== undefined &&

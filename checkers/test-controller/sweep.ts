@@ -1,34 +1,42 @@
-// Performs the clean runs and then one run for each fault. A deviation becomes a finding only if a
-// longer clean run does not explain it, and a second run with the same fault shows it too.
+// Performs the clean runs and then one run for each fault, and assembles the report.
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { UsageError } from '../../runtime/flag-parser.js';
+import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
-import { performCleanStep, waitForLateWrites, type Checkpoint } from './clean-run.js';
+import type { CleanRunCache } from './clean-cache.js';
+import { findGaps, findLeftovers } from './clean-remarks.js';
+import {
+  checkActivity,
+  performCleanStep,
+  waitForLateWrites,
+  type Checkpoint,
+} from './clean-run.js';
+import { groupOf } from './compare.js';
+import { Confirmation, type Attempt, type AttemptOptions, type Judgement } from './confirmation.js';
+import { describeCoverage } from './coverage.js';
 import type { Environment } from './environment.js';
-import { collectEvidence, summarizeWrites } from './evidence.js';
+import { collectEvidence } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
-import { formatKey } from './normalize.js';
 import { denialOf, PermissionUse } from './permissions.js';
-import { planRuns, type PlannedRun } from './plan.js';
-import type {
-  ControllerFinding as Finding,
-  SweepDiagnosis as Diagnosis,
-  SweepRun as RunResult,
-  TestControllerReport,
-} from './types.js';
+import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
+import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
 import { Run, seconds } from './run.js';
 import { describeStep } from './scenario.js';
-import { InconclusiveError, type Settings } from './settings.js';
+import { defaultTimeoutMs, InconclusiveError, type Settings } from './settings.js';
+import { Slots } from './slots.js';
+import type { SweepDiagnosis, SweepRun, TestControllerReport } from './types.js';
 
-export interface SweepOptions {
+export interface SweepOptions extends ResultOptions {
   readonly faults: readonly FaultType[];
   readonly replay: string | undefined;
   readonly parallel: number;
-  /** Returns the shell command that repeats one run. */
-  readonly replayCommand: (id: string) => string;
+  readonly cache: CleanRunCache | undefined;
   readonly onProgress: (line: string) => void;
   /** Leaves the cluster of the first failed run open, as `Sweep.kept`. */
-  readonly keepsFailedRun?: boolean;
+  readonly keepsFailedRun: boolean;
 }
 
 export interface KeptRun {
@@ -38,115 +46,193 @@ export interface KeptRun {
 
 export interface SweepResult {
   readonly report: TestControllerReport;
+  /** The controller's requests in each run with a finding, by its ID, and in one run `clean`. */
+  readonly requests: ReadonlyMap<string, readonly RequestRecord[]>;
 }
 
 const cleanRunCount = 3;
-const cleanRunId = 'clean';
-const maxAttempts = 4;
-/** The timeout for confirming a deviation that has already outlasted the full timeout. */
-const repeatTimeoutMs = 5000;
+/** The last clean run starts later, so that values with the current second differ among them. */
+const lateStartMs = 1100;
 
 /** The clean runs are not a usable reference, which ends the sweep. */
 class DiagnosisError extends Error {
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: SweepDiagnosis;
 
-  constructor(diagnosis: Diagnosis) {
+  constructor(diagnosis: SweepDiagnosis) {
     super(diagnosis.message);
     this.diagnosis = diagnosis;
   }
 }
 
-type Outcome = Pick<RunResult, 'result' | 'reason' | 'details'>;
+type Outcome = Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'>;
 
 export class Sweep {
   /** The first failed run, whose environment the caller must close. */
   kept: KeptRun | undefined;
   readonly #settings: Settings;
   readonly #options: SweepOptions;
-  /** Its reason is the first error that ended the sweep. */
-  readonly #failed = new AbortController();
-  readonly #findings: Finding[] = [];
-  /** The run IDs for each warning. */
-  readonly #warnings = new Map<string, Set<string>>();
+  /** Its reason is the first error that ended the sweep. It also ends the runs that are left over. */
+  readonly #ended = new AbortController();
+  readonly #results: Results;
+  readonly #slots: Slots;
+  readonly #pendingRuns = new Set<Promise<unknown>>();
   readonly #deniedPermissions = new Set<string>();
   readonly #permissions = new PermissionUse();
-  /** The longer clean run for each step, by index. */
-  readonly #longRuns = new Map<number, Promise<void>>();
+  /** The longer clean run of each step, by index. It resolves to a function that adds it once. */
+  readonly #longRuns = new Map<number, Promise<() => void>>();
+  readonly #outcomes = new Map<string, Outcome>();
+  /** The time at which the first attempt of each run began, and at which the run was judged. */
+  readonly #times = new Map<string, { startMs: number; endMs?: number }>();
 
   constructor(settings: Settings, options: SweepOptions) {
-    const signal = AbortSignal.any([settings.signal, this.#failed.signal]);
+    const signal = AbortSignal.any([settings.signal, this.#ended.signal]);
+    setMaxListeners(0, signal);
     this.#settings = { ...settings, signal };
     this.#options = options;
+    this.#results = new Results(options);
+    this.#slots = new Slots(options.parallel);
   }
 
   /** @throws UsageError if the set-up is invalid. */
   async perform(): Promise<SweepResult> {
     const startMs = performance.now();
-    const { signal, serviceAccount } = this.#settings;
-    const baseline = await this.#performCleanRuns();
-    const runs = baseline === undefined ? [] : await this.#performFaultRuns(baseline);
+    const { signal } = this.#settings;
+    let baseline: Baseline | undefined;
+    let plan: PlannedRun[] = [];
+    try {
+      const cached = await this.#replayFromCache();
+      baseline = cached ?? (await this.#performCleanRuns());
+      this.#times.set(cleanRunId, { startMs, endMs: performance.now() });
+      plan = this.#selectRuns(baseline);
+      if (cached === undefined) await this.#performFaultRuns(baseline, plan);
+    } catch (error) {
+      this.#ended.abort(error);
+    }
     const error: unknown = signal.reason;
-    let diagnosis: Diagnosis | undefined;
-    if (error instanceof DiagnosisError) diagnosis = error.diagnosis;
-    else if (error instanceof InconclusiveError)
-      diagnosis = { message: error.message, details: [], requests: [], log: [] };
-    else signal.throwIfAborted();
-    const order = runs.map(({ id }) => id);
+    this.#ended.abort(new InconclusiveError('the sweep has ended'));
+    while (this.#pendingRuns.size > 0) await Promise.allSettled(this.#pendingRuns);
+    const durationMs = Math.round(performance.now() - startMs);
+    const report = { ...this.#report(baseline, plan, error), durationMs };
+    return { report, requests: this.#results.requests };
+  }
+
+  #report(baseline: Baseline | undefined, plan: readonly PlannedRun[], error: unknown) {
+    const { serviceAccount, scenario, setupNotes = [] } = this.#settings;
+    const { replay, faults } = this.#options;
+    const results = this.#results;
+    const diagnosis = error === undefined ? undefined : diagnosisOf(error);
+    const runs = new Map(plan.map((planned) => [planned, this.#describeRun(planned)]));
+    for (const note of setupNotes) results.addNote(note);
+    if (baseline !== undefined) this.#addRemarks(baseline, [...runs.values()]);
     // Findings are dropped if the clean runs have turned out to be no usable reference.
-    const findings = error instanceof DiagnosisError ? [] : this.#findings;
+    const findings = error instanceof DiagnosisError ? [] : results.findings(plan);
     const isInconclusive =
-      diagnosis !== undefined || runs.some(({ result }) => result === 'inconclusive');
-    const isComplete = serviceAccount && !diagnosis && this.#options.replay === undefined;
-    const report: TestControllerReport = {
-      notes: this.#settings.setupNotes ?? [],
-      coverage: { checked: [], notChecked: [] },
-      result: findings.length > 0 ? 'failed' : isInconclusive ? 'inconclusive' : 'passed',
+      diagnosis !== undefined || [...runs.values()].some(({ result }) => result === 'inconclusive');
+    const hasFailed = findings.length > 0 || (diagnosis === undefined && results.hasFailingRemark);
+    const isComplete = serviceAccount && !diagnosis && replay === undefined;
+    const selected = replay === undefined ? faults : undefined;
+    return {
+      result: hasFailed ? 'failed' : isInconclusive ? 'inconclusive' : 'passed',
       diagnosis,
-      findings: findings.sort((a, b) => order.indexOf(a.run) - order.indexOf(b.run)),
-      warnings: [...this.#warnings].map(([message, ids]) => ({ message, runs: [...ids] })),
+      findings,
+      warnings: results.warnings,
+      notes: results.notes,
+      coverage: baseline
+        ? describeCoverage({ baseline, steps: scenario.steps, runs, faults: selected })
+        : { checked: [], notChecked: [] },
       unusedPermissions: isComplete ? this.#permissions.unused() : undefined,
-      runs,
-      durationMs: Math.round(performance.now() - startMs),
-    };
-    return { report };
+      runs: [...runs.values()],
+      cleanRunsDurationMs: this.#durationOf(cleanRunId),
+    } as const;
   }
 
-  /** Calls `work` for each item, with limited concurrency. An error stops the whole sweep. */
-  async #forEach<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-    const queue = [...items];
-    const worker = async (): Promise<void> => {
-      for (let item = queue.shift(); item !== undefined; item = queue.shift()) await work(item);
-    };
-    await Promise.all(
-      Array.from({ length: this.#options.parallel }, () =>
-        worker().catch((error: unknown) => {
-          this.#failed.abort(error);
-        }),
-      ),
-    );
+  #addRemarks(baseline: Baseline, runs: readonly SweepRun[]): void {
+    const { steps } = this.#settings.scenario;
+    for (const warning of findLeftovers(baseline, steps)) this.#results.addWarning(warning);
+    for (const { type, message } of findGaps(baseline, steps))
+      this.#results.addNote({ assumption: type, message });
+    const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
+    if (omitted[0] === undefined) return;
+    const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${omitted[0].id}; assuming that they end alike (--faults every-write adds them)`;
+    this.#results.addNote({ assumption: 'similar-writes', message });
   }
 
-  async #performCleanRuns(): Promise<Baseline | undefined> {
-    const { scenario, signal } = this.#settings;
+  #durationOf(id: string): number {
+    const { startMs = 0, endMs = startMs } = this.#times.get(id) ?? {};
+    return Math.round(endMs - startMs);
+  }
+
+  #describeRun(planned: PlannedRun): SweepRun {
+    const { id } = planned;
+    const outcome = this.#outcomes.get(id) ?? this.#whyOmitted(planned) ?? { result: 'not-run' };
+    const replay = this.#options.replayCommand(id);
+    return {
+      id,
+      fault: describeFault(planned),
+      ...outcome,
+      durationMs: this.#durationOf(id),
+      replay,
+    };
+  }
+
+  #whyOmitted({ notApplicable, isSampledOut }: PlannedRun): Outcome | undefined {
+    const { faults, replay } = this.#options;
+    if (notApplicable !== undefined) return { result: 'not-applicable', reason: notApplicable };
+    if (isSampledOut !== true || replay !== undefined || faults.includes('every-write'))
+      return undefined;
+    return { result: 'not-run', reason: 'similar writes were sampled', sampledOut: true };
+  }
+
+  /**
+   * Returns the cached baseline if the replayed run passes with it, and a quick run without a fault
+   * still matches it. Any other result needs new clean runs, because the program may have changed.
+   */
+  async #replayFromCache(): Promise<Baseline | undefined> {
+    const { cache, replay, onProgress } = this.#options;
+    const { scenario, timeoutMs, quietMs } = this.#settings;
+    const runs = replay === undefined ? undefined : cache?.read();
+    const baseline = runs && new Baseline(runs, scenario);
+    const planned = baseline && planRuns(baseline, scenario.steps).find(({ id }) => id === replay);
+    if (!baseline || !planned || planned.notApplicable !== undefined) return undefined;
+    onProgress('Using the cached clean runs of the same command and inputs');
+    const options = { timeoutMs: Math.min(timeoutMs, quietMs), isRepeat: false };
+    const attempts = [planned, undefined].map((it) => this.#attempt(baseline, it, options));
+    if ((await Promise.all(attempts)).some(({ type }) => type !== 'passed')) {
+      onProgress('The result differs from the cached clean runs, so they are repeated');
+      return undefined;
+    }
+    this.#finish(planned, { result: 'passed' });
+    return baseline;
+  }
+
+  async #performCleanRuns(): Promise<Baseline> {
+    const { scenario, serviceAccount, signal } = this.#settings;
+    const { onProgress, parallel, cache } = this.#options;
+    onProgress(`Running the scenario ${cleanRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
-    const numbers = Array.from({ length: cleanRunCount }, (_, index) => index);
-    this.#options.onProgress(`Running the scenario ${cleanRunCount} times without faults`);
-    await this.#forEach(numbers, async () => {
-      runs.push(
-        await this.#performCleanRun(scenario.steps.length, (run, checkpoints) =>
-          this.#checkCleanRun(run, checkpoints),
-        ),
-      );
-      this.#options.onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
-    });
-    return signal.aborted ? undefined : new Baseline(runs, scenario.ignore);
+    const perform = async (_: unknown, number: number): Promise<void> => {
+      if (number === cleanRunCount - 1 && parallel > 1) await delay(lateStartMs, null, { signal });
+      await this.#performCleanRun(scenario.steps.length, async (run, checkpoints) => {
+        checkActivity(run);
+        if (serviceAccount)
+          await this.#permissions.readGrants(run.environment.client, serviceAccount);
+        runs.push(checkpoints);
+        if (!this.#results.requests.has(cleanRunId))
+          this.#results.requests.set(cleanRunId, run.requests());
+        onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
+      });
+    };
+    await Promise.all(Array.from({ length: cleanRunCount }, perform));
+    // A replay from the cache would not report the denials of the clean runs.
+    if (this.#deniedPermissions.size === 0) cache?.write(runs);
+    return new Baseline(runs, scenario);
   }
 
-  #performCleanRun(
+  #performCleanRun<T>(
     stepCount: number,
-    atEnd: (run: Run, checkpoints: readonly Checkpoint[]) => Promise<void>,
-  ): Promise<Checkpoint[]> {
-    return this.#withRun(undefined, async (run) => {
+    atEnd: (run: Run, checkpoints: Checkpoint[]) => Promise<T>,
+  ): Promise<T> {
+    return this.#withRun(undefined, true, async (run) => {
       const checkpoints: Checkpoint[] = [];
       let stepSuffix = '';
       try {
@@ -155,8 +241,7 @@ export class Sweep {
           checkpoints.push(await performCleanStep(run, step));
         }
         stepSuffix = '';
-        await atEnd(run, checkpoints);
-        return checkpoints;
+        return await atEnd(run, checkpoints);
       } catch (error) {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
         this.#keepCluster(run, undefined);
@@ -166,78 +251,56 @@ export class Sweep {
     });
   }
 
-  /** Checks the end of a clean run. */
-  async #checkCleanRun(run: Run, checkpoints: readonly Checkpoint[]): Promise<void> {
-    const { scenario, serviceAccount } = this.#settings;
-    if (run.controllerChangeCount === 0) {
-      const rejections = summarizeWrites(run, 0);
-      throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
-        ...rejections,
-        rejections.length > 0
-          ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
-          : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
-      ]);
-    }
-    if (serviceAccount) await this.#permissions.readGrants(run.environment.client, serviceAccount);
-    const [first, last] = [checkpoints[0]?.snapshot, checkpoints.at(-1)?.snapshot];
-    if (!first || !last || scenario.steps.at(-1)?.action.type !== 'delete') return;
-    for (const { kind, metadata } of last.objects) {
-      const { uid = '', namespace, name = '', generateName, finalizers = [] } = metadata;
-      const history = last.histories.get(uid);
-      const key = formatKey(kind, namespace, generateName ? `${generateName}*` : name);
-      if (history?.isTouched === true && metadata.deletionTimestamp !== undefined)
-        this.#warn(`${key} is still terminating, with finalizers [${finalizers.join(', ')}]`);
-      else if (history?.isCreatedByController === true && !first.histories.has(uid))
-        this.#warn(`${key} is left after the deletion`);
-    }
+  #withRun<T>(planned: PlannedRun | undefined, isUrgent: boolean, use: (run: Run) => Promise<T>) {
+    const perform = (park: () => void): Promise<T> => {
+      if (planned && !this.#times.has(planned.id))
+        this.#times.set(planned.id, { startMs: performance.now() });
+      return Run.with(this.#settings, (run) => {
+        run.onWaiting = park;
+        return use(run).finally(() => {
+          if (this.#settings.serviceAccount) this.#recordPermissions(run, planned);
+        });
+      });
+    };
+    const pending = this.#slots.run(perform, isUrgent);
+    this.#pendingRuns.add(pending);
+    return pending.finally(() => this.#pendingRuns.delete(pending));
   }
 
-  #warn(message: string, id = cleanRunId): void {
-    this.#warnings.set(message, (this.#warnings.get(message) ?? new Set()).add(id));
-  }
-
-  /** Also records the permissions that the run uses and lacks. */
-  #withRun<T>(planned: PlannedRun | undefined, use: (run: Run) => Promise<T>): Promise<T> {
-    const { serviceAccount, scenario } = this.#settings;
-    return Run.with(this.#settings, async (run) => {
-      try {
-        return await use(run);
-      } finally {
-        for (const record of serviceAccount ? run.requests() : []) {
-          this.#permissions.recordUse(record);
-          const { permission, message = '' } = denialOf(record) ?? {};
-          if (permission === undefined || this.#deniedPermissions.has(permission)) continue;
-          this.#deniedPermissions.add(permission);
-          if (scenario.optionalPermissions.includes(permission)) continue;
-          const problem = { summary: `RBAC denied "${permission}"`, differences: [message] };
-          const evidence = collectEvidence(run, record.id - 1);
-          this.#keepCluster(run, planned);
-          this.#addFinding(planned, { type: 'denied-request', ...problem, ...evidence });
-        }
-      }
-    });
+  /** The roles are those of the current version, so the requests of an old one do not count. */
+  #recordPermissions(run: Run, planned: PlannedRun | undefined): void {
+    const { streamedResources, usesPreviousVersion, upgradeId } = run;
+    for (const record of usesPreviousVersion ? [] : run.allRequests(upgradeId)) {
+      this.#permissions.recordUse(record, streamedResources);
+      const { permission, message = '' } = denialOf(record) ?? {};
+      if (permission === undefined || this.#deniedPermissions.has(permission)) continue;
+      if (this.#settings.scenario.optionalPermissions.includes(permission)) continue;
+      this.#deniedPermissions.add(permission);
+      this.#keepCluster(run, planned);
+      this.#results.requests.set(planned?.id ?? cleanRunId, run.requests());
+      this.#results.addProblem(planned, {
+        type: 'denied-request',
+        summary: `RBAC denied "${permission}"`,
+        differences: [message],
+        subjects: [permission],
+        ...collectEvidence(run, record.id - 1),
+      });
+    }
   }
 
   #keepCluster(run: Run, planned: PlannedRun | undefined): void {
-    if (this.#options.keepsFailedRun !== true || this.kept !== undefined) return;
+    if (!this.#options.keepsFailedRun || this.kept !== undefined) return;
     run.isKept = true;
     this.kept = { id: planned?.id ?? cleanRunId, environment: run.environment };
   }
 
-  #addFinding(
-    planned: PlannedRun | undefined,
-    { type, summary, differences, requests, log }: Omit<Finding, 'run' | 'fault' | 'replay'>,
-  ): void {
-    const run = planned?.id ?? cleanRunId;
-    const fault = planned ? describeFault(planned) : 'none';
-    const replay = this.#options.replayCommand(run);
-    this.#findings.push({ type, summary, run, fault, differences, requests, log, replay });
-  }
-
   #selectRuns(baseline: Baseline): PlannedRun[] {
     const { faults, replay } = this.#options;
-    const plan = planRuns(baseline, this.#settings.scenario.steps);
-    if (replay === undefined) return plan.filter(({ type }) => faults.includes(type));
+    const { scenario, upgradeFrom } = this.#settings;
+    const plan = planRuns(baseline, scenario.steps).filter(
+      (it) => upgradeFrom ?? it.type !== 'upgrade',
+    );
+    if (replay === undefined) return plan.filter((planned) => isSelected(planned, faults));
     const selected = plan.filter(({ id }) => id === replay);
     if (selected.length > 0 || replay === cleanRunId) return selected;
     throw new UsageError(
@@ -245,117 +308,130 @@ export class Sweep {
     );
   }
 
-  async #performFaultRuns(baseline: Baseline): Promise<RunResult[]> {
-    const { onProgress, parallel, replay } = this.#options;
-    const plan = this.#selectRuns(baseline);
-    const applicable = plan.filter(({ notApplicable }) => notApplicable === undefined);
-    if (applicable.length === 0 && replay !== cleanRunId)
-      this.#failed.abort(new InconclusiveError('no selected fault applies to this controller'));
-    else onProgress(`Runs with a fault: ${applicable.length}, ${parallel} at a time`);
-    const outcomes = new Map<PlannedRun, Outcome & { durationMs: number }>();
-    await this.#forEach(applicable, async (planned) => {
-      const startMs = performance.now();
-      const outcome = await this.#judgeFault(baseline, planned);
-      outcomes.set(planned, { ...outcome, durationMs: Math.round(performance.now() - startMs) });
-      onProgress(
-        `[${outcomes.size}/${applicable.length}] ${outcome.result.padEnd(6)} ${planned.id}`,
-      );
-    });
-    return plan.map((planned) => {
-      const { id, notApplicable: reason } = planned;
-      const result = reason === undefined ? 'not-run' : 'not-applicable';
-      const outcome = outcomes.get(planned) ?? { result, reason, durationMs: 0 };
-      const replay = this.#options.replayCommand(id);
-      return { id, fault: describeFault(planned), ...outcome, replay };
-    });
-  }
-
-  /**
-   * Repeats the run, up to `maxAttempts` times, until it has a verdict. A deviation that a longer
-   * clean run does not explain becomes `unconfirmed`. From then on the run cannot pass: it fails if
-   * another attempt deviates at the same step, and is otherwise inconclusive.
-   */
-  async #judgeFault(baseline: Baseline, planned: PlannedRun): Promise<Outcome> {
+  async #performFaultRuns(baseline: Baseline, plan: readonly PlannedRun[]): Promise<void> {
+    const { onProgress, parallel, replay, keepsFailedRun } = this.#options;
     const { timeoutMs, stallTimeoutMs } = this.#settings;
-    const fullTimeoutMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
-    let unconfirmed: Deviation | undefined;
-    // This initial reason stands if the clean runs explain the deviation of every attempt.
-    let lastError = new InconclusiveError('the clean runs vary too much');
-    for (let attempt = 0; attempt < maxAttempts; attempt++) {
-      // The number of writes that change nothing varies, so `skip` can pass over the target. After
-      // two attempts without a result, the fault therefore applies to the first matching request.
-      const skipsNone = attempt > 1 && unconfirmed === undefined;
-      const { target } = planned;
-      const variant =
-        skipsNone && target ? { ...planned, target: { ...target, skip: 0 } } : planned;
-      const limitMs =
-        unconfirmed?.hasTimedOut === true
-          ? Math.min(fullTimeoutMs, repeatTimeoutMs)
-          : fullTimeoutMs;
-      const result = await this.#attempt(baseline, variant, limitMs, unconfirmed);
-      if (result === undefined && unconfirmed === undefined) return { result: 'passed' };
-      if (result instanceof InconclusiveError) {
-        lastError = result;
-        this.#options.onProgress(`Inconclusive attempt at ${planned.id}: ${result.message}`);
-      } else if (unconfirmed !== undefined && result?.index === unconfirmed.index) {
-        this.#addFinding(planned, unconfirmed);
-        return { result: 'failed', reason: unconfirmed.summary };
-      } else if (result !== undefined && unconfirmed === undefined) {
-        this.#options.onProgress(`Confirming ${planned.id}: ${result.summary}`);
-        await this.#performLongRun(baseline, result.index);
-        if (result.persists()) unconfirmed = result;
-      }
-    }
-    if (unconfirmed === undefined)
-      return { result: 'inconclusive', reason: lastError.message, details: lastError.details };
-    const reason = `seen once and not again: ${unconfirmed.summary}`;
-    return { result: 'inconclusive', reason, details: unconfirmed.differences };
+    const selected = interleave(plan.filter((planned) => this.#whyOmitted(planned) === undefined));
+    if (replay === cleanRunId) return;
+    if (selected.length === 0) throw new InconclusiveError(noFaultApplies);
+    const omitted = plan.length - selected.length;
+    const others = omitted === 0 ? '' : ` (and ${omitted} that are not applicable or sampled out)`;
+    onProgress(`Runs with a fault: ${selected.length}${others}, ${parallel} at a time`);
+    const confirmation = new Confirmation({
+      attempt: (planned, options) => this.#attempt(baseline, planned, options),
+      startLongRun: (index) => void this.#startLongRun(baseline, index).catch(() => undefined),
+      addLongRun: async (index) => {
+        (await this.#startLongRun(baseline, index))();
+      },
+      onScheduledWork: this.#noteScheduledWork,
+      onProgress,
+      // A run that starts early may turn out not to have failed, and must then not be kept.
+      startsEarly: parallel > 1 && !keepsFailedRun,
+    });
+    const perform = async (planned: PlannedRun): Promise<void> => {
+      const limitMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
+      const { result } = this.#finish(planned, await confirmation.judge(planned, limitMs));
+      onProgress(`[${this.#outcomes.size}/${selected.length}] ${result.padEnd(6)} ${planned.id}`);
+    };
+    // With one slot, a run is judged before the next starts, so that a time budget ends with verdicts.
+    if (parallel === 1) for (const planned of selected) await perform(planned);
+    else await Promise.all(selected.map(perform));
+    if ([...this.#outcomes.values()].every(({ result }) => result === 'not-applicable'))
+      throw new InconclusiveError(noFaultApplies);
   }
 
-  /**
-   * Resolves to the deviation, to an InconclusiveError, or to undefined if the run passed.
-   * @param unconfirmed The deviation of an earlier attempt, which this one may confirm.
-   */
-  #attempt(baseline: Baseline, planned: PlannedRun, timeoutMs: number, unconfirmed?: Deviation) {
-    return this.#withRun(planned, async (run) => {
-      const faultRun = new FaultRun(run, { baseline, planned, timeoutMs });
+  #finish(planned: PlannedRun, judgement: Judgement): Outcome {
+    const outcome =
+      judgement.result === 'confirmed'
+        ? this.#addDeviation(planned, judgement.deviation)
+        : judgement;
+    const { startMs = performance.now() } = this.#times.get(planned.id) ?? {};
+    this.#times.set(planned.id, { startMs, endMs: performance.now() });
+    this.#outcomes.set(planned.id, outcome);
+    return outcome;
+  }
+
+  #addDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
+    const { type, summary, differences, subjects, requests, log, hasTimedOut } = deviation;
+    if (type === undefined) {
+      for (const warning of deviation.warnings) this.#results.addWarning(warning, planned.id);
+      return { result: 'passed' };
+    }
+    const mayBeWaiting =
+      hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
+    const hint = `The controller may only be waiting to retry, as kopf does for 60 s. Replay without --timeout to rule that out.`;
+    const problem = { type, summary, differences, subjects, requests, log };
+    this.#results.addProblem(planned, { ...problem, ...(mayBeWaiting && { hint }) });
+    this.#results.requests.set(planned.id, deviation.allRequests);
+    return { result: 'failed', reason: summary };
+  }
+
+  #attempt(baseline: Baseline, planned: PlannedRun | undefined, options: AttemptOptions) {
+    const { timeoutMs, isRepeat, confirmsIndex, onSuspicion } = options;
+    const { accept, faults } = this.#options;
+    const checksSkippedWork = faults.includes('skipped-work');
+    const runOptions = { baseline, planned, timeoutMs, checksSkippedWork, accept, onSuspicion };
+    return this.#withRun(planned, isRepeat, async (run): Promise<Attempt> => {
+      const faultRun = new FaultRun(run, runOptions);
       try {
         const deviation = await faultRun.perform();
-        for (const warning of faultRun.warnings) this.#warn(warning, planned.id);
-        if (unconfirmed !== undefined && deviation?.index === unconfirmed.index)
-          this.#keepCluster(run, planned);
-        return deviation;
+        for (const warning of faultRun.warnings) this.#results.addWarning(warning, planned?.id);
+        for (const { type, message } of faultRun.notes)
+          this.#results.addNote({ assumption: type, message });
+        if (deviation === undefined) return { type: 'passed' };
+        if (deviation.type && deviation.index === confirmsIndex) this.#keepCluster(run, planned);
+        return { type: 'deviated', deviation };
       } catch (error) {
-        if (error instanceof InconclusiveError && !this.#settings.signal.aborted) return error;
-        throw error;
+        if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
+        return { type: 'inconclusive', error };
       }
     });
   }
+
+  readonly #noteScheduledWork = (object: string): void => {
+    const message = `${object} was created in only some runs; assuming that its schedule was due in those`;
+    this.#results.addNote({ assumption: 'scheduled-work', message });
+  };
 
   /**
    * A fault can merely bring forward what the controller would do later, as after `RequeueAfter`.
    * One clean run for each step that deviates therefore waits for the whole timeout.
    */
-  #performLongRun(baseline: Baseline, index: number): Promise<void> {
+  #startLongRun(baseline: Baseline, index: number): Promise<() => void> {
     const { timeoutMs, quietMs, scenario } = this.#settings;
-    const atEnd = async (run: Run, checkpoints: readonly Checkpoint[]): Promise<void> => {
-      const lateChanges = baseline.addLongRun(checkpoints, await waitForLateWrites(run, timeoutMs));
-      const step = scenario.steps[index];
-      if (lateChanges.length === 0 || step === undefined) return;
-      throw new InconclusiveError(
-        `the controller went on with ${describeStep(step)} after a pause of more than ${seconds(quietMs)}`,
-        [
-          ...lateChanges.map(({ message }) => message),
-          'Add a wait step for the final state, raise --quiet-period, or ignore these fields.',
-        ],
-      );
+    const atEnd = async (run: Run, checkpoints: readonly Checkpoint[]): Promise<() => void> => {
+      const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
+      const state = baseline.normalize(snapshot);
+      const evidence = collectEvidence(run, 0);
+      let isAdded = false;
+      return () => {
+        const lateChanges = isAdded ? [] : baseline.addLongRun(checkpoints, state);
+        isAdded = true;
+        const scheduled = lateChanges.find(({ object }) => groupOf(state, object).isScheduled);
+        const step = scenario.steps[index];
+        if (scheduled !== undefined) this.#noteScheduledWork(scheduled.object);
+        if (lateChanges.length === 0 || scheduled !== undefined || step === undefined) return;
+        throw new DiagnosisError({
+          message: `without any fault: the controller went on with ${describeStep(step)} after a pause of more than ${seconds(quietMs)}`,
+          details: [
+            `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
+            ...lateChanges.map(({ message }) => message),
+          ],
+          ...evidence,
+        });
+      };
     };
-    const started =
-      this.#longRuns.get(index) ?? this.#performCleanRun(index + 1, atEnd).then(() => undefined);
+    const started = this.#longRuns.get(index) ?? this.#performCleanRun(index + 1, atEnd);
     this.#longRuns.set(index, started);
     return started;
   }
 }
 
-const describeFault = ({ description, step }: PlannedRun): string =>
-  `${description}, in ${describeStep(step)}`;
+const noFaultApplies = 'no selected fault applies to this controller';
+
+/** Rethrows an error that is not a result of the sweep. */
+function diagnosisOf(error: unknown): SweepDiagnosis {
+  if (error instanceof DiagnosisError) return error.diagnosis;
+  if (!(error instanceof InconclusiveError)) throw error;
+  return { message: error.message, details: [], requests: [], log: [] };
+}

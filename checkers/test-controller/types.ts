@@ -25,8 +25,10 @@ export interface TestControllerOptions extends FailOptions {
   readonly namespace?: string | undefined;
   /** The controller's ServiceAccount, as `NAME` or `NAMESPACE/NAME`. Default: an administrator. */
   readonly serviceAccount?: string | undefined;
-  /** Default: `default`. */
+  /** Default: `all` with `asPod`, and otherwise `default`. */
   readonly faults?: FaultName | readonly FaultName[] | undefined;
+  /** The shell command of an older version, from which the controller takes over after each step. */
+  readonly upgradeFrom?: string | undefined;
   /** The ID of the only run to perform after the clean runs. */
   readonly replay?: string | undefined;
   /** The warnings and notes that do not fail the sweep, each as `TYPE` or `TYPE=PATTERN`. */
@@ -48,7 +50,7 @@ export interface TestControllerOptions extends FailOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-type FaultName = FaultType | 'default';
+type FaultName = FaultType | 'default' | 'all';
 
 export type ControllerFindingType =
   | 'different-end-state'
@@ -56,7 +58,10 @@ export type ControllerFindingType =
   | 'no-recovery'
   | 'never-at-rest'
   | 'writes-after-restart'
-  | 'denied-request';
+  | 'denied-request'
+  | 'skipped-work'
+  | 'replaced-in-upgrade'
+  | 'rejected-in-upgrade';
 
 export interface Evidence {
   /** The writes and rejected requests that explain the result, oldest first. */
@@ -74,11 +79,19 @@ export interface ControllerFinding extends Evidence {
   readonly differences: readonly string[];
   /** The shell command that repeats the run. */
   readonly replay: string;
+  /** Findings that probably show the same bug have the same number. */
+  readonly group: number;
+  /** A reason to doubt the finding. */
+  readonly hint?: string;
 }
 
 export interface ControllerWarning {
+  /** The name for the option `accept`, such as `drift`. */
+  readonly type: string;
   readonly message: string;
   readonly runs: readonly string[];
+  /** Whether the user has accepted it. */
+  readonly ignored?: boolean;
 }
 
 /** Explains why the sweep ended early. */
@@ -93,6 +106,8 @@ export interface SweepRun {
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
   readonly reason?: string | undefined;
   readonly details?: readonly string[];
+  /** Whether it was not run because runs at similar writes stand for it. */
+  readonly sampledOut?: boolean;
   readonly durationMs: number;
   readonly replay: string;
 }
@@ -106,5 +121,6 @@ export interface TestControllerReport extends CheckerReport {
   /** Defined for a complete sweep with a ServiceAccount. */
   readonly unusedPermissions: readonly string[] | undefined;
   readonly runs: readonly SweepRun[];
+  readonly cleanRunsDurationMs: number;
   readonly durationMs: number;
 }

@@ -1,7 +1,9 @@
-// The result of a sweep, which is also its JSON output, and its text and JUnit forms.
+// The text and JUnit forms of a sweep's report.
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/evidence.js';
+import { append } from '../../checkers/append.js';
+import { pluralize } from '../../checkers/report.js';
 import { seconds } from '../../checkers/test-controller/run.js';
 import type {
   ControllerFinding as Finding,
@@ -9,21 +11,21 @@ import type {
   SweepRun as RunResult,
   TestControllerReport as Report,
 } from '../../checkers/test-controller/types.js';
+import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
+import { colorize } from '../output/colors.js';
 
 const maxDifferences = 10;
 const maxFindingLogLines = 5;
 
-const pluralize = (number: number, noun: string): string =>
-  `${number} ${noun}${number === 1 ? '' : 's'}`;
+const maxWarningsPerType = 8;
+const maxCoverageLines = 30;
 
 /** Puts the label before the first line, and aligns the others with it. */
 const withLabel = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => `  ${(index === 0 ? `${label}:` : '').padEnd(12)}${line}`);
 
-const truncateLines = (lines: readonly string[]): readonly string[] =>
-  lines.length <= maxDifferences
-    ? lines
-    : [...lines.slice(0, maxDifferences), `(${lines.length - maxDifferences} more)`];
+const truncateLines = (lines: readonly string[], max = maxDifferences): readonly string[] =>
+  lines.length <= max ? lines : [...lines.slice(0, max), `(${lines.length - max} more)`];
 
 const findingLines = (finding: Finding, otherRuns: readonly string[] = []): string[] => [
   `FINDING: ${finding.summary}`,
@@ -31,8 +33,9 @@ const findingLines = (finding: Finding, otherRuns: readonly string[] = []): stri
   ...withLabel('Difference', truncateLines(finding.differences)),
   ...withLabel('Requests', finding.requests),
   ...withLabel('Log', excerptLog(finding.log, maxFindingLogLines)),
+  ...withLabel('Hint', finding.hint === undefined ? [] : [finding.hint]),
   ...withLabel('Replay', [finding.replay]),
-  ...withLabel('Also in', otherRuns),
+  ...withLabel('Also in', truncateLines(otherRuns)),
 ];
 
 const diagnosisLines = ({ message, details, requests, log }: Diagnosis): string[] => [
@@ -49,60 +52,89 @@ const inconclusiveLines = ({ reason = '', fault, details = [], replay }: RunResu
   ...withLabel('Replay', [replay]),
 ];
 
-const noteLines = ({ warnings, unusedPermissions = [] }: Report): string[][] => [
-  warnings.map(({ message, runs }) => `Warning: ${message} (${runs.join(', ')})`),
+function warningLines({ warnings }: Report): string[] {
+  const byType = new Map<string, string[]>();
+  for (const { type, message, runs, ignored } of warnings) {
+    const ids = truncateLines(runs, 3).join(', ');
+    if (ignored !== true) append(byType, type, `Warning: ${message} (${ids}) [${type}]`);
+  }
+  const lines = [...byType.values()].flatMap((each) => truncateLines(each, maxWarningsPerType));
+  const [type] = byType.keys();
+  return type === undefined ? [] : [...lines, `  If that is intended, pass --accept ${type}.`];
+}
+
+const permissionLines = ({ unusedPermissions = [] }: Report): string[] =>
   unusedPermissions.length === 0
     ? []
-    : ['Permissions that no run used:', ...unusedPermissions.map((line) => `  ${line}`)],
-];
+    : ['Permissions that no run used:', ...unusedPermissions.map((line) => `  ${line}`)];
 
-/** Findings with the same differences are shown once. */
+const coverageLines = ({ coverage: { checked, notChecked } }: Report): string[] =>
+  formatCoverage({
+    checked: truncateLines(checked, maxCoverageLines),
+    notChecked: truncateLines(notChecked, maxCoverageLines),
+  });
+
 function groupFindings(findings: readonly Finding[]): Finding[][] {
   const groups = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    const key = JSON.stringify([finding.type, finding.differences]);
-    groups.set(key, [...(groups.get(key) ?? []), finding]);
-  }
+  for (const finding of findings) append(groups, String(finding.group), finding);
   return [...groups.values()];
 }
 
-function summaryLine({ result, findings, runs, durationMs }: Report): string {
-  const counts = (['passed', 'failed', 'inconclusive', 'not-run', 'not-applicable'] as const)
-    .map((type) => ({ type, number: runs.filter((run) => run.result === type).length }))
-    .filter(({ number }) => number > 0)
-    .map(({ type, number }) => `${number} ${type.replace('-', ' ')}`);
-  const heading = {
-    passed: 'Passed: no findings',
-    failed: `Failed: ${pluralize(groupFindings(findings).length, 'finding')}`,
-    inconclusive: 'Inconclusive',
-  }[result];
-  const runCounts = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
-  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.`;
+function describeRemarks({ warnings, notes }: Report): string[] {
+  const count = (items: readonly { ignored?: boolean | undefined }[], noun: string): string[] => {
+    const { length } = items.filter(({ ignored }) => ignored !== true);
+    return length === 0 ? [] : [pluralize(length, noun)];
+  };
+  return [...count(warnings, 'warning'), ...count(notes, 'note')];
 }
 
-const toText = (lines: readonly string[]): string =>
-  lines.map((line) => printable(line.replaceAll('\t', '  '))).join('\n');
+function summaryLine(report: Report): string {
+  const { result, findings, runs, durationMs } = report;
+  const labels = runs.map((run) => (run.sampledOut ? 'sampled out' : run.result.replace('-', ' ')));
+  const counts = ['passed', 'failed', 'inconclusive', 'not run', 'not applicable', 'sampled out']
+    .map((label) => ({ label, number: labels.filter((each) => each === label).length }))
+    .filter(({ number }) => number > 0)
+    .map(({ label, number }) => `${number} ${label}`);
+  const { length } = groupFindings(findings);
+  const heading = {
+    passed: 'Passed: no findings',
+    failed: `Failed: ${length === 0 ? 'no findings' : pluralize(length, 'finding')}`,
+    inconclusive: 'Inconclusive',
+  }[result];
+  const remarks = describeRemarks(report).join(' and ');
+  const runCounts = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
+  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.${remarks && ` See ${remarks} above.`}`;
+}
+
+const toPrintable = (lines: readonly string[]): string[] =>
+  lines.map((line) => printable(line.replaceAll('\t', '  ')));
+const toText = (lines: readonly string[]): string => toPrintable(lines).join('\n');
+
+type Color = Parameters<typeof colorize>[0];
+const withHeading = (color: Color, lines: readonly string[]): string[] =>
+  toPrintable(lines).map((line) => line.replace(/^[A-Z]\w+/, (word) => colorize(color, word)));
 
 function formatText(report: Report): string {
-  const { findings, runs, diagnosis } = report;
-  const blocks = [
-    ...groupFindings(findings).map(([first, ...others]) =>
-      first === undefined
-        ? []
-        : findingLines(
-            first,
-            others.map(({ run }) => run),
-          ),
-    ),
-    ...runs.filter(({ result }) => result === 'inconclusive').map(inconclusiveLines),
-    ...noteLines(report),
-    diagnosis === undefined ? [] : diagnosisLines(diagnosis),
-    [summaryLine(report)],
+  const { result, findings, runs, diagnosis } = report;
+  const summaryColor = ({ passed: 'create', failed: 'delete', inconclusive: 'update' } as const)[
+    result
   ];
-  return `${blocks
-    .filter((lines) => lines.length > 0)
-    .map(toText)
-    .join('\n\n')}\n`;
+  // The end of the output is read first, so the findings come last.
+  return joinSections([
+    diagnosis === undefined ? coverageLines(report) : [],
+    toPrintable(permissionLines(report)),
+    formatNotes(report.notes),
+    withHeading('update', warningLines(report)),
+    ...runs
+      .filter((run) => run.result === 'inconclusive')
+      .map((run) => withHeading('update', inconclusiveLines(run))),
+    ...groupFindings(findings).map(([first, ...others]) => {
+      const otherRuns = others.map(({ run }) => run);
+      return first === undefined ? [] : withHeading('delete', findingLines(first, otherRuns));
+    }),
+    diagnosis === undefined ? [] : withHeading('update', diagnosisLines(diagnosis)),
+    withHeading(summaryColor, [summaryLine(report)]),
+  ]);
 }
 
 function formatAsJUnit(report: Report): string {
@@ -119,14 +151,21 @@ function formatAsJUnit(report: Report): string {
     if (result !== 'inconclusive') return { type: 'skipped', message };
     return { type: 'error', message, details: toText(inconclusiveLines(run)) };
   };
+  const notes = report.notes.filter(({ ignored }) => ignored !== true);
+  const remarks = [...warningLines(report), ...notes.map(({ message }) => `Note: ${message}`)];
+  const output = toText([...remarks, ...permissionLines(report), ...coverageLines(report)]);
   const cases: JUnitCase[] = [
-    { name: 'clean', outcome: failureOf('clean'), output: toText(noteLines(report).flat()) },
+    { name: 'clean', outcome: failureOf('clean'), output, durationMs: report.cleanRunsDurationMs },
     ...runs.map((run) => ({
       name: run.id,
       outcome: failureOf(run.id) ?? outcomeOf(run),
       durationMs: run.durationMs,
     })),
   ];
+  if (report.result === 'failed' && findings.length === 0) {
+    const [message, details] = [describeRemarks(report).join(' and '), toText(remarks)];
+    cases.push({ name: 'warnings and notes', outcome: { type: 'failure', message, details } });
+  }
   if (diagnosis !== undefined) {
     const details = toText(diagnosisLines(diagnosis));
     cases.push({ name: 'sweep', outcome: { type: 'error', message: diagnosis.message, details } });
@@ -136,6 +175,6 @@ function formatAsJUnit(report: Report): string {
 
 export const formatters: Record<'text' | 'json' | 'junit', (report: Report) => string> = {
   text: formatText,
-  json: (report) => `${JSON.stringify(report, null, 2)}\n`,
+  json: formatJson,
   junit: formatAsJUnit,
 };

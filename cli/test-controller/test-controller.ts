@@ -1,5 +1,6 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
+import { join } from 'node:path';
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
 import type { KeptRun } from '../../checkers/test-controller/sweep.js';
@@ -8,6 +9,7 @@ import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { runInterruptibly } from '../process/interruption.js';
+import { userCacheDir } from '../process/user-cache-dir.js';
 import { testControllerFlags } from './flags.js';
 import { formatters } from './report.js';
 
@@ -46,6 +48,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     { flags, args, command },
     {
       signal,
+      cacheDirectory: join(userCacheDir(), 'frontdesk', 'clean-runs'),
       onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
       onResult: (result) => {
         process.stdout.write(formatters[requireFlag(flags, 'output')](result.report));

@@ -34,6 +34,9 @@ export class FaultSet {
   /** For each close or expiry rule, the clients whose watch it has ended, by `clientOf`. */
   readonly #endedClients = new WeakMap<Fault, Map<string, { hasListed: boolean }>>();
 
+  /** Rejects streaming lists as a server without KEP-3157 does, so that clients list instead. */
+  refusesStreamingLists = false;
+
   get all(): readonly Fault[] {
     return this.#faults;
   }
@@ -69,6 +72,8 @@ export class FaultSet {
    */
   readonly intercept = async (logged: LoggedRequest): Promise<RestReply> => {
     const { request, record, context } = logged;
+    if (this.refusesStreamingLists && readBoolean(request.query, 'sendInitialEvents'))
+      throw new ApiError(422, 'Invalid', streamingListMessage);
     if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(logged);
     const faultBefore = this.#findFault(record, (fault) => appliesBefore(fault.action, request));
     if (faultBefore !== undefined) {
@@ -169,6 +174,9 @@ export class FaultSet {
     }
   }
 }
+
+const streamingListMessage =
+  'ListOptions.meta.k8s.io "" is invalid: sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
 
 type StartWatch = Extract<RestReply, { type: 'watch' }>['start'];
 

@@ -79,6 +79,12 @@ export class RequestLog {
       .sort((a, b) => a.id - b.id);
   }
 
+  /** Returns copies of a user's open requests. Unlike `find`, it is cheap enough for polling. */
+  findOpen(user: string): RequestRecord[] {
+    for (const [record, context] of this.#open) this.#refresh(record, context);
+    return [...this.#open.keys()].filter((it) => it.user === user).map((it) => ({ ...it }));
+  }
+
   /** Calls `listener` for each request that finishes, until the returned function is called. */
   onFinished(listener: (record: RequestRecord) => void): () => void {
     this.#listeners.add(listener);

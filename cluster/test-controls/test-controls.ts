@@ -150,6 +150,11 @@ export class TestControls {
     return this.#handleOf(this.#addFault(rule));
   }
 
+  /** Makes clients fall back to lists, which a `stale-read` rule can affect. */
+  refuseStreamingLists(): void {
+    this.#faults.refusesStreamingLists = true;
+  }
+
   /** Returns the rules that have not been removed. */
   faults(): FaultHandle[] {
     return this.#faults.all

@@ -1,34 +1,12 @@
-import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import { Baseline } from '../../../checkers/test-controller/baseline.js';
-
-const object = (kind, metadata, fields = {}) => ({
-  apiVersion: 'v1',
-  kind,
-  metadata: { namespace: 'default', uid: randomUUID(), ...metadata },
-  ...fields,
-});
-
-/** An entry is an object, or an object with its history. */
-function snapshotOf(entries) {
-  const histories = entries.map((entry) => ({
-    isTouched: true,
-    changes: new Map(),
-    ...('kind' in entry ? { latest: entry } : entry),
-  }));
-  return {
-    objects: histories.filter(({ isDeleted }) => !isDeleted).map(({ latest }) => latest),
-    histories: new Map(histories.map((history) => [history.latest.metadata.uid, history])),
-    statusKinds: new Set(['Widget']),
-  };
-}
+import { compare, compareWork, findMasked } from '../../../checkers/test-controller/compare.js';
+import { baselineOf, nowMs, object, snapshotOf } from './snapshots.js';
 
 /** `clean` builds the objects of the runs 0 to 2, and `faulty` those of run 3. */
-function differences(clean, faulty = clean) {
-  const runs = [0, 1, 2].map((run) => [{ snapshot: snapshotOf(clean(run)), requests: [] }]);
-  const baseline = new Baseline(runs, []);
+function differences(clean, faulty = clean, check = compare) {
+  const baseline = baselineOf(clean);
   const state = baseline.normalize(snapshotOf(faulty(3)));
-  return baseline.compare(0, state).map(({ message }) => message);
+  return check(baseline.states(0), state).map(({ message }) => message);
 }
 
 const widget = (status, metadata = {}) => object('Widget', { name: 'w', ...metadata }, { status });
@@ -96,16 +74,12 @@ describe('the comparison with clean runs', () => {
     ).toContain('Pod default/web-0: is missing');
   });
 
-  it('counts surplus objects, except those that outlived their owner only briefly', () => {
-    const surplus = (history) => () => [
-      pod('bbbbb'),
-      { latest: pod('ccccc'), isDeleted: true, ...history },
-    ];
+  it('counts surplus objects that have been deleted again', () => {
+    const surplus = () => [pod('bbbbb'), { latest: pod('ccccc'), exists: false }];
     const clean = () => [pod('ddddd')];
-    expect(differences(clean, surplus({}))).toEqual([
+    expect(differences(clean, surplus)).toEqual([
       'Pod default/web-*: 2 created and 1 deleted, expected 1 and 0',
     ]);
-    expect(differences(clean, surplus({ hadDeletedOwner: true }))).toEqual([]);
   });
 
   it('reports an outdated observedGeneration, but not another generation', () => {
@@ -137,5 +111,89 @@ describe('the comparison with clean runs', () => {
       ...(run === 3 ? [{ latest: pod('bbbbb'), isTouched: false }] : []),
     ];
     expect(differences(build)).toEqual([]);
+  });
+
+  const rules = (...ingress) => ({ ingress });
+  const at = (time) => ({ at: time });
+  it.each([
+    [rules({ port: 80 }), rules({ port: 80 }, {}), 'spec.ingress[*] is {}, expected unset'],
+    [{ a: 1, selector: {} }, { a: 1 }, 'spec.selector is unset, expected {}'],
+    [{ args: ['a', 'b'] }, { args: ['b', 'a'] }, 'spec.args[*] is ["b","a"], expected ["a","b"]'],
+    [
+      { initContainers: [{ name: 'a' }, { name: 'b' }] },
+      { initContainers: [{ name: 'b' }, { name: 'a' }] },
+      'spec.initContainers[*] in order is b, a, expected a, b',
+    ],
+    [
+      rules({ port: 1, to: 'a' }, { port: 2, to: 'b' }),
+      rules({ port: 1, to: 'b' }, { port: 2, to: 'a' }),
+      'spec.ingress[*] as a whole is {port: 1, to: "b"}, {port: 2, to: "a"}, expected {port: 1, to: "a"}, {port: 2, to: "b"}',
+    ],
+    [{ ip: '10.20.7.1' }, { ip: '10.20.7.2' }, 'spec.ip is "10.20.7.2", expected "10.20.7.1"'],
+    [{ leader: 'node-7' }, { leader: 'node-8' }, 'spec.leader is "node-8", expected "node-7"'],
+    [{ nodePort: 30080 }, { nodePort: 31999 }, 'spec.nodePort is 31999, expected 30080'],
+    [{ bytes: 10000000 }, { bytes: 20000000 }, 'spec.bytes is 20000000, expected 10000000'],
+    [
+      at('2026-01-01T00:00:00Z'),
+      at('0001-01-01T00:00:00Z'),
+      'spec.at is "0001-01-01T00:00:00Z", expected "<time>"',
+    ],
+  ])('tells %j from %j', (clean, faulty, message) => {
+    const build = (spec) => () => [object('Widget', { name: 'w' }, { spec })];
+    expect(differences(build(clean), build(faulty))).toEqual([`Widget default/w: ${message}`]);
+  });
+
+  it('reports an empty string in place of a random value', () => {
+    expect(
+      differences(
+        (run) => [widget({ id: `id${run}` })],
+        () => [widget({ id: '' })],
+      ),
+    ).toEqual(['Widget default/w: status.id is "", expected a value (not shown)']);
+  });
+
+  it.each([
+    (ms) => Math.floor(ms / 1000),
+    (ms) => Math.floor(ms / 60_000),
+    (ms) => new Date(ms).toISOString().replace(/\D/g, '').slice(0, 12),
+  ])('does not depend on a time in a name that all clean runs share (%#)', (format) => {
+    const build = (run) => {
+      const name = `backup-${format(nowMs + (run === 3 ? 60_000 : 0))}`;
+      return [object('Job', { name }), widget({ active: name })];
+    };
+    expect(differences(build)).toEqual([]);
+  });
+
+  it('lists the masked fields', () => {
+    const baseline = baselineOf((run) => [widget({ id: run, size: 1, [`key-${run}`]: 1 })]);
+    expect([...findMasked(baseline.states(0))]).toEqual([
+      ['Widget default/w', ['status.id', 'status.key-*']],
+    ]);
+  });
+});
+
+describe('the comparison of the work of a step', () => {
+  const restarted = () => [
+    { latest: pod('bbbbb'), exists: false, isTouched: false },
+    { latest: pod('ccccc'), isNew: true, isTouched: false },
+  ];
+  const job = () => [{ latest: object('Job', { name: 'migrate' }), isNew: true, exists: false }];
+  const exec =
+    (...commands) =>
+    () =>
+      commands.map((command) => ({ pod: 'db-0', command }));
+  it.each([
+    [restarted, restarted, []],
+    [restarted, () => [pod('bbbbb')], ['Pod default/web-*: was not replaced']],
+    [job, () => [], ['Job default/migrate: was never created']],
+    [exec('reload'), exec('reload', 'reload'), []],
+    [
+      exec('reload'),
+      exec('init'),
+      ['Pod db-0: exec "reload" was not run', 'Pod db-0: exec "init" ran only in this run'],
+    ],
+    [(run) => exec(`login ${run}`)(), exec('login 3'), []],
+  ])('finds what leaves no trace in the state (%#)', (clean, faulty, expected) => {
+    expect(differences(clean, faulty, compareWork)).toEqual(expected);
   });
 });

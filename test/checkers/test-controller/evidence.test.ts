@@ -1,5 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { excerptLog, excerptRequests } from '../../../checkers/test-controller/evidence.js';
+import {
+  excerptLog,
+  excerptRequests,
+  withoutStackFrames,
+} from '../../../checkers/test-controller/evidence.js';
 
 const request = (verb, fields = {}) => ({
   verb,
@@ -27,6 +31,36 @@ describe('the evidence of a finding', () => {
       '(2 more)',
       ...Array(8).fill('patch Pod default/web: 200'),
     ]);
+  });
+
+  it('keeps an effective deletion and the write to an object that differs, and no write without effect', () => {
+    const write = (verb, name) => request(verb, { name, changed: true });
+    const others = Array(9).fill(write('patch', 'other'));
+    const records = [write('delete', 'db'), write('create', 'web-1'), ...others];
+    const idle = Array(20).fill(request('update', { changed: false }));
+    expect(excerptRequests([...records, ...idle], undefined, ['Pod default/web-*'])).toEqual([
+      'delete Pod default/db: 200',
+      'create Pod default/web-1: 200',
+      '(1 more)',
+      ...Array(8).fill('patch Pod default/other: 200'),
+    ]);
+  });
+
+  it.each([
+    [
+      ['panic: nil', 'main.a()', '\t/a.go:1 +0x1', 'main.b()', '\t/b.go:2'],
+      ['panic: nil', '\t/a.go:1 +0x1'],
+    ],
+    [
+      ['Error: x', '    at a (a.js:1)', '    at b (b.js:2)'],
+      ['Error: x', '    at a (a.js:1)'],
+    ],
+    [
+      ['Traceback:', '  File "a.py", line 1, in a', '    b()', 'KeyError: x'],
+      ['Traceback:', 'KeyError: x'],
+    ],
+  ])('shortens the stack trace %j', (lines, expected) => {
+    expect(withoutStackFrames(lines)).toEqual(expected);
   });
 
   it.each([

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { testController } from '../../../checkers/index.js';
+import { findMismatches } from '../../../checkers/test-controller/actions.js';
 import { isIgnored, loadScenario } from '../../../checkers/test-controller/scenario.js';
 import { runCli } from '../../cli/in-process.js';
 
@@ -52,6 +54,45 @@ describe('a scenario file', () => {
   });
 });
 
+it.each([
+  [{ finalizers: ['a'] }, { finalizers: [] }, ['finalizers is ["a"], expected []']],
+  [{}, { finalizers: [] }, []],
+  [{ list: [1, 2] }, { list: [2], gone: null }, []],
+  [{ list: [1] }, { list: [2] }, ['list is [1], expected an item 2']],
+  [
+    { conditions: [{ type: 'Ready', status: 'True' }] },
+    { conditions: [{ type: 'Ready', status: true }] },
+    [
+      'conditions[Ready].status is "True", expected true; the field is a string, so quote the value, as in "True" instead of True',
+    ],
+  ],
+])('a wait compares %j with %j', (actual, expected, mismatches) => {
+  expect(findMismatches('', actual, expected)).toEqual(mismatches);
+});
+
+describe('testController() with bad options', () => {
+  const valid = { command: ['true'], sample: input('small.yaml') };
+  it.each([
+    [undefined, 'testController expects an object, not undefined', undefined],
+    [{ sample: 'a' }, 'for command: expected an array of strings', 'command'],
+    [{ ...valid, samples: 'a' }, 'unknown option: samples', 'samples'],
+    [{ ...valid, parallel: 0 }, 'invalid value "0" for parallel', 'parallel'],
+    [{ ...valid, namespace: 1 }, 'invalid value 1 for namespace', 'namespace'],
+    [{ ...valid, scenario: 'a' }, 'sample and scenario cannot be combined', 'sample'],
+  ])('rejects %j', async (options, message, option) => {
+    await expect(testController(options)).rejects.toMatchObject({
+      name: 'ClusterError',
+      message: expect.stringContaining(message),
+      option,
+    });
+  });
+
+  it('rejects with the reason of its signal', async () => {
+    const signal = AbortSignal.abort(new Error('stop'));
+    await expect(testController({ ...valid, signal })).rejects.toThrow('stop');
+  });
+});
+
 describe('frontdesk test-controller with bad input', () => {
   async function errorOf(...args) {
     const { code, stdout, stderr } = await runCli(['test-controller', ...args]);
@@ -95,6 +136,9 @@ describe('frontdesk test-controller with bad input', () => {
     [[...sample, '--scenario=a', '--', 'true'], 'cannot be combined'],
     [[...sample, 'b.yaml', '--', 'true'], 'unexpected argument "b.yaml"'],
     [[...sample, '--faults=lag', '--', 'true'], 'invalid value "lag" for --faults'],
+    [[...sample, '--accept=drfit', '--', 'true'], 'no warning or note has the type "drfit"'],
+    [[...sample, '--faults=upgrade', '--', 'true'], 'needs --upgrade-from'],
+    [[...sample, '--upgrade-from=./old -v', '--', 'true'], '"./old" not found'],
     [[...sample, '-f', 'missing', '--', 'true'], 'no file or directory matches missing'],
     [
       [...sample, '-f', input('small.yaml'), '--', 'true'],

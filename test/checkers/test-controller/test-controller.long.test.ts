@@ -134,7 +134,11 @@ describe('frontdesk test-controller', () => {
       );
       expect(report.unusedPermissions).toEqual(['Role widgets: list on secrets']);
       expect(report.warnings).toEqual([
-        { message: 'Secret shop/demo is left after the deletion', runs: ['clean'] },
+        {
+          type: 'left-after-deletion',
+          message: 'Secret shop/demo is left after the deletion',
+          runs: ['clean'],
+        },
       ]);
     },
     timeoutMs,
@@ -152,7 +156,6 @@ describe('frontdesk test-controller', () => {
   );
 
   it.concurrent.each([
-    [['--', 'no-such-program'], /could not be started: "no-such-program" not found$/],
     [script('setInterval(() => {}, 1000)'), /did not connect within 1 s$/],
     [widgets('restless'), /step 1 \(apply small.yaml\): the controller did not settle within 1 s$/],
     [['--time-budget=1ms', ...widgets()], /^the time budget of 0 s was spent$/],

@@ -1,56 +1,11 @@
 // Keeps a password Secret and `spec.size` ConfigMaps with generated names for each Widget. It is
-// correct unless its arguments name bugs. It has no dependencies, so that it starts quickly.
+// correct unless its arguments name bugs.
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { createServer, request } from 'node:https';
-import { createInterface } from 'node:readline';
+import { createServer } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-
-const has = (bug) => process.argv.includes(bug);
-const kubeconfig = readFileSync(process.env.KUBECONFIG, 'utf8');
-const field = (name) => new RegExp(`${name}: "?([^"\\s]+)`).exec(kubeconfig)[1];
-const [ca, cert, key] = ['certificate-authority', 'client-certificate', 'client-key'].map((name) =>
-  Buffer.from(field(`${name}-data`), 'base64'),
-);
-const namespace = `namespaces/${field('namespace')}`;
-const widgets = `/apis/example.com/v1/${namespace}/widgets`;
-const [parts, secrets] = ['configmaps', 'secrets'].map((name) => `/api/v1/${namespace}/${name}`);
-
-const send = (method, path, body) =>
-  new Promise((resolve, reject) => {
-    const type = method === 'PATCH' ? 'merge-patch+json' : 'json';
-    const options = { method, ca, cert, key, headers: { 'Content-Type': `application/${type}` } };
-    request(field('server') + path, options, resolve)
-      .on('error', reject)
-      .end(JSON.stringify(body));
-  });
-
-async function call(method, path, body, expected) {
-  const response = await send(method, path, body);
-  const result = await json(response);
-  if (response.statusCode >= 400 && response.statusCode !== expected) throw Error(result.message);
-  return result;
-}
-
-async function follow(path, cache, onEvent) {
-  do {
-    const list = await call('GET', `${path}?resourceVersion=0`);
-    cache.clear();
-    for (const item of list.items) cache.set(item.metadata.name, item);
-    onEvent();
-    const input = await send(
-      'GET',
-      `${path}?watch=1&resourceVersion=${list.metadata.resourceVersion}`,
-    );
-    for await (const line of createInterface({ input })) {
-      const { type, object } = JSON.parse(line);
-      if (type === 'DELETED') cache.delete(object.metadata.name);
-      else if (type !== 'ERROR') cache.set(object.metadata.name, object);
-      if (type !== 'ERROR') onEvent();
-    }
-  } while (!has('no-reconnect'));
-}
+import { call, follow, has, parts, secrets, widgets } from './client.js';
 
 const [widgetCache, partCache] = [new Map(), new Map()];
 let [hasFailed, hasSetPassword] = [false, false];
@@ -131,6 +86,14 @@ setInterval(() => {}, 60_000);
 if (has('lease-elsewhere')) {
   const leases = '/apis/coordination.k8s.io/v1/namespaces/system/leases';
   await call('POST', leases, { metadata: { name: 'lock' } }).catch(() => delay(600_000));
+}
+if (has('configmap-lock')) {
+  const renew = () => {
+    const annotations = { 'control-plane.alpha.kubernetes.io/leader': String(Date.now()) };
+    return { metadata: { name: 'lock', annotations } };
+  };
+  await call('POST', parts, renew(), 409);
+  setInterval(() => call('PATCH', `${parts}/lock`, renew()), 200);
 }
 void follow(widgets, widgetCache, schedule);
 if (has('trusts-cache')) void follow(parts, partCache, schedule);

@@ -1,0 +1,75 @@
+// Keeps the clean runs of recent sweeps, so that --replay need not repeat them. An entry holds the
+// scenario's Secrets, so only the user can read it.
+import { createHash, randomUUID } from 'node:crypto';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { bundlePath } from '../../apiserver/paths.js';
+import { dayMs } from '../../runtime/time-units.js';
+import { findProgram } from '../command.js';
+import type { Checkpoint } from './clean-run.js';
+import type { Settings } from './settings.js';
+
+type Inputs = Omit<Settings, 'directory' | 'signal'>;
+
+const maxEntries = 10;
+/** A shell changes these between two commands. */
+const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
+
+/** The cache only saves time, so a failure to read or write it is not an error. */
+function tryOr<T>(fallback: T, use: () => T): T {
+  try {
+    return use();
+  } catch {
+    return fallback;
+  }
+}
+
+/** Covers the inputs, the environment and the files that the command names, but not their imports. */
+function keyOf(settings: Inputs): string {
+  const { command, podBehaviorFile = '' } = settings;
+  const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
+  const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
+  const files = [...paths, ...words].map((path) =>
+    tryOr([], () => {
+      const stats = fs.statSync(path);
+      return stats.isFile() ? [stats.size, stats.mtimeMs] : [];
+    }),
+  );
+  const env = Object.entries(process.env).filter(([name]) => !volatileVariables.includes(name));
+  const inputs = { ...settings, directory: process.cwd(), files, env: env.sort() };
+  const text = JSON.stringify(inputs, (_, value: unknown) =>
+    typeof value === 'bigint' ? String(value) : value,
+  );
+  return createHash('sha256').update(text).digest('hex');
+}
+
+export class CleanRunCache {
+  readonly #directory: string;
+  readonly #path: string;
+
+  constructor(directory: string, settings: Inputs) {
+    this.#directory = directory;
+    this.#path = join(directory, keyOf(settings));
+  }
+
+  read(): Checkpoint[][] | undefined {
+    return tryOr(undefined, () => {
+      if (Date.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
+      // Safe because the same build has written the entry.
+      return deserialize(fs.readFileSync(this.#path)) as Checkpoint[][];
+    });
+  }
+
+  write(runs: readonly (readonly Checkpoint[])[]): void {
+    tryOr(undefined, () => {
+      fs.mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+      const temporary = join(this.#directory, randomUUID());
+      fs.writeFileSync(temporary, serialize(runs), { mode: 0o600 });
+      fs.renameSync(temporary, this.#path);
+      const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
+      paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
+      for (const path of paths.slice(maxEntries)) fs.rmSync(path);
+    });
+  }
+}

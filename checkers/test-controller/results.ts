@@ -1,0 +1,96 @@
+// Collects the findings, warnings and notes of all runs.
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { causesFailure, type FailOptions, type Note } from '../report.js';
+import { isAccepted, type AcceptRule } from './acceptance.js';
+import type { PlannedRun } from './plan.js';
+import { describeStep } from './scenario.js';
+import type { ControllerFinding, ControllerWarning } from './types.js';
+
+export const cleanRunId = 'clean';
+
+export const describeFault = ({ description, step }: PlannedRun): string =>
+  `${description}, in ${describeStep(step)}`;
+
+export interface Problem extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
+  /** The objects and fields that differ, without their values. */
+  readonly subjects: readonly string[];
+}
+
+export interface ResultOptions extends FailOptions {
+  readonly accept: readonly AcceptRule[];
+  /** Returns the shell command that repeats one run. */
+  readonly replayCommand: (id: string) => string;
+}
+
+export class Results {
+  /** The controller's requests in each run with a finding and in one clean run, by run ID. */
+  readonly requests = new Map<string, readonly RequestRecord[]>();
+  readonly #options: ResultOptions;
+  readonly #problems: { planned: PlannedRun | undefined; problem: Problem }[] = [];
+  readonly #warnings = new Map<string, ControllerWarning>();
+  readonly #notes = new Map<string, Note>();
+
+  constructor(options: ResultOptions) {
+    this.#options = options;
+  }
+
+  get warnings(): ControllerWarning[] {
+    return [...this.#warnings.values()];
+  }
+
+  get notes(): Note[] {
+    return [...this.#notes.values()];
+  }
+
+  /** Whether the options make one of the warnings or notes a failure. */
+  get hasFailingRemark(): boolean {
+    const stands = ({ ignored }: { ignored?: boolean | undefined }): boolean => ignored !== true;
+    return (
+      (causesFailure('warning', this.#options) && this.warnings.some(stands)) ||
+      (causesFailure('note', this.#options) && this.notes.some(stands))
+    );
+  }
+
+  addProblem(planned: PlannedRun | undefined, problem: Problem): void {
+    this.#problems.push({ planned, problem });
+  }
+
+  addWarning({ type, message }: { type: string; message: string }, id = cleanRunId): void {
+    const runs = [...new Set([...(this.#warnings.get(message)?.runs ?? []), id])];
+    this.#warnings.set(message, { type, message, runs, ...this.#acceptance(type, message) });
+  }
+
+  addNote(note: Note): void {
+    this.#notes.set(note.message, { ...note, ...this.#acceptance(note.assumption, note.message) });
+  }
+
+  #acceptance(type: string, message: string): { ignored?: true } {
+    return isAccepted(this.#options.accept, type, message) ? { ignored: true } : {};
+  }
+
+  /** Returns the findings in the order of the plan. */
+  findings(plan: readonly PlannedRun[]): ControllerFinding[] {
+    const rankOf = (planned?: PlannedRun): number => plan.findIndex(({ id }) => id === planned?.id);
+    const sorted = this.#problems.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
+    const groups = new Map<string, number>();
+    let groupCount = 0;
+    return sorted.map(({ planned, problem: { subjects, type, summary, ...rest } }) => {
+      const run = planned?.id ?? cleanRunId;
+      // One bug shows in the same fields with other values, and at the same write in other steps.
+      const keys = [JSON.stringify([type === 'never-at-rest', subjects])];
+      if (planned?.write !== undefined) keys.push(`${type} ${planned.description}`);
+      const group = keys.map((key) => groups.get(key)).find(Boolean) ?? ++groupCount;
+      for (const key of keys) groups.set(key, group);
+      const fault = planned ? describeFault(planned) : 'none';
+      return {
+        type,
+        summary,
+        run,
+        fault,
+        ...rest,
+        replay: this.#options.replayCommand(run),
+        group,
+      };
+    });
+  }
+}

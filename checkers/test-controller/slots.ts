@@ -1,0 +1,48 @@
+// Limits the number of active runs. A run that only waits is parked: it gives its slot to the next
+// run, so that the quiet periods and timeouts of many runs pass at the same time.
+
+/** Each parked run keeps a cluster and a controller in memory. */
+const maxParked = 32;
+const minFreeBytes = 1024 ** 3;
+
+/** Other systems do not count the file cache as available. */
+const hasMemory = (): boolean =>
+  process.platform !== 'linux' || process.availableMemory() > minFreeBytes;
+
+export class Slots {
+  readonly #allowsParking: boolean;
+  readonly #queue: (() => void)[] = [];
+  #freeCount: number;
+  #parkedCount = 0;
+
+  /** With one slot, runs never overlap, because they may share ports or other state. */
+  constructor(count: number) {
+    this.#freeCount = count;
+    this.#allowsParking = count > 1;
+  }
+
+  /** `work` may call `park` whenever it is waiting. An urgent call goes to the front of the queue. */
+  async run<T>(work: (park: () => void) => Promise<T>, isUrgent = false): Promise<T> {
+    if (this.#freeCount > 0) this.#freeCount -= 1;
+    else await new Promise<void>((resolve) => this.#queue[isUrgent ? 'unshift' : 'push'](resolve));
+    const slot = { isParked: false };
+    try {
+      return await work(() => {
+        if (slot.isParked || !this.#allowsParking) return;
+        if (this.#parkedCount >= maxParked || !hasMemory()) return;
+        slot.isParked = true;
+        this.#parkedCount += 1;
+        this.#release();
+      });
+    } finally {
+      if (slot.isParked) this.#parkedCount -= 1;
+      else this.#release();
+    }
+  }
+
+  #release(): void {
+    const next = this.#queue.shift();
+    if (next === undefined) this.#freeCount += 1;
+    else next();
+  }
+}

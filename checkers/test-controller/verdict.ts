@@ -1,0 +1,77 @@
+// Judges a step of a run with a fault. These are pure functions of what the run has observed.
+import { isCorrectable, type Difference } from './compare.js';
+import type { ControllerFindingType } from './types.js';
+
+/** Once a step without a fault has its expected result, there is little reason to wait. */
+export const minQuietMs = 200;
+
+/** The measurements since the step's action. */
+export interface Progress {
+  readonly wallMs: number;
+  readonly idleMs: number;
+  /** The idle time since the last activity. */
+  readonly quietMs: number;
+  readonly writeCount: number;
+}
+
+export interface Limits {
+  readonly timeoutMs: number;
+  readonly quietMs: number;
+  /** A controller that keeps writing may never be idle, so writes and real time limit it too. */
+  readonly maxWrites: number;
+}
+
+export type Phase = 'working' | 'quiet' | 'timed-out' | 'restless';
+
+export function phaseOf(progress: Progress, limits: Limits): Phase {
+  const isQuiet = progress.quietMs >= limits.quietMs;
+  if (!isQuiet && progress.wallMs >= limits.timeoutMs && progress.writeCount > limits.maxWrites)
+    return 'restless';
+  if (progress.idleMs >= limits.timeoutMs && progress.quietMs >= minQuietMs) return 'timed-out';
+  return isQuiet ? 'quiet' : 'working';
+}
+
+export interface Observation {
+  readonly phase: Exclude<Phase, 'working'>;
+  /** `pending` may still fire, and `overdue` has not for a whole quiet period. */
+  readonly fault: 'fired' | 'pending' | 'overdue';
+  /** `starting` has yet to open its watches, and so has not had a chance to act. */
+  readonly controller: 'ready' | 'starting' | 'crash-looping';
+  /** Whether the controller has changed something since the last injected fault. */
+  readonly hasResumed: boolean;
+  readonly errors: readonly Difference[];
+  readonly warnings: readonly Difference[];
+}
+
+export type Verdict =
+  | { readonly type: 'wait' | 'passed' | 'warning' | 'never-fired' | 'never-ready' }
+  | { readonly type: 'finding'; readonly finding: ControllerFindingType };
+
+/** What the controller has done and cannot undo, from the most to the least telling. */
+const permanentFindings = [
+  ['write', 'writes-after-restart'],
+  ['replaced', 'replaced-in-upgrade'],
+  ['surplus', 'extra-creations'],
+  ['changes', 'different-end-state'],
+] as const;
+
+export function judgeStep(observation: Observation): Verdict {
+  const { phase, fault, controller, errors, warnings } = observation;
+  const finding = (type: ControllerFindingType): Verdict => ({ type: 'finding', finding: type });
+  const hasTimedOut = phase !== 'quiet';
+  const isAsExpected = ![...errors, ...warnings].some(isCorrectable);
+  // The state proves nothing until the fault has fired.
+  if (fault !== 'fired')
+    return { type: hasTimedOut || (isAsExpected && fault === 'overdue') ? 'never-fired' : 'wait' };
+  if (phase === 'restless') return finding('never-at-rest');
+  for (const [type, permanent] of permanentFindings)
+    if (errors.some((error) => error.type === type)) return finding(permanent);
+  if (isAsExpected && controller === 'ready') return { type: 'passed' };
+  if (!hasTimedOut) return { type: 'wait' };
+  if (controller === 'crash-looping') return finding('no-recovery');
+  if (isAsExpected) return { type: 'never-ready' };
+  if (errors.length === 0) return { type: 'warning' };
+  if (errors.some(({ type }) => type === 'rejected')) return finding('rejected-in-upgrade');
+  if (errors.every(({ type }) => type === 'skipped')) return finding('skipped-work');
+  return finding(observation.hasResumed ? 'different-end-state' : 'no-recovery');
+}

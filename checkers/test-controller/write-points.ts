@@ -1,0 +1,136 @@
+// Finds the writes of a step at which a fault can be applied, and samples those that are similar.
+import type {
+  RequestMatch,
+  RequestRecord,
+} from '../../apiserver/apimachinery/test-control-types.js';
+import { matchesRequest } from '../../cluster/test-controls/match.js';
+import { append } from '../append.js';
+import { resourceNameOf, type Baseline } from './baseline.js';
+import type { Checkpoint } from './clean-run.js';
+import { flatten } from './flatten.js';
+import type { ObjectHistory } from './journal.js';
+import { formatKey, nameInKey } from './normalize.js';
+
+/** A write is named by its verb, resource and name, because its position is not repeatable. */
+export interface WritePoint {
+  /** Its part of a run ID, such as `create/configmaps/default/web`. */
+  readonly path: string;
+  /** For example `create ConfigMap default/web`. */
+  readonly label: string;
+  readonly match: RequestMatch;
+  /** The object's key in a State. */
+  readonly key: string;
+  /** Undefined for a deletecollection. */
+  readonly history: ObjectHistory | undefined;
+}
+
+export interface StepWrites {
+  /** The writes that changed something in every clean run, in the order of the first run. */
+  readonly points: readonly WritePoint[];
+  /** Those of `points` that similar ones stand for. */
+  readonly sampledOut: ReadonlySet<WritePoint>;
+  /** The labels of the writes that only some clean runs made. */
+  readonly unrepeatable: readonly string[];
+}
+
+/** Selects a request: the first match after `earlierWrites` effective ones and `skip` others. */
+export interface WriteTarget {
+  readonly match: RequestMatch;
+  readonly earlierWrites: number;
+  readonly skip: number;
+}
+
+export function findWrites(baseline: Baseline, index: number): StepWrites {
+  const runs = baseline.checkpoints(index).map((checkpoint) => pointsOf(checkpoint, baseline));
+  const isRepeatable = (label: string): boolean => runs.every((points) => points.has(label));
+  const found = [...(runs[0]?.values() ?? [])].filter(({ label }) => isRepeatable(label));
+  const points = found.map((point) => {
+    const { path, match, history } = point;
+    const hasNamesake = found.some((other) => other !== point && other.path === path);
+    if (!hasNamesake || history?.kindName === history?.kind) return point;
+    const resource = String(match.resource);
+    const qualified = resourceNameOf({ resource, group: String(match.group) });
+    return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
+  });
+  const kept = sample(sample(points, 4, nameWithoutNumbers), 12, shapeOf);
+  const labels = new Set(runs.flatMap((each) => [...each.keys()]));
+  return {
+    points,
+    sampledOut: new Set(points.filter((point) => !kept.includes(point))),
+    unrepeatable: [...labels].filter((label) => !isRepeatable(label)),
+  };
+}
+
+const nameWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+/g, '0');
+
+/** Writes of the same kind, to objects with the same fields, probably come from one loop. */
+function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint): string {
+  const paths = history === undefined ? [] : [...flatten([history.latest]).keys()];
+  const outline = new Set(paths.map((path) => path.replace(/\[.*?\]/g, '')));
+  return JSON.stringify([verb, resource, subresource, [...outline].sort()]);
+}
+
+/** Reduces each group of more than `maxSize` items to its first, middle and last. */
+export function sample<T>(items: readonly T[], maxSize: number, groupOf: (item: T) => string): T[] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) append(groups, groupOf(item), item);
+  const kept = [...groups.values()].flatMap((group) =>
+    group.length <= maxSize ? group : [group[0], group[group.length >> 1], group.at(-1)],
+  );
+  return items.filter((item) => kept.includes(item));
+}
+
+/** Returns the points by their labels. */
+function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<string, WritePoint> {
+  const identify = (group: string, kind: string, namespace = '', name = ''): string =>
+    [group, kind, namespace, name].join('/');
+  const histories = new Map(
+    snapshot.histories.map((history) => {
+      const { namespace, name } = history.latest.metadata;
+      return [identify(history.group, history.kind, namespace, name), history];
+    }),
+  );
+  const points = new Map<string, WritePoint>();
+  for (const record of requests.filter(({ changed }) => changed === true)) {
+    const { verb, group, resource, subresource, kind } = record;
+    const history = histories.get(identify(group, kind, record.namespace, record.name));
+    // Ignored objects have no history.
+    if (history === undefined && verb !== 'deletecollection') continue;
+    const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
+    const name = nameInKey(key);
+    // A key that has lost its slash stands for objects in namespaces with random names.
+    const namespace = /^\S+ (.*)\//.exec(key)?.[1] ?? (record.namespace && '*');
+    const target = [history?.kindName ?? kind, subresource].filter(Boolean).join('/');
+    const label = `${verb} ${formatKey(target, namespace, name)}`;
+    const path = [verb, resource, namespace, name, subresource].filter(Boolean).join('/');
+    const pattern = namespace === '*' ? '*' : name;
+    const match = { verb, group, resource, subresource, namespace, name: pattern };
+    points.set(label, { path, label, match, key, history });
+  }
+  return points;
+}
+
+/**
+ * Returns a target for each effective write that matches in all clean runs. The fault must pass over
+ * the attempts before it that fail or change nothing.
+ */
+export function findTargets(
+  checkpoints: readonly Checkpoint[],
+  match: RequestMatch,
+  isAfterCommit: boolean,
+): WriteTarget[] {
+  const skipsOf = (requests: readonly RequestRecord[]): number[] => {
+    const effective = requests
+      .filter((record) => matchesRequest(match, record))
+      .filter(({ changed }) => !isAfterCommit || changed !== undefined)
+      .flatMap(({ changed }, position) => (changed === true ? [position] : []));
+    return effective.map((position, index) => position - (effective[index - 1] ?? -1) - 1);
+  };
+  const skips = checkpoints.map(({ requests }) => skipsOf(requests));
+  const length = Math.min(...skips.map((each) => each.length));
+  return Array.from({ length }, (_, earlierWrites) => ({
+    match,
+    earlierWrites,
+    skip: Math.min(...skips.map((each) => each[earlierWrites] ?? 0)),
+  }));
+}

@@ -1,0 +1,54 @@
+import { expect, it } from '@jest/globals';
+import { Confirmation } from '../../../checkers/test-controller/confirmation.js';
+import { Slots } from '../../../checkers/test-controller/slots.js';
+
+const deviated = (fields = {}) => ({
+  type: 'deviated',
+  deviation: { index: 1, signature: 'a', summary: '', persists: () => true, ...fields },
+});
+const passed = { type: 'passed' };
+const scheduled = deviated({ scheduledObject: 'Job default/backup-*' });
+
+it.each([
+  ['a pass', [passed], ['passed']],
+  ['a repeated deviation', [deviated(), deviated()], ['confirmed']],
+  ['a single deviation', [deviated(), passed, passed, passed], ['inconclusive']],
+  [
+    'a deviation that the long run explains',
+    [deviated({ persists: () => false }), passed],
+    ['passed'],
+  ],
+  ['a schedule that was due once', [scheduled, passed], ['passed']],
+  ['a duplicate with the time in its name', Array(4).fill(scheduled), ['confirmed']],
+  ['the same difference in two runs', Array(3).fill(deviated()), ['confirmed', 'confirmed']],
+])('Confirmation judges %s with the fewest attempts', async (_, attempts, results) => {
+  const remaining = [...attempts];
+  const ignore = async () => undefined;
+  const confirmation = new Confirmation({
+    attempt: async () => remaining.shift(),
+    startLongRun: ignore,
+    addLongRun: ignore,
+    onScheduledWork: ignore,
+    onProgress: ignore,
+    startsEarly: false,
+  });
+  for (const result of results)
+    expect(await confirmation.judge({ type: 'crash' }, 1000)).toMatchObject({ result });
+  expect(remaining).toEqual([]);
+});
+
+it.each([
+  [1, 1],
+  [2, 5],
+])('with %i slots, %i of five waiting runs overlap', async (count, expected) => {
+  const slots = new Slots(count);
+  let [active, most] = [0, 0];
+  const work = async (park) => {
+    most = Math.max(most, ++active);
+    park();
+    await new Promise(setImmediate);
+    active -= 1;
+  };
+  await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
+  expect(most).toBe(expected);
+});
