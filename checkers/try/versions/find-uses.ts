@@ -8,7 +8,7 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindRef } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
-import { kubernetesTypes, refName, refTo } from '../../../apiserver/schema/type-registry.js';
+import { kubernetesTypes, refTo } from '../../../apiserver/schema/type-registry.js';
 import { append } from '../../append.js';
 import { findCelFeatures } from './cel-features.js';
 import { findKindFeature, loadTable, type Feature } from './features.js';
@@ -72,6 +72,19 @@ export function findUses({ apiVersion, kind }: KindRef, object: JsonObject): Use
 
 const childPath = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 
+const namedTypes = new Map<string, { readonly name: string; readonly schema: SchemaNode }>();
+
+/** The result is cached, because a large CRD has tens of thousands of values of one type. */
+function namedTypeOf(ref: string) {
+  if (!namedTypes.has(ref)) {
+    // The unions in a CRD's schema, such as that of `items`, declare no fields of their own.
+    const $ref = ref.replace(/(?<=JSONSchemaProps)Or\w+$/, '');
+    const name = $ref.split('.').slice(-3).join('.');
+    namedTypes.set(ref, { name, schema: kubernetesTypes.resolve({ $ref }) });
+  }
+  return namedTypes.get(ref);
+}
+
 /** Calls `visit` for each value of a named type, with a short name such as `core.v1.PodSpec`. */
 function visitStructs(
   value: Json | undefined,
@@ -84,11 +97,9 @@ function visitStructs(
       visitStructs(item, node.items ?? node, `${path}[${index}]`, visit);
   }
   if (!isJsonObject(value)) return;
-  // The unions in a CRD's schema, such as that of `items`, declare no fields of their own.
-  const name = refName(node)?.replace(/(?<=JSONSchemaProps)Or\w+$/, '');
-  const { properties, additionalProperties } =
-    name === undefined ? node : kubernetesTypes.get(name);
-  if (name !== undefined) visit(name.split('.').slice(-3).join('.'), value, path);
+  const type = node.$ref === undefined ? undefined : namedTypeOf(node.$ref);
+  if (type !== undefined) visit(type.name, value, path);
+  const { properties, additionalProperties } = type?.schema ?? node;
   for (const [key, child] of Object.entries(value)) {
     if (typeof child !== 'object') continue;
     const schema = properties?.[key] ?? additionalProperties;
