@@ -20,6 +20,7 @@ export interface CheckedCluster extends Pick<
   | 'startRequestLog'
   | 'openConsole'
   | 'consoleLink'
+  | 'failureReports'
   | 'stop'
 > {
   readonly recorder: Recorder;

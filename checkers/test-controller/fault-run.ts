@@ -43,7 +43,6 @@ export interface Deviation extends Suspicion, Evidence {
   readonly hasTimedOut: boolean;
   /** An additional object whose name holds the current time. */
   readonly scheduledObject: string | undefined;
-  readonly allRequests: readonly RequestRecord[];
   /** Compares again, including the clean runs that have been added since. */
   persists(): boolean;
 }
@@ -290,7 +289,6 @@ export class FaultRun {
       scheduledObject: shown.find(
         ({ type, object }) => type === 'surplus' && groupOf(state, object).isScheduled,
       )?.object,
-      allRequests: run.requests(),
       ...collectEvidence(run, this.#afterId, {
         objects,
         startupLog: baseline.checkpoints(0)[0]?.log,

@@ -11,7 +11,7 @@ import { sweepFlags, type SweepFlags } from './flags.js';
 import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
 import { seconds } from './run.js';
 import { InconclusiveError } from './settings.js';
-import { Sweep, type KeptRun, type SweepResult } from './sweep.js';
+import { Sweep, type KeptRun, type SweepOptions, type SweepResult } from './sweep.js';
 
 export interface Invocation {
   readonly flags: SweepFlags;
@@ -26,6 +26,7 @@ export interface SweepHooks {
   readonly onProgress?: ((line: string) => void) | undefined;
   /** Where to keep the clean runs for a later replay. */
   readonly cacheDirectory?: string;
+  readonly onRunEnd?: SweepOptions['onRunEnd'];
   /** Receives the result before `inspectFailedRun` is called. */
   readonly onResult?: (result: SweepResult) => Promise<void> | void;
   /** The cluster of the first failed run stays open until this resolves. */
@@ -55,6 +56,7 @@ export async function performSweep(
     replay: flags.replay,
     parallel: chooseParallelism(flags, inputs),
     replayCommand: (id: string) => formatReplayCommand(invocation, id),
+    onRunEnd: hooks.onRunEnd,
     keepsFailedRun: inspectFailedRun !== undefined,
     onProgress,
   };

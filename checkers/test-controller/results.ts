@@ -1,5 +1,4 @@
 // Collects the findings, warnings and notes of all runs.
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { causesFailure, type FailOptions, type Note } from '../report.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import type { PlannedRun } from './plan.js';
@@ -23,8 +22,6 @@ export interface ResultOptions extends FailOptions {
 }
 
 export class Results {
-  /** The controller's requests in each run with a finding and in one clean run, by run ID. */
-  readonly requests = new Map<string, readonly RequestRecord[]>();
   readonly #options: ResultOptions;
   readonly #problems: { planned: PlannedRun | undefined; problem: Problem }[] = [];
   readonly #warnings = new Map<string, ControllerWarning>();

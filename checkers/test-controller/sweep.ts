@@ -1,7 +1,6 @@
 // Performs the clean runs and then one run for each fault, and assembles the report.
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
@@ -37,6 +36,15 @@ export interface SweepOptions extends ResultOptions {
   readonly onProgress: (line: string) => void;
   /** Leaves the cluster of the first failed run open, as `Sweep.kept`. */
   readonly keepsFailedRun: boolean;
+  /** Is called at the end of each attempt, while its cluster is still up. */
+  readonly onRunEnd?: ((run: EndedRun) => Promise<void>) | undefined;
+}
+
+export interface EndedRun {
+  readonly id: string;
+  readonly cluster: Environment['cluster'];
+  /** False if the attempt deviated, was inconclusive, or caused a warning. */
+  readonly hasPassed: boolean;
 }
 
 export interface KeptRun {
@@ -46,8 +54,6 @@ export interface KeptRun {
 
 export interface SweepResult {
   readonly report: TestControllerReport;
-  /** The controller's requests in each run with a finding, by its ID, and in one run `clean`. */
-  readonly requests: ReadonlyMap<string, readonly RequestRecord[]>;
 }
 
 const cleanRunCount = 3;
@@ -76,6 +82,7 @@ export class Sweep {
   readonly #results: Results;
   readonly #slots: Slots;
   readonly #pendingRuns = new Set<Promise<unknown>>();
+  readonly #failedRuns = new WeakSet<Run>();
   readonly #deniedPermissions = new Set<string>();
   readonly #permissions = new PermissionUse();
   /** The longer clean run of each step, by index. It resolves to a function that adds it once. */
@@ -113,7 +120,7 @@ export class Sweep {
     while (this.#pendingRuns.size > 0) await Promise.allSettled(this.#pendingRuns);
     const durationMs = Math.round(performance.now() - startMs);
     const report = { ...this.#report(baseline, plan, error), durationMs };
-    return { report, requests: this.#results.requests };
+    return { report };
   }
 
   #report(baseline: Baseline | undefined, plan: readonly PlannedRun[], error: unknown) {
@@ -217,8 +224,6 @@ export class Sweep {
         if (serviceAccount)
           await this.#permissions.readGrants(run.environment.client, serviceAccount);
         runs.push(checkpoints);
-        if (!this.#results.requests.has(cleanRunId))
-          this.#results.requests.set(cleanRunId, run.requests());
         onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
       });
     };
@@ -257,8 +262,10 @@ export class Sweep {
         this.#times.set(planned.id, { startMs: performance.now() });
       return Run.with(this.#settings, (run) => {
         run.onWaiting = park;
-        return use(run).finally(() => {
+        return use(run).finally(async () => {
           if (this.#settings.serviceAccount) this.#recordPermissions(run, planned);
+          const [id, { cluster }] = [planned?.id ?? cleanRunId, run.environment];
+          await this.#options.onRunEnd?.({ id, cluster, hasPassed: !this.#failedRuns.has(run) });
         });
       });
     };
@@ -277,7 +284,6 @@ export class Sweep {
       if (this.#settings.scenario.optionalPermissions.includes(permission)) continue;
       this.#deniedPermissions.add(permission);
       this.#keepCluster(run, planned);
-      this.#results.requests.set(planned?.id ?? cleanRunId, run.requests());
       this.#results.addProblem(planned, {
         type: 'denied-request',
         summary: `RBAC denied "${permission}"`,
@@ -289,6 +295,7 @@ export class Sweep {
   }
 
   #keepCluster(run: Run, planned: PlannedRun | undefined): void {
+    this.#failedRuns.add(run);
     if (!this.#options.keepsFailedRun || this.kept !== undefined) return;
     run.isKept = true;
     this.kept = { id: planned?.id ?? cleanRunId, environment: run.environment };
@@ -362,7 +369,6 @@ export class Sweep {
     const hint = `The controller may only be waiting to retry, as kopf does for 60 s. Replay without --timeout to rule that out.`;
     const problem = { type, summary, differences, subjects, requests, log };
     this.#results.addProblem(planned, { ...problem, ...(mayBeWaiting && { hint }) });
-    this.#results.requests.set(planned.id, deviation.allRequests);
     return { result: 'failed', reason: summary };
   }
 
@@ -378,11 +384,13 @@ export class Sweep {
         for (const warning of faultRun.warnings) this.#results.addWarning(warning, planned?.id);
         for (const { type, message } of faultRun.notes)
           this.#results.addNote({ assumption: type, message });
+        if (deviation !== undefined || faultRun.warnings.length > 0) this.#failedRuns.add(run);
         if (deviation === undefined) return { type: 'passed' };
         if (deviation.type && deviation.index === confirmsIndex) this.#keepCluster(run, planned);
         return { type: 'deviated', deviation };
       } catch (error) {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
+        this.#failedRuns.add(run);
         return { type: 'inconclusive', error };
       }
     });

@@ -2,6 +2,7 @@
 // server.
 import { sweepFlags } from '../../checkers/test-controller/flags.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { reportFlag } from '../output/report-flag.js';
 
 export const testControllerFlags = {
   ...sweepFlags,
@@ -12,4 +13,5 @@ export const testControllerFlags = {
     help: 'Output format: text, json or junit. Progress goes to stderr.',
     parse: oneOf('text', 'json', 'junit'),
   },
+  report: reportFlag,
 };

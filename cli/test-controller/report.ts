@@ -27,7 +27,7 @@ const withLabel = (label: string, lines: readonly string[]): string[] =>
 const truncateLines = (lines: readonly string[], max = maxDifferences): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max), `(${lines.length - max} more)`];
 
-const findingLines = (finding: Finding, otherRuns: readonly string[] = []): string[] => [
+export const findingLines = (finding: Finding, otherRuns: readonly string[] = []): string[] => [
   `FINDING: ${finding.summary}`,
   ...withLabel('Fault', [finding.fault]),
   ...withLabel('Difference', truncateLines(finding.differences)),
@@ -38,14 +38,19 @@ const findingLines = (finding: Finding, otherRuns: readonly string[] = []): stri
   ...withLabel('Also in', truncateLines(otherRuns)),
 ];
 
-const diagnosisLines = ({ message, details, requests, log }: Diagnosis): string[] => [
+export const diagnosisLines = ({ message, details, requests, log }: Diagnosis): string[] => [
   `INCONCLUSIVE: ${message}`,
   ...truncateLines(details).map((line) => `  ${line}`),
   ...withLabel('Requests', requests),
   ...withLabel('Log', log),
 ];
 
-const inconclusiveLines = ({ reason = '', fault, details = [], replay }: RunResult): string[] => [
+export const inconclusiveLines = ({
+  reason = '',
+  fault,
+  details = [],
+  replay,
+}: RunResult): string[] => [
   `INCONCLUSIVE: ${reason}`,
   ...withLabel('Fault', [fault]),
   ...withLabel('Details', truncateLines(details)),

@@ -11,6 +11,7 @@ import { printable } from '../../runtime/sanitize.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { userCacheDir } from '../process/user-cache-dir.js';
 import { testControllerFlags } from './flags.js';
+import { SweepRecorder } from './html-report.js';
 import { formatters } from './report.js';
 
 const exitCodes = { passed: 0, failed: 1, inconclusive: 2 };
@@ -38,11 +39,16 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       `frontdesk: this looks like a kubebuilder project. To use its own manifests, run:\n  ${suggestion}\n`,
     );
   const keepMs = readKeepOnFailureMs();
+  const recorder = new SweepRecorder();
+  let output = '';
   const inspectFailedRun = ({ id, environment }: KeptRun): Promise<void> => {
     const { cluster, kubeconfigPath } = environment;
     const subject = `the run ${printable(id)}`;
     const { consoleLink } = cluster;
-    return keepOnFailure({ consoleLink, kubeconfigPath }, { subject, keepMs, signal });
+    return keepOnFailure(
+      { consoleLink, kubeconfigPath },
+      { subject, failure: { title: `Run ${id}`, error: output }, keepMs, signal },
+    );
   };
   const { report } = await performSweep(
     { flags, args, command },
@@ -50,8 +56,11 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       signal,
       cacheDirectory: join(userCacheDir(), 'frontdesk', 'clean-runs'),
       onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
-      onResult: (result) => {
+      onRunEnd: flags.report === undefined ? undefined : recorder.onRunEnd,
+      onResult: async (result) => {
         process.stdout.write(formatters[requireFlag(flags, 'output')](result.report));
+        if (flags.report !== undefined) await recorder.write(flags.report, result.report, argv);
+        output = formatters.text(result.report);
         signal.throwIfAborted();
       },
       inspectFailedRun: keepMs > 0 ? inspectFailedRun : undefined,

@@ -20,8 +20,8 @@ export interface ReportInput {
   readonly summary: ReportSummary;
   /** The recording of each run, by its title. */
   readonly runs: ReadonlyMap<string, Recording>;
-  /** Further Secrets whose values must not appear, such as those that the server rejected. */
-  readonly secrets?: readonly Json[];
+  /** The stored Secrets of further runs, which the summary may quote. */
+  readonly secrets?: readonly Uint8Array[];
 }
 
 /** The total length of the diffs. With 10,000 requests, the file then stays under 5 MB. */
@@ -32,8 +32,8 @@ const rowsPerYield = 50;
 const ownFields = new Set(['outcome', 'failedAt']);
 
 export async function buildReport({ summary, runs, secrets = [] }: ReportInput): Promise<Report> {
-  const stored = [...runs.values()].flatMap((recording) => recording.secrets.map(parse));
-  const redactor = new Redactor([...stored, ...secrets]);
+  const stored = [...runs.values()].flatMap((recording) => recording.secrets);
+  const redactor = new Redactor([...stored, ...secrets].map(parse));
   const logs: RunLog[] = [];
   for (const [title, recording] of runs) {
     const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);

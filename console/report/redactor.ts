@@ -1,6 +1,6 @@
 // Removes Secret values, tokens and private keys from the text and the objects of a report.
 import { stripVTControlCharacters } from 'node:util';
-import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
@@ -54,29 +54,19 @@ export class Redactor {
   }
 
   #learn(secret: JsonObject): void {
-    for (const [field, encoding] of [
-      ['data', 'base64'],
-      ['stringData', 'utf8'],
-    ] as const) {
-      const data = secret[field];
-      for (const [key, value] of Object.entries(isJsonObject(data) ? data : {})) {
-        if (typeof value !== 'string' && typeof value !== 'number') continue;
-        const bytes = Buffer.from(String(value), encoding);
-        this.#add(`${getString(secret, 'metadata', 'name')}/${key}`, String(value), bytes);
-      }
-    }
+    const name = getString(secret, 'metadata', 'name');
+    for (const [key, value] of Object.entries(getStringMap(secret, 'data')))
+      this.#add(`${name}/${key}`, value);
   }
 
-  #add(source: string, written: string, bytes: Buffer): void {
-    if (this.#labels.has(written)) return;
+  #add(source: string, base64: string): void {
+    if (this.#labels.has(base64)) return;
     const count = (this.#countBySource.get(source) ?? 0) + 1;
     this.#countBySource.set(source, count);
     const label = `[Secret ${source}${count > 1 ? ` #${count}` : ''}]`;
-    const text = bytes.toString().trim();
-    const base64 = bytes.toString('base64');
+    const text = Buffer.from(base64, 'base64').toString().trim();
     const lines = text.split('\n').map((line) => line.trim());
     const forms = [
-      written,
       base64,
       base64.replace(/=+$/, ''),
       text,

@@ -140,7 +140,7 @@ it(
 );
 
 it(
-  'frontdesk test-controller keeps the failed run, with its injected fault',
+  'frontdesk test-controller keeps the failed run with its injected fault, and reports it',
   async () => {
     const flags = ['-f', 'crd.yaml', '--sample=small.yaml', '--quiet-period=300ms', '--timeout=1s'];
     const controller = [process.execPath, 'widget-controller.js', 'trusts-cache'];
@@ -149,6 +149,7 @@ it(
       'test-controller',
       ...flags,
       '--replay=1/watch-lag',
+      `--report=${directory}/sweep.html`,
       '--',
       ...controller,
     ];
@@ -160,6 +161,16 @@ it(
       code: 1,
       output: expect.stringMatching(/FINDING[^]*the run 1\/watch-lag failed/),
     });
+    const { grid, findings, runs } = readReport(readFileSync(`${directory}/sweep.html`, 'utf8'));
+    expect(grid.rows).toMatchObject([
+      { title: 'watch-lag', cells: [[{ label: '✗', finding: 0 }]] },
+    ]);
+    expect(findings[0].runs).toEqual(['Run 1/watch-lag', 'Clean run']);
+    const withFault = runs.map((run) => [run.title, run.rows.some(({ fault }) => fault)]);
+    expect(withFault).toEqual([
+      ['Clean run', false],
+      ['Run 1/watch-lag', true],
+    ]);
   },
   timeoutMs,
 );

@@ -1,5 +1,5 @@
 // Filters the rows of a run, and folds repetitions such as a retry loop.
-import type { LogRow } from '../../report/report-types.js';
+import type { LogRow, RunLog } from '../../report/report-types.js';
 import type { statusFilters } from '../../request-table-types.js';
 import { clientNameOf } from '../captions/client-kinds.js';
 
@@ -53,6 +53,18 @@ export function filterRows(rows: readonly LogRow[], filter: RowFilter): readonly
       hasStatus(row) &&
       words.every((word) => textOf(row).includes(word)),
   );
+}
+
+/** Returns the request of `other` that corresponds to the focus of `run`: the same, and as often. */
+export function counterpartOf(run: RunLog, other: RunLog): number | undefined {
+  const focus = run.rows.find(({ id }) => id === run.focusId);
+  const keyOf = ({ user, verb, resource, subresource, name, generateName }: LogRow): string =>
+    [user, verb, resource, subresource, generateName ?? name].join('\n');
+  if (focus === undefined) return other.focusId;
+  const isSame = (row: LogRow): boolean => keyOf(row) === keyOf(focus);
+  const candidates = other.rows.filter(isSame);
+  const match = candidates[run.rows.filter(isSame).indexOf(focus)] ?? candidates.at(-1);
+  return match?.id ?? other.focusId;
 }
 
 /** The longest loop that is recognized, in requests. */

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Report, ResultGrid, TextSection } from '../../report/report-types.js';
+import { counterpartOf } from './log-view.js';
 import type { ShowKey } from './request-details.js';
 import { RunTable } from './run-table.js';
 
@@ -26,9 +27,9 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
         <h1 title={title}>{title}</h1>
         {children}
       </header>
-      {grid && <Grid grid={grid} selected={selected} onSelect={select} />}
-      {finding && (
-        <div class="texts findings">
+      <div class="texts findings">
+        {grid && <Grid grid={grid} selected={selected} onSelect={select} />}
+        {finding && (
           <ul aria-label="Findings">
             {findings.map(({ outcome, title: text }, index) => (
               <li key={index}>
@@ -44,9 +45,9 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
               </li>
             ))}
           </ul>
-          <Text section={finding} />
-        </div>
-      )}
+        )}
+        {finding && <Text section={finding} />}
+      </div>
       <div class="texts">
         {sections.map((section) => (
           <Text key={section.title} section={section} isClosed={finding !== undefined} />
@@ -57,6 +58,7 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
           <RunTable
             key={`${selected} ${run.title}`}
             run={run}
+            focusId={counterpartOf(shownRuns[0] ?? run, run)}
             hasTitle={runs.length > 1}
             initialSearch={finding?.objectName ?? ''}
             failedAt={failedAt}

@@ -24,6 +24,7 @@ import {
 
 interface RunTableProps {
   readonly run: RunLog;
+  readonly focusId: number | undefined;
   readonly hasTitle: boolean;
   readonly initialSearch: string;
   readonly failedAt: string | undefined;
@@ -34,11 +35,12 @@ interface RunTableProps {
 const rowsPerStep = 100;
 const columns = ['Time', 'User', 'Client', 'Request', 'Name', 'Duration', 'Status', 'Result'];
 
-export function RunTable({ run, hasTitle, initialSearch, failedAt, onShowKey }: RunTableProps) {
+export function RunTable(props: RunTableProps) {
+  const { run, focusId, hasTitle, initialSearch, failedAt, onShowKey } = props;
   const [filter, setFilter] = useState<RowFilter>({ ...noFilter, search: initialSearch });
   const [isGrouped, setGrouped] = useState(true);
   const [showsBackground, setShowsBackground] = useState(false);
-  const [selectedId, setSelectedId] = useState(run.focusId);
+  const [selectedId, setSelectedId] = useState(focusId);
   const { rows } = run;
   const isFiltered = Object.values(filter).some(Boolean);
   const groups = useMemo(() => {

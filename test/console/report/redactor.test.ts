@@ -11,7 +11,7 @@ const secret = (data: Record<string, string>) => ({
 const config = 'first line of the private file\nsecond line of the private file\n';
 const first = secret({ pw: 'p@ss "word"/1', user: 'admin', pin: '7', tls: 'true', config });
 const second = secret({ pw: 'another-value' });
-const redactor = new Redactor([first, second, { stringData: { a: 'rejected-value' } }]);
+const redactor = new Redactor([first, second]);
 
 it.each([
   ['login p@ss "word"/1 failed', 'login [Secret db/pw] failed'],
@@ -21,7 +21,6 @@ it.each([
   ['another-\x1b[7mvalue\x1b[27m', '[Secret db/pw #2]'],
   ['log: second line of the private file', 'log: [Secret db/config]'],
   [`${'.'.repeat(490)}another-va`, `${'.'.repeat(490)}[Secret db/pw #2]`],
-  [base64('rejected-value'), '[Secret /a]'],
   ['admin, cluster-admin, 7, true', '[Secret db/user], cluster-admin, 7, true'],
   ['Authorization: Bearer abcdef.0123456789', 'Authorization: Bearer [redacted]'],
   ['got eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhIn0.c2ln.', 'got [redacted].'],

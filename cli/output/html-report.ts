@@ -1,0 +1,23 @@
+// The parts that the HTML reports of `try` and `test-controller` share.
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { describeObject, type Note } from '../../checkers/report.js';
+import { writeReportFile } from '../../cluster/server/report-file.js';
+import { buildReport, renderReport, type ReportInput } from '../../console/report/build-report.js';
+import type { ReportFinding } from '../../console/report/report-types.js';
+
+export const formatCommand = (name: string, argv: readonly string[]): string =>
+  ['frontdesk', name, ...argv.map(shellQuote)].join(' ');
+
+export const findingsOfNotes = (notes: readonly Note[]): ReportFinding[] =>
+  notes
+    .filter(({ ignored }) => ignored !== true)
+    .map(({ assumption, object, message }) => ({
+      outcome: 'note',
+      title: `${describeObject(object)}: ${assumption}`,
+      text: message,
+      objectName: object?.name,
+    }));
+
+/** A failure of `collect` only causes a warning too. */
+export const writeHtmlReport = (path: string, collect: () => Promise<ReportInput> | ReportInput) =>
+  writeReportFile(path, async () => renderReport(await buildReport(await collect())));

@@ -1,0 +1,127 @@
+// The HTML form of a sweep's report: a grid of faults and steps, and for each finding the faulty run
+// beside a clean one.
+import type { EndedRun } from '../../checkers/test-controller/sweep.js';
+import { cleanRunId } from '../../checkers/test-controller/results.js';
+import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/types.js';
+import type { Recording } from '../../console/report/recording.js';
+import type { Outcome, ReportFinding, ResultGrid } from '../../console/report/report-types.js';
+import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
+import { diagnosisLines, findingLines, formatters, inconclusiveLines } from './report.js';
+
+/** The file holds the requests of this many faulty runs. */
+const maxRuns = 20;
+
+const marks: Readonly<Record<SweepRun['result'], { label: string; outcome: Outcome }>> = {
+  passed: { label: '✓', outcome: 'passed' },
+  failed: { label: '✗', outcome: 'error' },
+  inconclusive: { label: '?', outcome: 'warning' },
+  'not-applicable': { label: '–', outcome: 'skipped' },
+  'not-run': { label: '·', outcome: 'skipped' },
+};
+
+const verdicts = {
+  passed: { label: 'Passed', outcome: 'passed' },
+  failed: { label: 'Failed', outcome: 'error' },
+  inconclusive: { label: 'Inconclusive', outcome: 'warning' },
+} as const;
+
+const titleOf = (id: string): string => (id === cleanRunId ? 'Clean run' : `Run ${id}`);
+
+export class SweepRecorder {
+  readonly #recordings = new Map<string, Recording>();
+  /** The output can quote any run, so the Secrets of all runs must be known. */
+  readonly #secrets: Uint8Array[] = [];
+  #failure: { readonly error: unknown } | undefined;
+
+  /** Never rejects, because a report must not change the result of a sweep. */
+  readonly onRunEnd = async ({ id, cluster, hasPassed }: EndedRun): Promise<void> => {
+    try {
+      const recording = await cluster.failureReports.record();
+      this.#secrets.push(...recording.secrets);
+      const isFirst = !this.#recordings.has(id);
+      // The first deviation is the one that a finding describes. A failed clean run ends the sweep.
+      if (id === cleanRunId ? isFirst || !hasPassed : isFirst && !hasPassed)
+        this.#recordings.set(id, recording);
+    } catch (error) {
+      this.#failure ??= { error };
+    }
+  };
+
+  write(path: string, report: TestControllerReport, argv: readonly string[]): Promise<void> {
+    return writeHtmlReport(path, () => {
+      // Without the Secrets of every run, the file could show one of their values.
+      if (this.#failure) throw this.#failure.error;
+      const entries = listFindings(report);
+      const ids = [...new Set(entries.map(({ id }) => id))].filter((id) => id !== cleanRunId);
+      const runs = new Map<string, Recording>();
+      for (const id of [cleanRunId, ...ids.slice(0, maxRuns)]) {
+        const recording = this.#recordings.get(id);
+        if (recording) runs.set(titleOf(id), recording);
+      }
+      const findings = entries.map(({ id, text, ...finding }) => ({
+        ...finding,
+        text: runs.has(titleOf(id)) ? text : `${text}\nThe requests of this run are left out.`,
+        runs: [...new Set([titleOf(id), titleOf(cleanRunId)])],
+      }));
+      const summary = {
+        title: formatCommand('test-controller', argv),
+        verdict: verdicts[report.result],
+        ...(report.runs.length > 0 && { grid: toGrid(report.runs, entries) }),
+        findings,
+        sections: [{ title: 'The whole output', text: formatters.text(report) }],
+      };
+      return { summary, runs, secrets: this.#secrets };
+    });
+  }
+}
+
+type Entry = ReportFinding & { readonly id: string };
+
+function listFindings({
+  diagnosis,
+  findings,
+  runs,
+  warnings,
+  notes,
+}: TestControllerReport): Entry[] {
+  const entry = (outcome: Outcome, id: string, title: string, lines: string[]): Entry => ({
+    outcome,
+    id,
+    title: `${id}: ${title}`,
+    text: lines.join('\n'),
+  });
+  return [
+    ...(diagnosis ? [entry('warning', cleanRunId, 'inconclusive', diagnosisLines(diagnosis))] : []),
+    ...findings.map((it) => entry('error', it.run, it.summary, findingLines(it).slice(1))),
+    ...runs
+      .filter(({ result }) => result === 'inconclusive')
+      .map((run) => entry('warning', run.id, 'inconclusive', inconclusiveLines(run))),
+    ...warnings
+      .filter(({ ignored }) => ignored !== true)
+      .map(({ type, message, runs: [id = cleanRunId] }) => entry('warning', id, type, [message])),
+    ...findingsOfNotes(notes).map((note) => ({ ...note, id: cleanRunId })),
+  ];
+}
+
+/** The ID of a run is `STEP/FAULT`, followed by the target if the fault has several. */
+function toGrid(runs: readonly SweepRun[], entries: readonly Entry[]): ResultGrid {
+  const distinct = (part: number): string[] => [
+    ...new Set(runs.map(({ id }) => id.split('/')[part] ?? '')),
+  ];
+  const steps = distinct(0).sort((a, b) => Number(a) - Number(b));
+  const toCell = ({ id, result, fault, reason }: SweepRun) => {
+    const index = entries.findIndex((entry) => entry.id === id);
+    const tooltip = [`${id}: ${result}`, fault, reason].filter(Boolean).join('\n');
+    return { ...marks[result], tooltip, finding: index < 0 ? undefined : index };
+  };
+  return {
+    title: 'Fault',
+    columns: steps.map((step) => `Step ${step}`),
+    rows: distinct(1).map((type) => ({
+      title: type,
+      cells: steps.map((step) =>
+        runs.filter(({ id }) => `${id}/`.startsWith(`${step}/${type}/`)).map(toCell),
+      ),
+    })),
+  };
+}
