@@ -6,7 +6,7 @@ import { isKind } from '../recorder.js';
 import type { NoteType, WarningType } from './acceptance.js';
 import { isWatch, resourceNameOf, type Baseline } from './baseline.js';
 import type { Checkpoint } from './clean-run.js';
-import { describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
+import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
 import { describeStep, type Step } from './scenario.js';
 
 interface CleanRemark<Type> {
@@ -93,5 +93,9 @@ function findSignsOfFailure({ snapshot, requests, log }: Checkpoint, baseline: B
   const repeated = errors.findLast(
     (_, index) => shapes.filter((shape) => shape === shapes[index]).length >= minRepeatedErrors,
   );
-  return [...rejections, ...(repeated ? [`it keeps logging ${repeated}`] : []), ...conditions];
+  return [
+    ...rejections,
+    ...(repeated ? [`it keeps logging ${condenseLine(repeated)}`] : []),
+    ...conditions,
+  ];
 }

@@ -1,5 +1,5 @@
 // Decides the result of one planned run. A deviation counts only if a longer clean run does not
-// explain it, and a second run shows it too.
+// explain it, and a finding only if a second run shows it too.
 import type { Deviation, Suspicion } from './fault-run.js';
 import { NeverFiredError, NotApplicableError } from './faults.js';
 import type { PlannedRun } from './plan.js';
@@ -70,6 +70,7 @@ export class Confirmation {
         if (isSuspected) return;
         isSuspected = true;
         if (needsLongRun) startLongRun(suspicion.index);
+        if (suspicion.isWarning) return;
         void this.#repeatOnce(variant, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
       };
       const outcome = await attempt(variant, { timeoutMs, isRepeat: count > 0, onSuspicion });
@@ -88,7 +89,8 @@ export class Confirmation {
       }
       onProgress(`Confirming ${planned.id}: ${deviation.summary}`);
       const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
-      if (this.#deps.startsEarly) void this.#repeatOnce(variant, deviation, limitMs);
+      if (this.#deps.startsEarly && !deviation.isWarning)
+        void this.#repeatOnce(variant, deviation, limitMs);
       if (needsLongRun) await addLongRun(deviation.index);
       if (deviation.persists()) return this.#confirm(variant, deviation, limitMs);
     }
@@ -101,7 +103,7 @@ export class Confirmation {
 
   /** The run cannot pass any more. It is inconclusive unless it deviates again at the same step. */
   async #confirm(planned: PlannedRun, deviation: Deviation, limitMs: number): Promise<Judgement> {
-    let isConfirmed = await this.#repeatOnce(planned, deviation, limitMs);
+    let isConfirmed = deviation.isWarning || (await this.#repeatOnce(planned, deviation, limitMs));
     for (let count = 2; count < maxAttempts && !isConfirmed; count++)
       isConfirmed = await this.#repeat(planned, deviation, limitMs);
     if (isConfirmed) return { result: 'confirmed', deviation };

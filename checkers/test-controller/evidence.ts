@@ -44,6 +44,15 @@ export function withoutStackFrames(lines: readonly string[]): string[] {
   });
 }
 
+/** Reduces a JSON log line, which may have been cut off, to its level, message and error. */
+export function condenseLine(line: string): string {
+  const [level, message, error] = ['level', 'msg', 'err(?:or)?'].map(
+    (key) => new RegExp(`"${key}": ?"((?:[^"\\\\]|\\\\.)*)`).exec(line)?.[1],
+  );
+  if (!line.startsWith('{') || level === undefined || message === undefined) return line;
+  return `${level}: ${message}${error === undefined ? '' : `: ${error}`}`;
+}
+
 /** Returns text such as `patch Website/status default/shop`. */
 export function describeRequest(record: RequestRecord): string {
   const { verb, kind, resource, subresource, namespace, generateName, path } = record;
@@ -133,7 +142,7 @@ export function collectEvidence(run: Run, afterId: number, focus: Focus = {}): E
   const log = withoutStackFrames(run.controller.log).filter((it) => !startup.has(shapeOfLine(it)));
   return {
     requests: excerptRequests(run.requests(afterId), run.crashRuleId, focus.objects),
-    log: excerptLog(log, maxLogLines),
+    log: excerptLog(log.map(condenseLine), maxLogLines),
   };
 }
 

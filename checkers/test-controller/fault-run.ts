@@ -28,6 +28,8 @@ export interface Suspicion {
   readonly index: number;
   /** It is the same for two runs with the same differences. */
   readonly signature: string;
+  /** Whether all differences are warnings. */
+  readonly isWarning: boolean;
 }
 
 /** A step that ended differently from the clean runs. */
@@ -181,7 +183,7 @@ export class FaultRun {
       }
       if (verdict.type !== 'wait') return this.#describe(index, verdict, observation, judged);
       if (isLongQuiet && this.#applied !== undefined && observation.fault === 'fired')
-        this.#options.onSuspicion?.({ index, signature: signatureOf(index, observation) });
+        this.#options.onSuspicion?.(suspicionOf(index, observation));
     }
   }
 
@@ -278,8 +280,7 @@ export class FaultRun {
     const { baseline } = this.#options;
     const objects = shown.map(({ object }) => object);
     return {
-      index,
-      signature: signatureOf(index, observation),
+      ...suspicionOf(index, observation),
       type,
       summary: this.#summarize(type, observation),
       differences: isRestless ? [...lines, ...summarizeWrites(run, this.#afterId)] : lines,
@@ -322,8 +323,14 @@ export class FaultRun {
   }
 }
 
-const signatureOf = (index: number, { errors, warnings }: Observation): string =>
-  JSON.stringify([index, [...errors, ...warnings].map(({ message }) => message)]);
+const suspicionOf = (index: number, observation: Observation): Suspicion => {
+  const { errors, warnings, phase, controller } = observation;
+  return {
+    index,
+    signature: JSON.stringify([index, [...errors, ...warnings].map(({ message }) => message)]),
+    isWarning: errors.length === 0 && phase !== 'restless' && controller === 'ready',
+  };
+};
 
 /** Finds the objects whose last write was invalid, although no clean run had such a write. */
 function findRejected(requests: readonly RequestRecord[], baseline: Baseline): Difference[] {

@@ -1,6 +1,7 @@
 // One pass through the scenario, in a cluster of its own. It measures waits in idle time, which
 // passes only while the controller and the cluster could act but do not. A slow machine therefore
 // makes a run longer, and does not make a busy controller look finished.
+import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
@@ -210,18 +211,21 @@ export class Run {
   /** Lets a short time pass. Rejects if the sweep is stopped. */
   async tick(): Promise<void> {
     const startMs = performance.now();
+    const utilization = performance.eventLoopUtilization();
     const isSteady = this.#idleTicks > ticksUntilSteady;
     await delay(isSteady ? steadyTickMs : tickMs);
     this.settings.signal.throwIfAborted();
     await this.onTick?.();
     await this.controller.restartIfDue();
     const isBusy = this.#isBusy();
-    // While this process is blocked or descheduled, the controller gets no responses or events.
-    // A late tick therefore counts for more only after several ticks without any work.
-    const maxIdleMs = isSteady ? 4 * steadyTickMs : 1.2 * tickMs;
+    // While this process has no time to spare, a TLS handshake or an event can be waiting for it.
+    // Such a tick counts only after several ticks without any work.
+    const hadSpareTime = performance.eventLoopUtilization(utilization).idle > 0;
+    const saturatedMs = isSteady ? steadyTickMs : 0;
+    const maxIdleMs = hadSpareTime ? (isSteady ? 2 * steadyTickMs : 1.2 * tickMs) : saturatedMs;
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxIdleMs);
     const isActive = this.activity !== this.#lastActivity;
-    this.#idleTicks = isBusy || isActive ? 0 : this.#idleTicks + 1;
+    this.#idleTicks = isBusy || isActive ? 0 : this.#idleTicks + Number(idleMs > 0);
     this.idleMs += idleMs;
     this.quietMs = isActive ? 0 : this.quietMs + idleMs;
     this.#lastActivity = this.activity;

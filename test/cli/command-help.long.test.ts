@@ -18,6 +18,11 @@ const sessions = [
   },
   { names: ['etcd', 'apiserver', 'snapshot', 'open'], setup: '' },
   { names: ['kube-apiserver'], setup: 'frontdesk etcd' },
+  {
+    names: ['test-controller'],
+    setup: `cp node_modules/frontdesk/docs/examples/buggy-operator/* .
+      ln -s frontdesk/node_modules/@kubernetes node_modules/`,
+  },
   { names: ['envtest-assets', 'completion', 'version'], setup: '' },
 ];
 const otherNames = Object.keys(commands).filter((name) =>

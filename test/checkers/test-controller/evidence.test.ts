@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import {
+  condenseLine,
   excerptLog,
   excerptRequests,
   withoutStackFrames,
@@ -14,6 +15,11 @@ const request = (verb, fields = {}) => ({
   name: 'web',
   code: 200,
   ...fields,
+});
+
+it('condenseLine keeps the level, message and error of a JSON line that was cut off', () => {
+  const line = String.raw`{"level":"error","ts":1,"msg":"Reconciler error","error":"no \"a\" in`;
+  expect(condenseLine(line)).toBe(String.raw`error: Reconciler error: no \"a\" in`);
 });
 
 describe('the evidence of a finding', () => {

@@ -19,10 +19,12 @@ export const [parts, secrets] = ['configmaps', 'secrets'].map(
 const send = (method, path, body) =>
   new Promise((resolve, reject) => {
     const type = method === 'PATCH' ? 'merge-patch+json' : 'json';
-    const options = { method, ca, cert, key, headers: { 'Content-Type': `application/${type}` } };
+    const text = JSON.stringify(body) ?? '';
+    const headers = { 'Content-Type': `application/${type}`, 'Content-Length': text.length };
+    const options = { method, ca, cert, key, headers };
     request(field('server') + path, options, resolve)
       .on('error', reject)
-      .end(JSON.stringify(body));
+      .end(text);
   });
 
 export async function call(method, path, body, expected) {
