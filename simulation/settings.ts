@@ -8,6 +8,8 @@ export interface SimulationSettings {
   readonly nodeCount: number;
   /** Whether work that no container does, such as creating a Secret, blocks as in a cluster. */
   readonly isStrict: boolean;
+  /** Whether a Pod waits for a ReadWriteOnce volume that another Node holds. `try` switches it on. */
+  readonly attachment: { isExclusive: boolean };
   readonly timing: 'instant' | 'realistic';
   readonly behaviors: BehaviorSources;
   /** The kubelet's memory of each Pod, by UID. */

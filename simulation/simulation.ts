@@ -50,12 +50,13 @@ export class Simulation {
   #onPauseChange = (): void => undefined;
 
   constructor(
-    settings: Omit<SimulationSettings, 'podUsage' | 'podMemories'>,
+    settings: Omit<SimulationSettings, 'attachment' | 'podUsage' | 'podMemories'>,
     controllers: readonly SimulatedController[],
     clock: Clock,
   ) {
     this.settings = {
       ...settings,
+      attachment: { isExclusive: settings.isStrict },
       podMemories: new Map(),
       podUsage: (pod) => podUsage(pod, settings.behaviors),
     };

@@ -209,7 +209,7 @@ export const flags = {
   'simulation-strict': {
     value: '',
     default: 'false',
-    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails.',
+    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails. A ReadWriteOnce volume also attaches to only one Node.',
     parse: boolean,
   },
   'simulation-timing': {

@@ -24,7 +24,7 @@ export function expand(text: string, environment: Environment): string {
 }
 
 /** The variables that a kubelet adds for Services. */
-const serviceVariable = /_(SERVICE_HOST|PORT)(_|$)/;
+export const serviceVariable = /_(SERVICE_HOST|PORT)(_|$)/;
 
 /** The variables are resolved at the first lookup, because most containers need none. */
 export function environmentOf(pod: Pod, container: Container, cluster?: ClusterView): Environment {

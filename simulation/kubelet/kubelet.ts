@@ -18,6 +18,7 @@ import {
 import { planPod } from '../behaviors/plan.js';
 import { formatIpv4, isKubeletRunning, kubeletIdentity, podNetwork } from '../nodes.js';
 import type { SimulationSettings } from '../settings.js';
+import { findAttachErrors, podsSharingClaims } from './attachment.js';
 import { requiredReferences } from './references.js';
 import { isResizeDeferred } from './resize.js';
 import { syncPod } from './sync-pod.js';
@@ -40,7 +41,7 @@ const podsAwaitingResize = (nodeName: string | undefined, cluster: ClusterView):
   cluster.byIndex('Pod', byDeferredResize, nodeName ?? '').map(keyOf);
 
 export function createKubelet(settings: SimulationSettings): Reconciler {
-  const { behaviors, isStrict, timing, podMemories } = settings;
+  const { attachment, behaviors, isStrict, timing, podMemories } = settings;
   podMemories.clear();
   const nextOffsets = new Map<number, number>();
   return reconcilerFor({
@@ -61,6 +62,11 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       watchChanges('Pod', (before, _, cluster) =>
         podsAwaitingResize(before?.spec.nodeName, cluster),
       ),
+      watchChanges('Pod', (before, after, cluster) => {
+        const hasReleased = after === undefined || isPodFinished(after);
+        const isAwaited = attachment.isExclusive && before !== undefined && hasReleased;
+        return isAwaited ? podsSharingClaims(before, cluster).map(keyOf) : [];
+      }),
       ...(isStrict ? awaitedKinds.map((kind) => watch(kind, podsAwaiting)) : []),
       watchChanges('Pod', (before, after) => {
         const uid = before?.metadata.uid;
@@ -77,7 +83,9 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       const allocateIp = (): string => allocate(node, cluster, nextOffsets);
       const { uid, namespace, name } = pod.metadata;
       const memory = new Map(podMemories.get(uid));
-      const options = { plan, isStrict, hostIp: addressOf(node), memory, allocateIp };
+      const isWaiting = attachment.isExclusive && pod.status.phase === 'Pending';
+      const attachErrors = isWaiting ? findAttachErrors(pod, cluster) : [];
+      const options = { plan, isStrict, attachErrors, hostIp: addressOf(node), memory, allocateIp };
       // The memory must describe the stored status, so the copy is kept only if the write succeeds.
       const andThen = (error: unknown) => {
         const exists = cluster.get('Pod', namespace, name)?.metadata.uid === uid;

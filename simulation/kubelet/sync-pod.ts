@@ -54,6 +54,8 @@ import {
 export interface SyncOptions {
   readonly plan: PodPlan;
   readonly isStrict: boolean;
+  /** Why each volume that another Node holds cannot be attached. */
+  readonly attachErrors?: readonly string[];
   readonly hostIp: string | undefined;
   /** The pass updates it. */
   readonly memory: PodMemory;
@@ -161,7 +163,8 @@ function run(sync: SyncContext, options: SyncOptions, cluster: ClusterView): Pod
   const states = containerStates(pod, plan);
   let conditions = resize(sync, states, cluster);
   const missing = checkReferences(sync, options.isStrict, cluster);
-  const hasSandbox = states.some(hasRun) || createSandbox(sync, plan, missing);
+  const hasSandbox =
+    states.some(hasRun) || (attach(sync, options) && createSandbox(sync, plan, missing));
   advanceContainers(sync, states, hasSandbox, missing);
   const isRestarting = restartAllIfDue(sync, states);
   const type = 'AllContainersRestarting';
@@ -181,6 +184,14 @@ function run(sync: SyncContext, options: SyncOptions, cluster: ClusterView): Pod
     Object.assign(base, { podIP: ip, podIPs: [{ ip }] });
   }
   return buildPodStatus(pod, base, states, { phase, now, hasSandbox });
+}
+
+/** Returns true if no other Node holds one of the Pod's volumes. */
+function attach(sync: SyncContext, { attachErrors = [] }: SyncOptions): boolean {
+  for (const message of attachErrors)
+    if (rememberIfChanged(sync, `/${message}`, 1))
+      sync.events.push(warningEvent(sync.pod, 'FailedAttachVolume', message));
+  return attachErrors.length === 0;
 }
 
 /** Returns true when the volumes are mounted and the sandbox exists. */

@@ -102,6 +102,20 @@ describe('frontdesk try -f', () => {
     expect(report).toMatchObject({ code, errors: [], lines: startingWith(...findings) });
   });
 
+  it('lets Pods wait for a ReadWriteOnce volume in strict mode', async () => {
+    const { workloads } = await runTry(
+      '-f',
+      fixture('inputs/rwo-on-three-nodes.yaml'),
+      '--simulation-strict',
+    );
+    expect(workloads).toMatchObject([
+      {
+        status: '1/3 ready',
+        reasons: startingWith('FailedAttachVolume: Multi-Attach error for volume "pvc-'),
+      },
+    ]);
+  });
+
   it('fails for a missing Secret in strict mode, unless --ignore accepts it', async () => {
     const args = ['-f', fixture('inputs/missing-secret.yaml'), '--simulation-strict'];
     expect(await runTry(...args)).toMatchObject({
