@@ -40,6 +40,8 @@ export interface RecordedRequest {
   readonly query: URLSearchParams;
   /** Defined if the request was rejected. */
   readonly error: ApiError | undefined;
+  /** The texts of the response's Warning headers. Only a request over HTTP has any. */
+  readonly warnings: readonly string[];
 }
 
 /** The effect of an accepted request on one object. */
@@ -174,6 +176,7 @@ export class Recorder {
         name,
         query,
         error,
+        warnings: request.warnings ?? [],
       };
       this.requests.push(recorded);
       return recorded;

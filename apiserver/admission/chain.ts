@@ -35,7 +35,7 @@ export interface AdmissionRequest {
   /** The client's CreateOptions, UpdateOptions or DeleteOptions. Null for CONNECT. */
   readonly options: () => JsonObject | null;
   /** Adds a Warning header to the response. */
-  readonly warn: (message: string) => void;
+  readonly warn: (message: string, origin?: 'simulation') => void;
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /**

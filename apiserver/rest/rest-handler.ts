@@ -40,7 +40,7 @@ export class RestHandler implements Rest {
     try {
       if (findConversionWarning && converter && converter.stored !== request.resource) {
         const warning = await findConversionWarning(converter.client);
-        if (warning !== undefined) request.warn(warning);
+        if (warning !== undefined) request.warn(warning, 'simulation');
       }
       const reply = this.#dispatch(request);
       const observers = readVerbs.has(request.verb) ? readObservers : writeObservers;

@@ -43,8 +43,10 @@ export interface RestRequest {
   readonly signal: AbortSignal;
   /** If set, it tells whether `signal` has aborted without the cost of creating the signal. */
   readonly isAborted?: boolean | undefined;
-  /** Becomes a `Warning: 299 - "..."` header. */
-  readonly warn: (text: string) => void;
+  /** Becomes a `Warning: 299 - "..."` header. `simulation` marks one that a real server never sends. */
+  readonly warn: (text: string, origin?: 'simulation') => void;
+  /** The warnings of an HTTP request so far, apart from those that `simulation` marks. */
+  readonly warnings?: readonly string[] | undefined;
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /** Records the decoded body for the audit log. The caller may mutate the value afterwards. */
@@ -79,6 +81,7 @@ export const withRequestChanges = (
   isAsStored: request.isAsStored,
   signal: request.signal,
   warn: request.warn,
+  warnings: request.warnings,
   annotate: request.annotate,
   auditRequestObject: request.auditRequestObject,
   ...changes,

@@ -29,6 +29,8 @@ export class SimulatedWebhookError extends Error {}
 
 export interface ServiceLookup {
   readonly simulated?: SimulatedAddresses;
+  /** Whether a webhook that could be called is skipped, like a simulated one. */
+  readonly skipsAll?: boolean | undefined;
   /** Maps a Service's `namespace/name` to the URL that overrides it. */
   readonly overrides: Readonly<Record<string, string>>;
   readonly service: (path: string) => Promise<KubeObject | undefined>;
@@ -52,6 +54,7 @@ export async function resolveWebhookEndpoint(
   lookup: ServiceLookup,
 ): Promise<WebhookEndpoint> {
   const endpoint = await resolveClientConfig(clientConfig, timeoutMs, lookup);
+  if (lookup.skipsAll === true) throw new SimulatedWebhookError('this cluster calls no webhooks');
   if (lookup.credentialsFor === undefined) return endpoint;
   const { hostname, port } = new URL(endpoint.url);
   return { ...endpoint, ...lookup.credentialsFor(`${hostname}:${port || httpsPort}`) };

@@ -47,7 +47,7 @@ export function createApi(
   context: ServerContext,
   { authenticator, accountTokens, authorizer, rbac, auditLog }: AccessControl,
 ): ApiDeps {
-  const { clock, random, lifetime } = context;
+  const { clock, random } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
   const resources = createResourceRegistry(config);
   const types = loadBuiltInTypes();
@@ -55,7 +55,7 @@ export function createApi(
   const { storage, caches, store } = createStorage(context, resources, layout);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);
-  const webhookClients = createWebhookClients(config, { lifetime }, resources, caches);
+  const webhookClients = createWebhookClients(config, context, resources, caches);
   // Admission is a part of `deps` but also needs a client over `deps`, so the client is lazy.
   const client = (): LocalClient => localClient(deps, apiServer);
   const admissionDeps = {

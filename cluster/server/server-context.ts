@@ -35,6 +35,8 @@ export interface ServerDeps {
   readonly alwaysHasTestControls?: boolean | undefined;
   /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */
   readonly neverProxies?: boolean | undefined;
+  /** Calls no webhook, not even one that has a URL. */
+  readonly skipsWebhooks?: boolean | undefined;
   readonly reportedRelease?: ReportedRelease | undefined;
 }
 

@@ -21,7 +21,7 @@ const endpoints = { group: '', version: 'v1', plural: 'endpoints' };
 
 export function createWebhookClients(
   config: Config,
-  { lifetime }: Pick<ServerContext, 'lifetime'>,
+  { lifetime, skipsWebhooks }: Pick<ServerContext, 'lifetime' | 'skipsWebhooks'>,
   resources: ResourceRegistry,
   caches: WatchCacheManager,
 ): WebhookClients {
@@ -29,7 +29,10 @@ export function createWebhookClients(
   lifetime.signal.addEventListener('abort', () => {
     client.close();
   });
-  return { client, services: serviceLookup(config, resources, caches) };
+  return {
+    client,
+    services: { ...serviceLookup(config, resources, caches), skipsAll: skipsWebhooks },
+  };
 }
 
 const serviceLookup = (

@@ -188,7 +188,7 @@ async function callWebhook(
     if (isQueueFull(error)) throw error;
     const name = JSON.stringify(hook.name);
     if (error instanceof SimulatedWebhookError) {
-      request.warn(`admission webhook ${name} was skipped, because ${error.message}`);
+      request.warn(`admission webhook ${name} was skipped, because ${error.message}`, 'simulation');
       return undefined;
     }
     if (!hook.failsClosed && !isResponseTooLarge(error)) return undefined;

@@ -47,6 +47,7 @@ export class ResourceRoutes {
   readonly #restHandler: Rest;
   readonly #deps: ResourceRoutesDeps;
   readonly #onWarning: (text: string) => void;
+  #warnings: string[] | undefined;
   readonly #negotiator = new Negotiator();
 
   /** @param onWarning receives each API warning, because many clients do not display them */
@@ -187,6 +188,7 @@ class HttpRestRequest implements RestRequest {
   readonly name: string | undefined;
   readonly body: Uint8Array;
   readonly contentType: string;
+  #warnings: string[] | undefined;
   readonly #context: RequestContext;
   readonly #onWarning: (text: string) => void;
 
@@ -266,8 +268,13 @@ class HttpRestRequest implements RestRequest {
     );
   }
 
-  get warn(): (text: string) => void {
-    return (text) => {
+  get warnings(): string[] {
+    return (this.#warnings ??= []);
+  }
+
+  get warn(): RestRequest['warn'] {
+    return (text, origin) => {
+      if (origin === undefined) this.warnings.push(text);
       const header = warningHeader(text, this.#context.warnings);
       if (header !== undefined) this.#context.warnings.push(header);
       this.#onWarning(text);
