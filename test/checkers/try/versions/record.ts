@@ -5,18 +5,15 @@
 //
 // It needs etcd on PATH. The answers for the current release are frontdesk's own.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../../../cluster/index.js';
 import { root } from '../../../docs/pages.js';
 import { ApiClient } from '../../../support/api-client.js';
 import { EnvtestCertificates } from '../../../support/envtest-certificates.js';
 import { EtcdProcess } from '../../../support/etcd-process.js';
-import { freePorts } from '../../../support/free-ports.js';
+import { withRealApiServer } from '../../../support/real-apiserver.js';
 import { caseName, probes } from './cases.js';
 import { answersFile, formatTable, tableFile } from './derive-table.js';
 
@@ -66,49 +63,6 @@ async function record(release, api, isCurrent = false) {
     }
 }
 
-async function recordReal(binary, etcd, certificates) {
-  const { directory } = certificates;
-  const version = /v(\d+\.\d+)\.\d+/.exec(execFileSync(binary, ['--version']).toString());
-  assert(version, `${binary} has no version`);
-  const [port] = await freePorts(1);
-  const key = join(directory, 'sa-signer.key');
-  const flags = {
-    'etcd-servers': etcd.endpoint,
-    'etcd-prefix': `/${version[1]}`,
-    'bind-address': '127.0.0.1',
-    'advertise-address': '127.0.0.1',
-    'secure-port': port,
-    'endpoint-reconciler-type': 'none',
-    'service-cluster-ip-range': '10.96.0.0/16',
-    'tls-cert-file': join(directory, 'apiserver.crt'),
-    'tls-private-key-file': join(directory, 'apiserver.key'),
-    'client-ca-file': join(directory, 'client-cert-auth-ca.crt'),
-    'service-account-key-file': key,
-    'service-account-signing-key-file': key,
-    'service-account-issuer': 'https://kubernetes.default.svc',
-    // No controller creates the default ServiceAccount.
-    'disable-admission-plugins': 'ServiceAccount',
-  };
-  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const server = spawn(binary, args, { stdio: 'ignore' });
-  const closed = once(server, 'close');
-  try {
-    const url = `https://127.0.0.1:${port}`;
-    const kubeconfig = await certificates.user(url, 'admin', 'system:masters');
-    const api = await ApiClient.fromKubeconfig(url, kubeconfig);
-    while ((await api.get('/readyz').catch(() => undefined))?.code !== 200) {
-      assert(server.exitCode === null, `${binary} has exited`);
-      await sleep(200);
-    }
-    await record(version[1], api);
-    api.close();
-    return version[0];
-  } finally {
-    server.kill('SIGKILL');
-    await closed;
-  }
-}
-
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-versions-'));
 const certificates = new EnvtestCertificates(join(directory, 'certificates'));
 await certificates.write();
@@ -117,7 +71,9 @@ const cluster = await startCluster();
 try {
   const servers: string[] = [];
   for (const binary of process.argv.slice(2))
-    servers.push(await recordReal(binary, etcd, certificates));
+    servers.push(
+      await withRealApiServer(binary, etcd, certificates, (api, release) => record(release, api)),
+    );
   const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
   const { major, minor } = (await api.get('/version')).json;
   await record(`${major}.${minor}`, api, true);
