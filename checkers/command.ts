@@ -9,7 +9,12 @@ import { stripVTControlCharacters } from 'node:util';
 
 export type CommandOutput =
   /** The command shares this process's terminal. `stdout` is the descriptor for its output. */
-  | { readonly type: 'terminal'; readonly stdout: 1 | 2 }
+  | {
+      readonly type: 'terminal';
+      readonly stdout: 1 | 2;
+      /** If set, stderr passes through this process, and the function also gets its lines. */
+      readonly onErrorLine?: (line: string) => void;
+    }
   /** Receives each line of stdout and stderr, without colors, and cut off after 500 characters. */
   | { readonly type: 'lines'; readonly onLine: (line: string) => void }
   /** The result has the whole output. */
@@ -85,7 +90,9 @@ export class Command {
       env,
       cwd,
       detached: !inTerminal && process.platform !== 'win32',
-      stdio: inTerminal ? [0, output.stdout, 2] : ['ignore', 'pipe', 'pipe'],
+      stdio: inTerminal
+        ? [0, output.stdout, output.onErrorLine ? 'pipe' : 2]
+        : ['ignore', 'pipe', 'pipe'],
     });
     if (!inTerminal && runningGroups.add(this).size === 1) process.on('exit', killGroups);
     const onAbort = (): void => {
@@ -149,13 +156,19 @@ function describeStartFailure(program: string, error: NodeJS.ErrnoException): Co
 /** Starts to read a stream. The returned function stops that, and returns the captured text. */
 function readOutput(stream: Readable | null, output: CommandOutput): () => string {
   let pending = '';
+  const onLine =
+    output.type === 'terminal'
+      ? output.onErrorLine
+      : 'onLine' in output
+        ? output.onLine
+        : undefined;
   const emit = (line: string): void => {
-    if (output.type === 'lines')
-      output.onLine(stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''));
+    onLine?.(stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''));
   };
   stream?.setEncoding('utf8').on('data', (chunk: string) => {
     pending += chunk;
-    if (output.type !== 'lines') return;
+    if (output.type === 'capture') return;
+    if (output.type === 'terminal') process.stderr.write(chunk);
     const lines = pending.split('\n');
     // Only the start of an unfinished line is kept, so that a line of any length fits in memory.
     pending = (lines.pop() ?? '').slice(0, maxLineLength);

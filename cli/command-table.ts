@@ -39,8 +39,8 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   try: {
     group: 'Find bugs',
-    usage: '[-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
-    summary: 'Install in a temporary, simulated cluster, and report what would break.',
+    usage: '[PATH] [-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
+    summary: 'Install and upgrade in a simulated cluster, and report what would break.',
     help: async () => (await import('./try/help.js')).tryHelp,
     load: async () => (await import('./try/try.js')).tryWorkloads,
     flags: async () => (await import('./try/flags.js')).tryFlags,

@@ -1,6 +1,10 @@
 // The assumptions under which a problem is only a note. Their names are a public interface, and
 // docs/reference/try.md explains each one. The first one that applies wins.
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObjects,
+  getString,
+  getStringMap,
+} from '../../apiserver/apimachinery/field-accessors.js';
 import type { Assumption } from '../assumptions.js';
 import { lacksRequests, namesIn } from './checks/references.js';
 import {
@@ -12,7 +16,9 @@ import {
 import { matchesOtherPlatform } from './checks/selectors.js';
 import { closestName, compareLabels } from './checks/suggest.js';
 import { labelOf } from './checks/subject.js';
+import type { AnyObject } from './history.js';
 import type { Cause, Problem } from './problem.js';
+import { laterInstallRules } from './rules.js';
 
 type CauseOf<Type> = Extract<Cause, { type: Type }>;
 /** For each type of cause that it knows, returns the words that follow "assuming that". */
@@ -26,6 +32,28 @@ const systemObjects = new Set(['coredns', 'kube-dns', 'kube-proxy']);
 /** Controllers add these labels to the Pods that they create from a template. */
 const generatedLabel =
   /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
+
+/** Follows the annotations of stakater/Reloader and wave-k8s/wave. */
+function isReloaded(workload: AnyObject, { kind, metadata }: AnyObject): boolean {
+  const annotations = {
+    ...getStringMap(workload, 'spec', 'template', 'metadata', 'annotations'),
+    ...workload.metadata.annotations,
+  };
+  const [reloader, ofKind] = [
+    'reloader.stakater.com',
+    `${kind.toLowerCase()}.reloader.stakater.com`,
+  ];
+  const isMatch = metadata.annotations?.[`${reloader}/match`] === 'true';
+  const switches = [
+    `${reloader}/auto`,
+    `${ofKind}/auto`,
+    'wave.pusher.com/update-on-config-change',
+  ];
+  return (
+    [...switches, isMatch ? `${reloader}/search` : ''].some((key) => annotations[key] === 'true') ||
+    (annotations[`${ofKind}/reload`] ?? '').split(',').some((it) => it.trim() === metadata.name)
+  );
+}
 
 const table: Readonly<Record<string, Explainers>> = {
   'system-object': {
@@ -146,12 +174,78 @@ const table: Readonly<Record<string, Explainers>> = {
   'installer-waits': {
     webhook: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
   },
+  'webhook-admits': { 'webhook-url': () => 'it admits every request unchanged' },
+  'crd-is-installed': { 'stand-in': () => 'your cluster has it, and accepts them' },
+  'deprecated-but-harmless': {
+    'retired-api': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
+  },
+  'port-is-not-used': {
+    'undeclared-port': ({ getsTraffic }) =>
+      !getsTraffic && 'they get no traffic, since the port is named or the Service is headless',
+    'blocked-port': ({ servesOtherPort }) => servesOtherPort && 'it is closed on purpose',
+  },
+  'container-listens': {
+    'undeclared-port': ({ mayListen }) => mayListen && 'a container listens there anyway',
+  },
+  'variable-is-provided': {
+    'unset-variable': ({ isMistake, hasUnknownSource }) =>
+      (!isMistake || hasUnknownSource) &&
+      'a webhook or a missing envFrom source defines it, or the program expands it',
+  },
+  'tool-replaces-object': {
+    'immutable-field': ({ object: { metadata } }) => {
+      const annotations = { ...metadata.labels, ...metadata.annotations };
+      const isReplaced =
+        'argocd.argoproj.io/hook' in annotations ||
+        annotations['argocd.argoproj.io/sync-options']?.includes('Force=true') === true ||
+        annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled';
+      return isReplaced && 'Argo CD or Flux deletes the object first, as its annotation asks';
+    },
+  },
+  'outage-by-design': {
+    outage: ({ podCount, hasNewSelector }) =>
+      podCount === 1 && !hasNewSelector && 'a single replica may be down while it is replaced',
+  },
+  'restarted-in-turn': {
+    outage: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
+  },
+  'change-is-intended': {
+    'claim-released': ({ isScaledDown }) => isScaledDown && 'you meant to scale it down',
+    'secret-replaced': ({ isRandom }) => !isRandom && 'you meant to change it',
+  },
+  'value-is-reissued': {
+    'secret-replaced': ({ isReissuable, isStale }) =>
+      isReissuable && !isStale && 'the chart issues a new certificate or salt on purpose',
+  },
+  'restarted-later': {
+    'stale-config': ({ workload, config }) => {
+      if (getString(workload, 'spec', 'updateStrategy', 'type') === 'OnDelete')
+        return 'you delete them yourself, as the strategy OnDelete requires';
+      return (
+        isReloaded(workload, config) && 'Reloader or Wave restarts them, as an annotation asks'
+      );
+    },
+  },
+  'controller-removes-finalizer': {
+    finalizer: ({ isOperatorRemoved }) => !isOperatorRemoved && 'your cluster runs that controller',
+  },
 };
 
-export const assumptions: readonly Assumption<Problem, undefined>[] = Object.entries(table).map(
-  ([name, explainers]) => ({
+/** The assumption that keeps the jobs passing that were written before a rule existed. */
+export const laterRuleAssumption = 'rule-needs-phases';
+
+export const assumptions: readonly Assumption<Problem, { readonly hasPhases: boolean }>[] = [
+  ...Object.entries(table).map(([name, explainers]) => ({
     name,
     // Safe because each function gets only causes of its type.
-    explain: ({ cause }) => (cause && explainers[cause.type]?.(cause as never)) || undefined,
-  }),
-);
+    explain: ({ cause }: Problem) =>
+      (cause && explainers[cause.type]?.(cause as never)) || undefined,
+  })),
+  {
+    name: laterRuleAssumption,
+    explain: ({ rule }, { hasPhases }) =>
+      !hasPhases && laterInstallRules.some((it) => it === rule)
+        ? `this is intended (with PATH or --phases, it is the warning ${rule})`
+        : undefined,
+  },
+];

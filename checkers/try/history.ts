@@ -49,7 +49,13 @@ export const isUserRequest = ({ user }: Pick<RecordedRequest, 'user'>): boolean 
 
 export const isHelmRequest = ({ userAgent }: RecordedRequest): boolean => /^helm/i.test(userAgent);
 
-export function toEntry({ group, kind, writes, latest, isGone }: ObjectRecord): Entry {
+export const isRead = ({ verb }: RecordedRequest): boolean =>
+  ['get', 'list', 'watch'].includes(verb);
+
+export const typeOf = ({ kind, group, isCustom }: Resource): string =>
+  isCustom === true ? `${kind}.${group}` : kind;
+
+export function toEntry({ kind, writes, latest, isGone }: ObjectRecord): Entry {
   const creation = writes[0]?.effect === 'created' ? writes[0].request : undefined;
   const deletion = writes.find(
     ({ effect, request }) => effect === 'deleted' && isUserRequest(request),
@@ -58,7 +64,7 @@ export function toEntry({ group, kind, writes, latest, isGone }: ObjectRecord): 
   // The annotation has no effect when another tool applies the output of `helm template`.
   const hasHookAnnotation = latest.metadata.annotations?.['helm.sh/hook'] !== undefined;
   return {
-    type: creation?.resource.isCustom === true ? `${kind}.${group}` : kind,
+    type: creation === undefined ? kind : typeOf(creation.resource),
     object: lastLive?.object ?? latest,
     writes,
     resource: creation?.resource,

@@ -1,5 +1,6 @@
 // Validates the options of a run, for both the library and the command line.
-import { durationIn, integerIn } from '../../cluster/flags/parser/value-parsers.js';
+import { existsSync } from 'node:fs';
+import { durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import {
@@ -13,13 +14,29 @@ import {
 } from '../../runtime/option-validation.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
-import type { TryOptions } from './types.js';
+import { formatOf } from './steps/sources.js';
+import type { TryOptions, TryPhase } from './types.js';
+
+export const allPhases: readonly TryPhase[] = [
+  'install',
+  'upgrade',
+  'restart',
+  'drain',
+  'uninstall',
+];
 import { parseRelease } from './versions/features.js';
 
 export interface TrySettings extends TryOptions {
   /** The value of `-f`, in which commas separate the paths. */
   readonly filename: string | undefined;
   readonly command: readonly string[];
+  /** Whether the project is given as `path` or `kustomize`. */
+  readonly hasPath: boolean;
+  /** False for the plain installation of `-f` or a command. */
+  readonly hasPhases: boolean;
+  readonly phases: readonly TryPhase[];
+  /** If set, a command may share the terminal, and writes its output to this descriptor. */
+  readonly terminal?: 1 | 2;
   readonly patterns: readonly IgnorePattern[];
   readonly timeoutMs: number;
   readonly simulatedNodes: number;
@@ -40,6 +57,16 @@ const paths: OptionType = {
 };
 
 const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
+  path: aString,
+  kustomize: aString,
+  values: paths,
+  set: paths,
+  releaseName: aString,
+  upgradeFrom: aString,
+  upgradeValues: paths,
+  upgradeSet: paths,
+  before: aString,
+  phases: strings,
   filename: paths,
   recursive: aBoolean,
   command: strings,
@@ -69,13 +96,36 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   };
   const { command = [], ignore = [], timeout = '1m', simulatedNodes = 3 } = options;
   const filename = [options.filename ?? []].flat().join(',') || undefined;
-  if (filename === undefined && command.length === 0)
-    throw new UsageError(`nothing to try: give ${nameOf('filename')} or ${nameOf('command')}`);
+  const hasPath = (options.path ?? options.kustomize) !== undefined;
+  if (!hasPath && filename === undefined && command.length === 0)
+    throw new UsageError(
+      `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}`,
+    );
+  const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
+  // Only the user knows how to upgrade or remove what a command has installed.
+  const possible = allPhases.filter(
+    (name) =>
+      command.length === 0 ||
+      (name === 'upgrade' ? options.before !== undefined : name !== 'uninstall'),
+  );
+  const chosen = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
+  const impossible = chosen?.find((name) => !possible.includes(name));
+  if (impossible !== undefined) {
+    const needed = impossible === 'upgrade' ? `needs ${nameOf('before')}` : 'cannot run';
+    throw new UsageError(`the phase ${impossible} ${needed} with ${nameOf('command')}`, 'phases');
+  }
+  const phases = possible.filter(
+    (name) => name === 'install' || (chosen?.includes(name) ?? hasPhases),
+  );
+  checkCombinations(options, phases, nameOf);
   const duration = typeof timeout === 'number' ? `${timeout}ms` : timeout;
   return {
     ...options,
     filename,
     command,
+    hasPath,
+    hasPhases,
+    phases,
     patterns: ignore.map((text) => parse('ignore', text, parseIgnorePattern)),
     timeoutMs: parse('timeout', duration, durationIn(0, 3600_000)),
     simulatedNodes: parse('simulatedNodes', String(simulatedNodes), integerIn(1, 5000)),
@@ -85,6 +135,41 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
         : parse('kubernetesVersion', options.kubernetesVersion, parseRelease),
     log: options.onProgress ?? (() => undefined),
   };
+}
+
+/** Rejects the options that would have no effect. */
+function checkCombinations(
+  options: TryOptions,
+  phases: readonly TryPhase[],
+  nameOf: OptionNamer,
+): void {
+  const { kustomize, path = kustomize, upgradeFrom } = options;
+  const given = (...names: (keyof TryOptions)[]) =>
+    names.filter((name) => [options[name] ?? []].flat().length > 0);
+  const reject = ([option]: (keyof TryOptions)[], problem: string): void => {
+    if (option !== undefined) throw new UsageError(`${nameOf(option)} ${problem}`, option);
+  };
+  for (const [first, ...others] of [
+    given('path', 'kustomize', 'command'),
+    given('upgradeFrom', 'before'),
+  ])
+    if (first !== undefined) reject(others, `cannot be combined with ${nameOf(first)}`);
+  if (path === undefined) reject(given('upgradeFrom'), `needs ${nameOf('path')}`);
+  if (!phases.includes('upgrade'))
+    reject(
+      given('upgradeFrom', 'upgradeValues', 'upgradeSet', 'before'),
+      'needs the phase upgrade',
+    );
+  // A path that does not exist gets an error of its own.
+  if ([path, upgradeFrom].some((it) => it !== undefined && !existsSync(it))) return;
+  const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
+  if (!isChart)
+    reject(
+      given('values', 'set', 'releaseName', 'upgradeValues', 'upgradeSet'),
+      `needs a chart as ${nameOf('path')}`,
+    );
+  if (upgradeFrom !== undefined && isChart !== (formatOf(upgradeFrom) === 'chart'))
+    reject(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
 }
 
 function checkTypes(options: unknown): void {

@@ -29,9 +29,43 @@ export type Cause =
       readonly hasMatchConditions: boolean;
       /** What the installer did before the request that may have been a wait for the webhook. */
       readonly possibleWait?: string | undefined;
-    };
+    }
+  | { readonly type: 'stand-in' }
+  | { readonly type: 'webhook-url' }
+  | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
+  | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }
+  /** `servesOtherPort` means that the policy allows another port that the Pod declares. */
+  | { readonly type: 'blocked-port'; readonly servesOtherPort: boolean }
+  /** `isMistake` means that the variable is defined later, or that an earlier one is close to it. */
+  | {
+      readonly type: 'unset-variable';
+      readonly isMistake: boolean;
+      readonly hasUnknownSource: boolean;
+    }
+  | { readonly type: 'immutable-field'; readonly object: AnyObject }
+  | {
+      readonly type: 'outage';
+      readonly podCount: number;
+      readonly hasNewSelector: boolean;
+      /** Whether the run has restarted several workloads of the Service at once. */
+      readonly isJointRestart: boolean;
+    }
+  | { readonly type: 'claim-released'; readonly isScaledDown: boolean }
+  | {
+      readonly type: 'secret-replaced';
+      /** Whether a second, identical upgrade has changed it again. */
+      readonly isRandom: boolean;
+      /** Whether the values are certificates or salted hashes. */
+      readonly isReissuable: boolean;
+      readonly isStale: boolean;
+    }
+  | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
+  | { readonly type: 'finalizer'; readonly isOperatorRemoved: boolean };
 
-export interface Problem extends Pick<TryFinding, 'rule' | 'message' | 'object' | 'target'> {
+export interface Problem extends Pick<
+  TryFinding,
+  'rule' | 'message' | 'object' | 'target' | 'phase'
+> {
   /** The default is `warning`. */
   readonly severity?: TryFinding['severity'];
   /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */

@@ -1,6 +1,16 @@
 // The rules that findings belong to. The names are a public interface, and docs/reference/try.md
 // describes each one.
 
+/** These rules give warnings only in a run with phases, and notes otherwise. */
+export const laterInstallRules = [
+  'custom-reference',
+  'service-selects-too-much',
+  'policy-blocks-service',
+  'variable-not-expanded',
+  'rule-grants-nothing',
+  'server-warning',
+] as const;
+
 export const ruleNames = [
   'workload-not-ready',
   'crd-not-established',
@@ -33,6 +43,22 @@ export const ruleNames = [
   'duplicate-object',
   'too-large-for-apply',
   'unused-behavior-rule',
+  'unknown-kind',
+  'missing-namespace',
+  'undeclared-port',
+  'webhook-not-called',
+  ...laterInstallRules,
+  'hook-failed',
+  'immutable-field',
+  'field-conflict',
+  'object-rejected',
+  'rollout-stuck',
+  'service-outage',
+  'data-lost',
+  'secret-replaced',
+  'stale-config',
+  'drain-blocked',
+  'deletion-hangs',
   'kubernetes-version',
 ] as const;
 

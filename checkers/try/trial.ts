@@ -4,11 +4,14 @@ import { apiVersions } from '../../apiserver/kinds/objects.js';
 import { ClusterError } from '../../cluster/cluster-error.js';
 import type { WaitOptions } from '../../cluster/test-controls/settle.js';
 import type { CheckedCluster } from '../checked-cluster.js';
+import type { BehaviorSources } from '../../simulation/behaviors/plan.js';
+import type { UnknownKind } from '../unknown-kinds.js';
+import type { CheckContext } from './checks/check-objects.js';
 import { History } from './history.js';
 import type { TrySettings } from './options.js';
 import type { Problem } from './problem.js';
 import { readinessTypes, Workloads } from './readiness.js';
-import type { Readiness } from './types.js';
+import type { Readiness, TryCommand, TryPhase } from './types.js';
 import { judge, type Verdict } from './verdict.js';
 import { VersionCheck } from './versions/version-check.js';
 
@@ -49,6 +52,16 @@ export class Trial {
   readonly errors: string[] = [];
   /** The times at which the run had waited for the cluster, and went on with another step. */
   readonly waitTimesMs: number[] = [];
+  /** Checks of a step's files or command, which run when the cluster has settled after it. */
+  readonly inputChecks: ((history: History) => Problem[] | Promise<Problem[]>)[] = [];
+  /** The kinds for which the run has made up a CRD. */
+  readonly standIns: UnknownKind[] = [];
+  /** What a step has had to leave out. */
+  readonly notChecked: string[] = [];
+  phase: TryPhase = 'install';
+  /** The objects that are older than this only accompany the project. */
+  projectStartMs = 0;
+  command: TryCommand | undefined;
 
   constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
     this.cluster = cluster;
@@ -56,7 +69,7 @@ export class Trial {
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
     this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
-      this.problems.push(problem);
+      this.report([problem]);
     });
   }
 
@@ -70,6 +83,19 @@ export class Trial {
         `${singular}.${group}`,
         `${plural}.${group}`,
       ]);
+
+  get behaviors(): BehaviorSources {
+    return this.cluster.simulation?.settings.behaviors ?? { rules: [] };
+  }
+
+  get checkContext(): Omit<CheckContext, 'sinceMs'> {
+    const { client, waitTimesMs, cluster, settings } = this;
+    return { client, waitTimesMs, resources: cluster.resources(), skipsWebhooks: settings.hasPath };
+  }
+
+  report(problems: Iterable<Problem>, phase = this.phase): void {
+    for (const problem of problems) this.problems.push({ ...problem, phase });
+  }
 
   judge(problems: readonly Problem[] = this.problems): Verdict {
     return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf });
@@ -104,31 +130,43 @@ export class Trial {
     return this.#wait(this.cluster.simulation?.advanceTime(ms, idle));
   }
 
-  /** Lets the cluster settle, and skips time while a workload is not ready and a timer is due. */
-  async waitForWorkloads(): Promise<Outcome> {
+  /**
+   * Skips to a later time if a timer is due before the limit, and returns the length of the step. The
+   * steps double in length, so that a long wait needs few snapshots.
+   */
+  async skipAhead(skippedMs: number): Promise<number> {
+    const leftMs = maxSimulatedMs - skippedMs;
+    const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
+    if (leftMs <= 0 || timers.length === 0) return 0;
+    const stepMs = Math.min(leftMs, skippedMs + 5000);
+    return (await this.advanceTime(stepMs)) ? stepMs : 0;
+  }
+
+  /** Lets the cluster come to rest, and skips time while a workload is not ready. */
+  async waitForWorkloads(until: 'settled' | 'idle' = 'settled'): Promise<Outcome> {
     const readiness = new Map<string, Readiness>();
-    let isSettled = await this.settle();
+    const seenStates = new Set<string>();
+    const isAtRest = await (until === 'settled' ? this.settle() : this.idle());
     let history = await this.observe();
-    let elapsedMs = 0;
-    for (;;) {
+    for (let skippedMs = 0, isFirst = true; ; isFirst = false) {
       const workloads = new Workloads(history);
+      const seenCount = seenStates.size;
       for (const { object } of history.installed) {
         const { uid } = object.metadata;
         // A result stands once it is ready, so that it does not depend on the other workloads.
         const result = readiness.get(uid)?.ready === true ? undefined : workloads.readinessOf(uid);
-        if (result !== undefined) readiness.set(uid, result);
+        if (result === undefined) continue;
+        readiness.set(uid, result);
+        seenStates.add(`${uid} ${result.status}`);
       }
-      const leftMs = maxSimulatedMs - elapsedMs;
+      // The limit counts from the last progress, because Pods may start one after another.
+      if (seenStates.size > seenCount) skippedMs = 0;
       const isReady = [...readiness.values()].every(({ ready }) => ready);
-      const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
-      if (!isSettled || isReady || leftMs === 0 || timers.length === 0) break;
-      // The steps double in length, so that a long wait needs few snapshots.
-      const stepMs = Math.min(leftMs, elapsedMs + 5000);
-      isSettled = await this.advanceTime(stepMs);
-      elapsedMs += stepMs;
+      const stepMs = isAtRest && !isReady ? await this.skipAhead(skippedMs) : 0;
+      if (stepMs === 0) return { history: isFirst ? history : await this.observe(), readiness };
+      skippedMs += stepMs;
       history = await this.observe('workloads');
     }
-    return { history: elapsedMs > 0 ? await this.observe() : history, readiness };
   }
 
   get #waitOptions(): WaitOptions {

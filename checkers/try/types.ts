@@ -3,9 +3,31 @@
 import type { CheckerReport, FailOptions, ObjectName } from '../report.js';
 import type { RuleName } from './rules.js';
 
+export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'uninstall';
+
 /** The options of {@link tryInstall}. Each has the meaning of the flag of `frontdesk try`. */
 export interface TryOptions extends FailOptions {
-  /** Manifests to apply, as with `-f`: files, directories, globs or URLs. */
+  /** The project: a chart's directory or archive, a kustomization, or manifests. */
+  readonly path?: string | undefined;
+  /** Like `path`, but it must be a kustomization. */
+  readonly kustomize?: string | undefined;
+  /** Values files of the chart, for both versions. */
+  readonly values?: string | readonly string[] | undefined;
+  /** Values of the chart, such as `image.tag=2`, for both versions. */
+  readonly set?: string | readonly string[] | undefined;
+  /** The name of the Helm release. Default: the chart's name. */
+  readonly releaseName?: string | undefined;
+  /** The old version of `path`, which is installed first. */
+  readonly upgradeFrom?: string | undefined;
+  /** Like `values`, but only for the upgrade. */
+  readonly upgradeValues?: string | readonly string[] | undefined;
+  /** Like `set`, but only for the upgrade. */
+  readonly upgradeSet?: string | readonly string[] | undefined;
+  /** A shell command that installs the old version. */
+  readonly before?: string | undefined;
+  /** The phases to run. `install` always runs. Default: all with `path`, `kustomize` or `before`. */
+  readonly phases?: readonly TryPhase[] | undefined;
+  /** Manifests to apply first, as with `-f`: files, directories, globs or URLs. */
   readonly filename?: string | readonly string[] | undefined;
   /** Whether to read the subdirectories of a directory of manifests. Default: false. */
   readonly recursive?: boolean | undefined;
@@ -34,6 +56,8 @@ export interface TryOptions extends FailOptions {
 export interface TryFinding {
   readonly rule: RuleName;
   readonly severity: 'warning' | 'error';
+  /** The phase that found it. It is absent if the run has only the installation of `-f` or a command. */
+  readonly phase?: TryPhase | undefined;
   /** Undefined if the finding concerns the whole run. */
   readonly object?: ObjectName | undefined;
   /** The object that a wrong reference names. */
@@ -74,14 +98,31 @@ export interface LowestRelease {
   readonly reason: string | undefined;
 }
 
+export interface TryPhaseResult {
+  readonly name: TryPhase;
+  /** A phase is skipped if an earlier one has left nothing to go on from. */
+  readonly result: 'passed' | 'failed' | 'skipped';
+}
+
+/** What an upgrade has done. */
+export interface TryChanges {
+  /** The workloads whose Pods were replaced. */
+  readonly restarted: readonly ObjectName[];
+  readonly deleted: readonly ObjectName[];
+}
+
 export interface TryReport extends CheckerReport {
   /** The verdict. `frontdesk try` exits with code 1 if it is false. */
   readonly ok: boolean;
   /** A reminder that no container ran. */
   readonly note: string;
+  readonly phases: readonly TryPhaseResult[];
+  /** Undefined unless an upgrade was applied. */
+  readonly upgrade: TryChanges | undefined;
   readonly command: TryCommand | undefined;
   /** Manifests that were rejected, and a cluster that did not settle. */
   readonly errors: readonly string[];
+  /** The objects and the workloads are those after the upgrade, or else after the installation. */
   readonly objects: readonly ObjectName[];
   readonly workloads: readonly TryWorkload[];
   readonly findings: readonly TryFinding[];

@@ -1,12 +1,13 @@
 // Turns the problems of a run into findings and notes. It is a pure function of its arguments.
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Note } from '../report.js';
-import { assumptions } from './assumptions.js';
+import { assumptions, laterRuleAssumption } from './assumptions.js';
 import type { IgnorePattern } from './ignore.js';
 import type { Problem } from './problem.js';
 import type { TryFinding } from './types.js';
 
 export interface VerdictOptions extends FailOptions {
+  readonly hasPhases: boolean;
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
   readonly aliasesOf: (kind: string) => string[];
@@ -28,16 +29,17 @@ export function judge(problems: readonly Problem[], options: VerdictOptions): Ve
     for (const pattern of matching) used.add(pattern);
     return matching.length > 0;
   };
-  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, undefined);
+  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, options);
   const findings = standing.map((problem) => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
-    return { rule, severity, object, target, message, ignored: isIgnored(problem) };
+    const phase = options.hasPhases ? { phase: problem.phase } : {};
+    return { rule, severity, ...phase, object, target, message, ignored: isIgnored(problem) };
   });
   const notes = excused.map(({ finding, assumption, explanation }) => ({
     assumption,
     object: finding.object,
-    message: `${finding.message}; ${explanation}`,
+    message: `${finding.message}${assumption === laterRuleAssumption ? (finding.advice ?? '') : ''}; ${explanation}`,
     ignored: isIgnored(finding, assumption),
   }));
   const fails =
@@ -50,7 +52,10 @@ export function judge(problems: readonly Problem[], options: VerdictOptions): Ve
 function distinct(problems: readonly Problem[]): Problem[] {
   const first = new Map<string, Problem>();
   for (const problem of problems) {
-    const key = JSON.stringify([problem.rule, problem.object, problem.message]);
+    const { rule, object, message } = problem;
+    // The reasons of a workload name its Pods, which differ from phase to phase.
+    const isOnePerObject = rule === 'workload-not-ready' || rule === 'rollout-stuck';
+    const key = JSON.stringify([rule, object, ...(isOnePerObject ? [] : [message])]);
     if (!first.has(key)) first.set(key, problem);
   }
   return [...first.values()];

@@ -64,3 +64,30 @@ export function findAwaitedObjects(history: History): AwaitedObject[] {
     .filter(({ object }) => getObject(object, 'status') === undefined)
     .map((entry) => ({ ...nameOf(entry), reason: `it has no status, ${noOperatorSuffix}` }));
 }
+
+/** Returns the hooks that Helm waits for, and that have not succeeded. */
+export function findUnfinishedHooks(history: History): { entry: Entry; reason: string }[] {
+  const workloads = new Workloads(history);
+  return [...history.list('Job'), ...history.list('Pod')].flatMap((entry) => {
+    const readiness = entry.isHook ? workloads.readinessOf(entry.object.metadata.uid) : undefined;
+    if (readiness === undefined || readiness.status === 'complete') return [];
+    const reason = readiness.ready
+      ? 'it never ends'
+      : [readiness.status, ...readiness.reasons].join('; ');
+    return { entry, reason };
+  });
+}
+
+/** Whether a workload is starting or a deletion is under way, so that time could change something. */
+export function hasPendingObjects(history: History): boolean {
+  const workloads = new Workloads(history);
+  const isPending = ({ type, object, isUserCreated, isGone }: Entry): boolean => {
+    const { uid, finalizers = [] } = object.metadata;
+    if (isGone) return false;
+    if (isTerminating(object)) return type === 'Pod' || finalizers.length > 0;
+    return isUserCreated && workloads.readinessOf(uid)?.ready === false;
+  };
+  return (
+    history.entries.some(isPending) || findUnfinishedHooks(history).some((it) => !it.entry.isGone)
+  );
+}

@@ -1,10 +1,50 @@
 // The flags of `frontdesk try`. They have their own file so that help does not load the server.
-import { boolean, durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import {
+  boolean,
+  durationIn,
+  integerIn,
+  nonEmpty,
+  oneOf,
+} from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
 import { clientFlags } from '../client/flags.js';
 
+const text = (value: string, help: string) => ({
+  value,
+  default: undefined,
+  help,
+  parse: nonEmpty,
+});
+/** Helm reads the commas that join the repeated values. */
+const repeated = (value: string, help: string) => ({
+  ...text(value, `${help} Repeatable.`),
+  isRepeated: true,
+});
+const phase = oneOf('install', 'upgrade', 'restart', 'drain', 'uninstall');
+
 export const tryFlags = {
-  filename: clientFlags.filename,
+  kustomize: { ...text('DIR', 'Like PATH, for a kustomization.'), shorthand: 'k' },
+  filename: {
+    ...clientFlags.filename,
+    help: 'Manifests to apply first: a file, directory or URL, or - for standard input. Repeatable or comma-separated.',
+  },
+  values: repeated('FILE', 'Values file of the chart, for both versions.'),
+  set: repeated('KEY=VALUE', 'Value of the chart, for both versions.'),
+  'release-name': text('NAME', "Name of the Helm release. Defaults to the chart's name."),
+  phases: {
+    ...repeated(
+      'LIST',
+      'Phases to run after install: upgrade, restart, drain and uninstall. Defaults to all with PATH, -k or --before.',
+    ),
+    parse: (list: string) => list.split(',').map(phase),
+  },
+  'upgrade-from': text('OLD', 'Old version of PATH, to install and then upgrade.'),
+  'upgrade-values': repeated('FILE', 'Values file of the chart, only for the upgrade.'),
+  'upgrade-set': repeated('KEY=VALUE', 'Value of the chart, only for the upgrade.'),
+  before: text(
+    'COMMAND',
+    'Shell command that installs the old version. The command after -- is then the upgrade.',
+  ),
   recursive: clientFlags.recursive,
   namespace: {
     ...clientFlags.namespace,
@@ -32,7 +72,7 @@ export const tryFlags = {
     default: undefined,
     help: 'Accept the findings of a rule or the notes of an assumption, for all objects or for one. Repeatable or comma-separated.',
     isRepeated: true,
-    parse: (text: string) => text.split(','),
+    parse: (list: string) => list.split(','),
   },
   timeout: {
     value: 'DURATION',
@@ -44,7 +84,7 @@ export const tryFlags = {
     value: 'RELEASE',
     default: undefined,
     help: 'Report what an older release, such as 1.31, would reject or drop. Without it, the report gives the lowest release that works.',
-    parse: (text: string) => text,
+    parse: (release: string) => release,
   },
   'simulated-nodes': {
     value: 'COUNT',

@@ -2,5 +2,38 @@
 import type { CommandHelp } from '../command.js';
 
 export const tryHelp: CommandHelp = {
-  examples: [['Check the manifests in a file.', 'frontdesk try -f manifests/examples/web.yaml']],
+  details: `PATH is a chart (needs helm), a kustomization (needs kubectl or kustomize) or manifests. It is
+installed, upgraded, restarted, drained and uninstalled. With only -f or a COMMAND, which runs with
+KUBECONFIG set, the installation alone is checked. No container runs.
+
+The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
+  examples: [
+    ['Run all five phases on manifests.', 'frontdesk try manifests/examples/web.yaml'],
+    [
+      'Install a chart with a value, and check only its rollouts and evictions.',
+      'frontdesk try manifests/charts/wiki --set replicas=2 --phases restart,drain',
+    ],
+    [
+      'Check the installation by any command, and write a report for CI.',
+      'frontdesk try -o junit -- kubectl apply -f manifests/examples/web.yaml > report.xml',
+    ],
+  ],
+  flagGroups: [
+    {
+      title: 'Project',
+      names: ['kustomize', 'filename', 'recursive', 'namespace', 'values', 'set', 'release-name'],
+    },
+    { title: 'Phases', names: ['phases', 'upgrade-*', 'before'] },
+    { title: 'Verdict', names: ['output', 'report', 'fail-on-*', 'ignore'] },
+    {
+      title: 'Cluster',
+      names: [
+        'kubernetes-version',
+        'simulated-nodes',
+        'simulation-*',
+        'pod-behavior-file',
+        'timeout',
+      ],
+    },
+  ],
 };

@@ -43,21 +43,20 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
   return [`Created ${pluralize(objects.length, 'object')}:`, ...lines.map(printable)];
 }
 
-/** The table of workloads already shows these findings. */
+/** The table of workloads shows these findings, though not their phase. */
 const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-ready';
 
 function formatWorkloads({ workloads, findings }: TryReport): string[] {
   if (workloads.length === 0) return [];
   const width = widthOf(workloads.map(describeObject));
-  const accepted = findings
-    .filter((it) => isReadiness(it) && it.ignored)
-    .map((it) => describeObject(it.object));
+  const errors = new Map(findings.filter(isReadiness).map((it) => [describeObject(it.object), it]));
   const lines = workloads.flatMap((workload) => {
     const { ready, status, reasons } = workload;
     const label = describeObject(workload);
-    const failed = accepted.includes(label)
-      ? colorize('quiet', 'skip')
-      : colorize('delete', 'FAIL');
+    // A rollout that is stuck has a warning instead of an error.
+    let failed = colorize('update', 'warn');
+    if (errors.has(label))
+      failed = errors.get(label)?.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
     return [
       `  ${ready ? colorize('create', 'ok  ') : failed}  ${label.padEnd(width)}  ${status}`,
       ...reasons.map((reason) => `          ${printable(reason)}`),
@@ -68,13 +67,20 @@ function formatWorkloads({ workloads, findings }: TryReport): string[] {
 
 function formatFindings(findings: readonly TryFinding[]): string[] {
   const byObject = new Map<string, string[]>();
-  for (const { object, severity, rule, message, ignored } of findings) {
+  for (const { object, severity, phase, rule, message, ignored } of findings) {
     if (ignored) continue;
-    const mark = formatSeverity(severity);
+    const mark = `${formatSeverity(severity)}${phase === undefined ? '' : ` in ${phase}`}`;
     append(byObject, describeObject(object), `    ${mark}: ${printable(message)} [${rule}]`);
   }
   const lines = [...byObject].flatMap(([label, details]) => [`  ${printable(label)}`, ...details]);
   return lines.length === 0 ? [] : ['Findings:', ...lines];
+}
+
+function formatUpgrade({ upgrade }: TryReport): string[] {
+  if (upgrade === undefined) return [];
+  const line = (verb: string, objects: readonly ObjectName[]): string =>
+    printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);
+  return [line('restarted', upgrade.restarted), line('deleted', upgrade.deleted)];
 }
 
 const describeExit = ({ args, exitCode }: TryCommand): string =>
@@ -114,7 +120,11 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
     workloads.length === 0
       ? 'Passed, with no workloads.'
       : `Passed: ${pluralize(readyCount, 'workload')} ready.`;
-  const verdict = ok ? passed : `Failed: ${problems.filter((it) => it !== false).join('; ')}.`;
+  const failed = report.phases.filter(({ result }) => result === 'failed').map(({ name }) => name);
+  const where = report.phases.length > 1 && failed.length > 0 ? ` in ${failed.join(' and ')}` : '';
+  const verdict = ok
+    ? passed
+    : `Failed${where}: ${problems.filter((it) => it !== false).join('; ')}.`;
   return [
     ignoredCount > 0 && `Ignored ${pluralize(ignoredCount, 'finding')}.`,
     ok &&
@@ -129,7 +139,8 @@ function formatText(report: TryReport, options: FailOptions): string {
   const sections = [
     formatObjects(report.objects),
     formatWorkloads(report),
-    formatFindings(report.findings.filter((finding) => !isReadiness(finding))),
+    formatUpgrade(report),
+    formatFindings(report.findings.filter((it) => !isReadiness(it) || it.phase !== undefined)),
     formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
     formatNotes(report.notes),

@@ -1,4 +1,5 @@
 // `frontdesk try` turns its flags into the options of the engine, and prints the report.
+import { existsSync } from 'node:fs';
 import { resolveOptions, type OptionNamer } from '../../checkers/try/options.js';
 import { runTry } from '../../checkers/try/run.js';
 import type { TryOptions } from '../../checkers/try/types.js';
@@ -14,6 +15,8 @@ import { formatters } from './report.js';
 type Flags = FlagValues<typeof tryFlags>;
 
 const argumentNames: Partial<Record<keyof TryOptions, string>> = {
+  path: 'PATH',
+  kustomize: '-k DIR',
   filename: '-f FILE',
   command: '-- COMMAND',
 };
@@ -28,20 +31,24 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
     const settings = resolveOptions({ ...options, onProgress: log, signal }, flagOf);
     const keepMs = readKeepOnFailureMs();
     const { output = 'text' } = flags;
-    const { ok } = await runTry(settings, {
-      commandOutput: { type: 'terminal', stdout: output === 'text' ? 1 : 2 },
-      onStart: async ({ cluster }) => {
-        if (keepMs > 0) await cluster.openConsole(debuggingConsole);
+    const terminal = output === 'text' ? 1 : 2;
+    const { ok } = await runTry(
+      { ...settings, terminal },
+      {
+        keepsFailure: keepMs > 0,
+        onStart: async ({ cluster }) => {
+          if (keepMs > 0) await cluster.openConsole(debuggingConsole);
+        },
+        onReport: async (report, { cluster: { consoleLink }, kubeconfigPath }) => {
+          process.stdout.write(formatters[output](report, settings));
+          if (report.ok) return;
+          await keepOnFailure(
+            { consoleLink, kubeconfigPath },
+            { subject: 'the run', keepMs, signal },
+          );
+        },
       },
-      onReport: async (report, { cluster: { consoleLink }, kubeconfigPath }) => {
-        process.stdout.write(formatters[output](report, settings));
-        if (report.ok) return;
-        await keepOnFailure(
-          { consoleLink, kubeconfigPath },
-          { subject: 'the run', keepMs, signal },
-        );
-      },
-    });
+    );
     return ok ? 0 : 1;
   });
 
@@ -49,13 +56,26 @@ function parseCommandLine(argv: readonly string[]): { flags: Flags; options: Try
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   const misplaced = (word: string): UsageError =>
     new UsageError(
-      `unexpected argument ${JSON.stringify(word)}: put -f before each file, and -- before a command`,
+      `unexpected argument ${JSON.stringify(word)}: give one PATH, or put -- before a command`,
     );
   // This check comes first, because the flags of a misplaced command would be reported as unknown.
-  if (argv[0]?.startsWith('-') === false) throw misplaced(argv[0]);
+  const [first = '', second] = argv.slice(0, end);
+  if (!first.startsWith('-') && second?.startsWith('-') === false)
+    throw misplaced(existsSync(first) ? second : first);
   const { flags, positionals } = parseArguments(tryFlags, splitShorthands(argv.slice(0, end)));
-  if (positionals[0] !== undefined) throw misplaced(positionals[0]);
+  const [path, extra] = positionals;
+  if (extra !== undefined) throw misplaced(extra);
   const options: TryOptions = {
+    path,
+    kustomize: flags.kustomize,
+    values: flags.values,
+    set: flags.set,
+    releaseName: flags['release-name'],
+    upgradeFrom: flags['upgrade-from'],
+    upgradeValues: flags['upgrade-values'],
+    upgradeSet: flags['upgrade-set'],
+    before: flags.before,
+    phases: flags.phases,
     filename: flags.filename,
     recursive: flags.recursive,
     command: argv.slice(end + 1),

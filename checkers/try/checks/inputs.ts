@@ -1,5 +1,4 @@
 // Finds problems with the files and the command of a run, as opposed to the resulting objects.
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -9,12 +8,13 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { validateDns1123Label } from '../../../apiserver/apimachinery/validation/names.js';
-import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
 import type { Rule } from '../../../simulation/behaviors/parse.js';
 import { containersOf, matchesRule } from '../../../simulation/behaviors/plan.js';
 import { isTooLargeForClientSideApply } from '../../../cluster/client/apply-object.js';
 import { nameOf, type History } from '../history.js';
 import type { Problem } from '../problem.js';
+import { expandFilename } from '../steps/sources.js';
 import { podOf } from './subject.js';
 import { formatLabels, suggest } from './suggest.js';
 
@@ -56,8 +56,7 @@ export function* checkManifests(
 
 /** Reports the manifests in subdirectories, which -f reads only with -R. */
 export async function checkSubdirectories(filename: string, history: History): Promise<Problem[]> {
-  const patterns = existsSync(filename) ? [filename] : filename.split(',');
-  const paths = (await Promise.all(patterns.map(expandGlob))).flat();
+  const paths = await expandFilename(filename);
   const readFiles = new Set(
     (await findManifestFiles(paths, { recursive: false })).map((file) => resolve(file)),
   );

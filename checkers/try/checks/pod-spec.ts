@@ -6,10 +6,10 @@ import type { LocalClient } from '../../../apiserver/apimachinery/local-client-t
 import { isPodFinished, type Node, type Pod } from '../../../apiserver/kinds/objects.js';
 import {
   getBool,
+  getInt,
   getObject,
   getObjects,
   getString,
-  getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { environmentOf } from '../../../simulation/behaviors/environment.js';
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
@@ -21,11 +21,12 @@ import {
   checkSandbox,
   checkStart,
 } from '../../../simulation/behaviors/spec-rules.js';
+import { isSingleAttach } from '../../../simulation/kubelet/attachment.js';
 import { allocatableOf, desiredRequestsOf } from '../../../simulation/resources.js';
 import type { Problem } from '../problem.js';
 import { dataKeysOf } from './references.js';
 import { certificateKeys } from './run-time.js';
-import type { Subject } from './subject.js';
+import { labelOf, type Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
 /** Restates the kubelet's errors with the wrong value, and without the name of a single Pod. */
@@ -135,9 +136,7 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   const claim = subject.as('PersistentVolumeClaim');
   if (claim === undefined || subject.entry.isGone) return;
   const volume = subject.find('PersistentVolume', undefined, claim.spec.volumeName ?? '');
-  // These volumes are mounted without being attached, so nothing enforces their access mode.
-  if (['nfs', 'hostPath'].some((type) => getObject(volume, 'spec', type))) return;
-  if (getStrings(volume, 'spec', 'accessModes').join() !== 'ReadWriteOnce') return;
+  if (!isSingleAttach(volume)) return;
   // Safe because the list holds Pods.
   const mountingPods = (subject.list('Pod', subject.namespace) as Pod[]).filter(
     (pod) =>
@@ -149,11 +148,14 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   const nodes = new Set(mountingPods.flatMap(({ spec }) => spec.nodeName ?? []));
   if (nodes.size < 2) return;
   const { history } = subject;
-  const owners = mountingPods
-    .flatMap(({ metadata }) => history.rootOf(history.get(metadata.uid))?.object ?? [])
-    .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  const roots = mountingPods.flatMap(
+    ({ metadata }) => history.rootOf(history.get(metadata.uid)) ?? [],
+  );
+  const owners = [...new Set(roots)].map(({ object }) => object);
+  // A single replica has two Pods only during a rollout, for which there is another rule.
+  if (owners.length === 1 && getInt(owners[0], 'spec', 'replicas') === 1) return;
   const message =
-    `the claim is ReadWriteOnce, but ${[...new Set(owners)].join(' and ')} would use it on ` +
+    `the claim is ReadWriteOnce, but ${owners.map(labelOf).join(' and ')} would use it on ` +
     `${nodes.size} Nodes; a real volume attaches to only one`;
   yield { rule: 'volume-multi-attach', message };
 }

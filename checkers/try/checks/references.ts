@@ -218,7 +218,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
 }
 
 /** Checks that the target exists, and then that it has the type, keys and port that are needed. */
-function* checkReference(subject: Subject, reference: Reference): Iterable<Problem> {
+export function* checkReference(subject: Subject, reference: Reference): Iterable<Problem> {
   const { kind, name = '', from, keys = [], port } = reference;
   if (name === '') return;
   const { rule, isNamespaced } = targetKinds[kind];

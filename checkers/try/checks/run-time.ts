@@ -111,6 +111,13 @@ function containersStartingWithout(pod: Pod, target: Target): Container[] {
 
 const annotationsOf = (object: AnyObject) => getStringMap(object, 'metadata', 'annotations');
 
+/** Whether an annotation asks cert-manager for the certificates of an Ingress or a Gateway. */
+const hasIssuer = (object: AnyObject): boolean =>
+  annotationsOf(object)['kubernetes.io/tls-acme'] === 'true' ||
+  Object.keys(annotationsOf(object)).some((key) =>
+    /^cert-manager\.io\/(cluster-)?issuer$/.test(key),
+  );
+
 const vaultDestination = (object: AnyObject) => [getString(object, 'spec', 'destination', 'name')];
 
 /** For each kind of object, the names of the objects that a well-known controller makes from it. */
@@ -126,14 +133,14 @@ const producers: Readonly<Record<string, Record<string, (object: AnyObject) => s
     'VaultDynamicSecret.secrets.hashicorp.com': vaultDestination,
     'VaultPKISecret.secrets.hashicorp.com': vaultDestination,
     'VaultStaticSecret.secrets.hashicorp.com': vaultDestination,
-    Ingress: (object) => {
-      const annotations = annotationsOf(object);
-      const isManaged =
-        annotations['kubernetes.io/tls-acme'] === 'true' ||
-        Object.keys(annotations).some((key) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key));
-      const entries = isManaged ? getObjects(object, 'spec', 'tls') : [];
-      return entries.map((each) => getString(each, 'secretName'));
-    },
+    Ingress: (object) =>
+      (hasIssuer(object) ? getObjects(object, 'spec', 'tls') : []).map((it) =>
+        getString(it, 'secretName'),
+      ),
+    'Gateway.gateway.networking.k8s.io': (object) =>
+      (hasIssuer(object) ? getObjects(object, 'spec', 'listeners') : [])
+        .flatMap((listener) => getObjects(listener, 'tls', 'certificateRefs'))
+        .map((reference) => getString(reference, 'name')),
     Service: (object) => [
       annotationsOf(object)['service.beta.openshift.io/serving-cert-secret-name'] ?? '',
     ],
@@ -188,7 +195,7 @@ const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secre
 
 function isLikelyCreator({ type, object }: Entry, createdKind: string): boolean {
   // These controllers create exactly the objects that `producers` names.
-  if (Object.values(producers).some((byType) => Object.hasOwn(byType, type))) return false;
+  if (Object.hasOwn(producers[createdKind] ?? {}, type)) return false;
   const spec = getObject(object, 'spec') ?? {};
   const isWorkload = getObjects(spec, 'template', 'spec', 'containers').length > 0;
   const isServer =
@@ -196,7 +203,10 @@ function isLikelyCreator({ type, object }: Entry, createdKind: string): boolean 
   if (createdKind === 'Secret' || createdKind === 'ConfigMap')
     return isServer || credentialKind.test(object.kind);
   // A Gateway can get a proxy, but nothing that the user's Pods would read.
-  return ['Pod', 'Service'].includes(createdKind) && (isServer || object.kind === 'Gateway');
+  return (
+    ['Deployment', 'Pod', 'Service', 'StatefulSet'].includes(createdKind) &&
+    (isServer || object.kind === 'Gateway')
+  );
 }
 
 /**

@@ -1,6 +1,11 @@
 // The input of a check: one of the user's objects, and the objects that existed during its lifetime.
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
-import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import {
+  isTerminating,
+  type Kind,
+  type Objects,
+  type Pod,
+} from '../../../apiserver/kinds/objects.js';
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isUserRequest, type AnyObject, type Entry, type History } from '../history.js';
 import type { Problem } from '../problem.js';
@@ -34,6 +39,13 @@ export function podOf({ type, object }: Entry): Pod | undefined {
   const merged = { ...metadata, ...identity } as Pod['metadata'];
   return { apiVersion: 'v1', kind: 'Pod', metadata: merged, spec, status: {} };
 }
+
+/** Returns the Pods that exist and are not being deleted. */
+export const livePods = (history: History, namespace?: string): Pod[] =>
+  history
+    .list('Pod', namespace)
+    .filter(({ isGone, object }) => !isGone && !isTerminating(object))
+    .flatMap((entry) => podOf(entry) ?? []);
 
 const sharedPods = new WeakMap<History, Map<string | undefined, Pod[]>>();
 

@@ -19,7 +19,7 @@ const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
   objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
 
 /** `intended` is the existing value that the unknown one probably misspells. */
-const unknownValue = (intended: string | undefined): Pick<Problem, 'advice' | 'cause'> => ({
+export const unknownValue = (intended: string | undefined): Pick<Problem, 'advice' | 'cause'> => ({
   cause: { type: 'unknown-value', intended },
   advice: intended === undefined ? '' : `; did you mean "${intended}"?`,
 });

@@ -17,7 +17,7 @@ import {
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { RecordedRequest } from '../../recorder.js';
-import { nameOf, type Entry } from '../history.js';
+import { isRead, nameOf, type Entry } from '../history.js';
 import type { Problem } from '../problem.js';
 import { labelOf, type Subject } from './subject.js';
 
@@ -49,9 +49,9 @@ function serversOf(subject: Subject, webhook: JsonObject): Entry[] {
 
 /** Whether a client can learn from the request whether the webhook's server is ready. */
 function readsServer({ history }: Subject, server: Entry, request: RecordedRequest): boolean {
-  const { verb, resource, query } = request;
+  const { resource, query } = request;
   const { namespace } = server.object.metadata;
-  if (!['get', 'list', 'watch'].includes(verb) || resource.isCustom === true) return false;
+  if (!isRead(request) || resource.isCustom === true) return false;
   if ((request.namespace ?? namespace) !== namespace) return false;
   if (resource.kind === 'Endpoints' || resource.kind === 'EndpointSlice') return true;
   const read = [server, history.rootOf(server)].find((it) => it?.type === resource.kind)?.object;

@@ -3,7 +3,7 @@ import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { controllers } from './controllers.js';
 import { cold, crdMemory, memory, start } from './new-server.js';
-import { firstCluster, tryObjects } from './new-process.js';
+import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
 import { requestCases } from './requests.js';
 import { largeSimulation, simulation, simulationScaling } from './simulation.js';
@@ -12,6 +12,7 @@ import { testController } from './test-controller.js';
 export const cases: readonly Case[] = [
   firstCluster,
   tryObjects,
+  tryPhases,
   ...requestCases,
   list,
   watch,

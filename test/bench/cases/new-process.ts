@@ -1,10 +1,11 @@
 // What a test author and a CI job wait for: a new process that starts a cluster of its own. These
 // cases do not use the case's server.
 import { execFile } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { deployment, service } from '../../support/workloads.js';
 import type { Case } from '../case.js';
 import { buildDeployment } from '../objects.js';
 import type { Server } from '../server.js';
@@ -102,6 +103,56 @@ export const tryObjects: Case = {
         {
           label: `${label}: CPU relative to the library`,
           value: command.cpuMs / library.cpuMs,
+          unit: 'times',
+        },
+      ];
+    };
+  },
+};
+
+/** Set TRY_CHART to measure a chart other than that of `helm create`. */
+export const tryPhases: Case = {
+  name: 'try-phases',
+  isOptional: true,
+  targets: ['frontdesk'],
+  needsCheckout: true,
+  needsCurrentBuild: true,
+  programs: ['helm'],
+  defaultRounds: 3,
+  prepare: async (server, scale) => {
+    const main = inBuild(server, 'main.js');
+    const writeApps = (count: number): string => {
+      const items = Array.from({ length: count }, (_, index) => `app-${index}`).flatMap((name) => [
+        deployment(name, { replicas: 2 }),
+        service(name),
+      ]);
+      return server.writeFile(
+        `apps-${count}.json`,
+        JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
+      );
+    };
+    const [few, many] = [writeApps(scale(30)), writeApps(10 * scale(30))];
+    const created = join(mkdtempSync(join(dirname(few), 'chart-')), 'shop');
+    await promisify(execFile)('helm', ['create', created]);
+    const chart = process.env['TRY_CHART'] ?? created;
+    await runNode([main, 'try', few]);
+    return async () => {
+      const install = await runNode([main, 'try', '--', 'helm', 'install', 'shop', chart]);
+      const phases = await runNode([main, 'try', chart]);
+      const [small, large] = [
+        await runNode([main, 'try', few]),
+        await runNode([main, 'try', many]),
+      ];
+      return [
+        { label: 'try CHART: five phases', value: phases.elapsedMs, unit: 'ms' },
+        {
+          label: 'try CHART: time relative to try -- helm install',
+          value: phases.elapsedMs / install.elapsedMs,
+          unit: 'times',
+        },
+        {
+          label: 'try PATH: CPU for ten times the objects',
+          value: large.cpuMs / small.cpuMs,
           unit: 'times',
         },
       ];

@@ -2,16 +2,23 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { assumptions } from '../../../checkers/try/assumptions.js';
+import {
+  checkConfigChanges,
+  checkDataLoss,
+  checkOutages,
+} from '../../../checkers/try/checks/changes.js';
 import { checkObjects } from '../../../checkers/try/checks/check-objects.js';
+import { checkDeletions, checkRejections } from '../../../checkers/try/checks/failures.js';
 import { parseIgnorePattern } from '../../../checkers/try/ignore.js';
 import { judge } from '../../../checkers/try/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';
-import { autoscaler, service, statefulSet } from '../../support/workloads.js';
+import { autoscaler, claim, service, statefulSet } from '../../support/workloads.js';
 import { historyOf } from './fake-history.js';
 import {
   accountWith,
   app,
   binding,
+  crd,
   ingress,
   networkPolicy,
   nightly,
@@ -94,15 +101,123 @@ const readsPods = (fields) => ({
   request: { verb: 'list', resource: { kind: 'Pod' }, namespace: 'default', ...fields },
 });
 
+const resources = [
+  { group: '', plural: 'pods', singular: 'pod' },
+  { group: 'apps', plural: 'deployments', singular: 'deployment' },
+];
+
+/** The input is a list of objects, or a function that returns the problems of a change. */
 async function problemsOf(input) {
+  if (typeof input === 'function') return [...input()];
   const { objects = input, rejection } = input;
   const history = historyOf({ ...buildNode(1, ''), ...byCluster }, objects);
   const client = { create: () => Promise.reject(new ApiError(403, 'Forbidden', rejection)) };
-  return checkObjects(history, { client, waitTimesMs: [] });
+  return checkObjects(history, {
+    client,
+    resources,
+    waitTimesMs: [],
+    sinceMs: 0,
+    skipsWebhooks: true,
+  });
 }
 
 const verdictOf = async (input, options = {}) =>
-  judge(await problemsOf(input), { patterns: [], aliasesOf: () => [], ...options });
+  judge(await problemsOf(input), {
+    hasPhases: true,
+    patterns: [],
+    aliasesOf: () => [],
+    ...options,
+  });
+
+const listens = (port) => ({ ports: [{ name: 'http', containerPort: port }] });
+const sharing = (targetPort, container) => {
+  const [web, worker] = [app('web', listens(80)), app('worker', container)];
+  worker.spec.template.metadata.labels = web.spec.template.metadata.labels;
+  return [web, worker, service('web', { ports: [{ port: 80, targetPort, protocol: 'TCP' }] })];
+};
+const allowing = (port) => [
+  app('web', { ports: [{ containerPort: 8080 }, { containerPort: 9090 }] }),
+  service('web', { ports: [{ port: 80, targetPort: 9090 }] }),
+  networkPolicy('web', {
+    spec: { podSelector: {}, policyTypes: ['Ingress'], ingress: [{ ports: [{ port }] }] },
+  }),
+];
+const using = (name) => [
+  app('web', { env: [{ name: 'HOST', value: 'a' }], args: [`$(${name}) $(date) $$(HOTS)`] }),
+];
+const granting = (group, name) => [
+  object('rbac.authorization.k8s.io/v1', 'Role')('a', {
+    rules: [{ apiGroups: [group], resources: [name] }],
+  }),
+];
+const warned = (text) => [{ ...secret('a'), by: { warnings: [text] } }];
+
+const pod = (name, spec) => object('v1', 'Pod')(name, { spec: { containers: [], ...spec } });
+const withClaim = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+const outage =
+  (during, pods, selectors = ['web', 'web']) =>
+  () => {
+    const addresses = pods.map((name) => ({ targetRef: { uid: `Pod/${name}` } }));
+    const endpoints = object('v1', 'Endpoints');
+    const [before, after] = [[{ addresses }], []].map((subsets, at) =>
+      historyOf(
+        pods.map((name) => pod(name)),
+        service('web', { selector: { app: selectors[at] } }),
+        endpoints('web', { subsets }),
+      ),
+    );
+    return checkOutages(before, after, 0, during);
+  };
+/** `values` are those of the Secret before the upgrade, after it, and after a second one. */
+const rotating = (values, spec, annotations) => () => {
+  const user = { ...pod('db', spec), metadata: { name: 'db', annotations } };
+  const [before, history, again] = values.map((it) =>
+    historyOf(user, secret('db', { data: { key: btoa(it) } })),
+  );
+  return checkConfigChanges(before, { history, readiness: new Map() }, again);
+};
+const mounts = {
+  containers: [{ volumeMounts: [{ name: 'tls' }] }],
+  volumes: [...withClaim.volumes, { name: 'tls', secret: { secretName: 'db' } }],
+};
+const reloading = (name) => () =>
+  [
+    ...rotating(
+      ['a', 'b', 'b'],
+      { containers: [usesSecret('db')] },
+      { 'secret.reloader.stakater.com/reload': name },
+    )(),
+  ].filter(({ rule }) => rule === 'stale-config');
+const releasing = (replicas) => () => {
+  const owner = { ownerReferences: [{ uid: 'StatefulSet/db', controller: true }] };
+  const member = { ...pod('db-1', withClaim), metadata: { name: 'db-1', ...owner }, ...byCluster };
+  const before = historyOf(statefulSet('db', { replicas: 2 }), claim('data'), member);
+  const stopping = { ...member, metadata: { ...member.metadata, deletionTimestamp: '' } };
+  return checkDataLoss(before, historyOf(statefulSet('db', { replicas }), claim('data'), stopping));
+};
+const rejecting = (annotations) => () => {
+  const details = { causes: [{ field: 'spec.template', message: 'field is immutable' }] };
+  const error = new ApiError(422, 'Invalid', '', { details });
+  const request = { verb: 'patch', resource: { kind: 'Job', group: 'batch' }, name: 'a', error };
+  return checkRejections(
+    historyOf(object('batch/v1', 'Job')('a', {}, { annotations }), { request }),
+    0,
+  );
+};
+const finalizing =
+  (...installed) =>
+  () => {
+    const held = { finalizers: ['example.com/cleanup'], deletionTimestamp: '' };
+    return checkDeletions(historyOf(installed, object('example.com/v1', 'Widget')('a', {}, held)));
+  };
+
+/** The tests of whole runs cover these, or they apply to every problem of their rule. */
+const testedElsewhere = [
+  'webhook-admits',
+  'crd-is-installed',
+  'same-without-field',
+  'rule-needs-phases',
+];
 
 const cases = [
   [
@@ -208,6 +323,71 @@ const cases = [
     [...webhook(), readsPods({}), secret('a')],
     [...webhook(), readsPods({ namespace: 'kube-public' }), readsPods({ name: 'b' }), secret('a')],
   ],
+  [
+    'deprecated-but-harmless',
+    'server-warning',
+    warned('a: deprecated since v1.19'),
+    warned('unknown field "a"'),
+  ],
+  [
+    'deprecated-but-harmless',
+    'rule-grants-nothing',
+    granting('extensions', 'deployments'),
+    granting('', 'pod'),
+  ],
+  [
+    'port-is-not-used',
+    'service-selects-too-much',
+    sharing('http', { image: 'db' }),
+    sharing(80, { image: 'db' }),
+  ],
+  ['port-is-not-used', 'policy-blocks-service', allowing(8080), allowing(80)],
+  ['container-listens', 'service-selects-too-much', sharing(80, {}), sharing(80, listens(81))],
+  ['variable-is-provided', 'variable-not-expanded', using('INJECTED'), using('HOTS')],
+  [
+    'tool-replaces-object',
+    'immutable-field',
+    rejecting({ 'argocd.argoproj.io/hook': 'Sync' }),
+    rejecting({ 'argocd.argoproj.io/sync-wave': '1' }),
+  ],
+  [
+    'outage-by-design',
+    'service-outage',
+    outage('upgrade', ['a']),
+    outage('upgrade', ['a'], ['v1', 'v2']),
+  ],
+  [
+    'restarted-in-turn',
+    'service-outage',
+    outage('restart', ['a', 'b']),
+    outage('upgrade', ['a', 'b']),
+  ],
+  ['change-is-intended', 'data-lost', releasing(1), releasing(2)],
+  [
+    'change-is-intended',
+    'secret-replaced',
+    rotating(['a', 'b', 'b'], mounts),
+    rotating(['a', 'b', 'c'], mounts),
+  ],
+  [
+    'value-is-reissued',
+    'secret-replaced',
+    rotating(
+      ['a', 'b', 'c'].map((it) => `-----BEGIN ${it}`),
+      mounts,
+    ),
+    rotating(
+      ['a', 'b', 'c'].map((it) => `-----BEGIN ${it}`),
+      { containers: [usesSecret('db')] },
+    ),
+  ],
+  ['restarted-later', 'stale-config', reloading('mail, db'), reloading('mail')],
+  [
+    'controller-removes-finalizer',
+    'deletion-hangs',
+    finalizing(),
+    finalizing(crd('example.com', 'Widget'), { ...app('operator'), isGone: true }),
+  ],
 ];
 
 describe('the assumptions of try', () => {
@@ -220,7 +400,7 @@ describe('the assumptions of try', () => {
   );
 
   it('all have a case', () => {
-    expect(new Set(cases.map(([name]) => name))).toEqual(
+    expect(new Set([...cases.map(([name]) => name), ...testedElsewhere])).toEqual(
       new Set(assumptions.map(({ name }) => name)),
     );
   });

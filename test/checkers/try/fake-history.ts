@@ -10,7 +10,7 @@ const clusterScoped = /^(Cluster[A-Z]|Node$|Namespace$|PersistentVolume$)|(Class
  */
 export function historyOf(...items) {
   const [records, requests] = [[], []];
-  for (const [index, { by, request: read, ...item }] of items.flat().entries()) {
+  for (const [index, { by, isGone = false, request: read, ...item }] of items.flat().entries()) {
     const base = { startedAtMs: index + 1, endedAtMs: index + 1, query: new URLSearchParams() };
     const client = { ...base, user: 'admin', userAgent: 'kubectl', warnings: [] };
     if (read !== undefined) {
@@ -29,7 +29,7 @@ export function historyOf(...items) {
     const request = { ...client, verb: 'create', resource, ...by };
     const writes = [{ request, effect: 'created', object }];
     requests.push(request);
-    records.push({ group, kind, uid, latest: object, isGone: false, writes });
+    records.push({ group, kind, uid, latest: object, isGone, writes });
   }
   return new History(records, requests);
 }

@@ -198,6 +198,17 @@ describe('frontdesk try', () => {
     [['helm', 'install', '--wait'], 2, 'unexpected argument "helm"'],
     [['--ignore', 'missing-secrets', '-f', 'a'], 2, 'did you mean missing-secret?'],
     [['--ignore', 'missing-secret:web', '-f', 'a'], 2, 'expected RULE, RULE:KIND/NAME or'],
+    [['a', '-k', 'b'], 2, '-k DIR cannot be combined with PATH'],
+    [['-f', 'a', '--set', 'a=b'], 2, '--set needs a chart as PATH'],
+    [
+      ['a', '--upgrade-set', 'a=b', '--phases', 'drain'],
+      2,
+      '--upgrade-set needs the phase upgrade',
+    ],
+    [['--phases', 'upgrade', '--', 'true'], 2, 'the phase upgrade needs --before'],
+    [['-f', fixture('charts/job')], 1, 'is a chart, not plain manifests; run: frontdesk try '],
+    [['-f', fixture('inputs/kustomization/one')], 1, 'is a kustomization, not plain manifests'],
+    [['missing'], 1, 'missing does not exist'],
     [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
     [['--', 'helm install'], 1, 'cannot run "helm install": command not found; for a shell'],
   ])('rejects %j', async (args, code, message) => {

@@ -1,0 +1,52 @@
+// Reads the inputs of a run before its cluster starts, and chooses the step of each phase.
+import { existsSync } from 'node:fs';
+import { loadManifests } from '../../../cluster/client/manifests.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { renderKustomization } from '../../kustomize.js';
+import type { TrySettings } from '../options.js';
+import { loadChart } from './chart.js';
+import { commandProject, shellCommand } from './command.js';
+import { manifestProject } from './manifests.js';
+import { formatOf, rejectRawSources } from './sources.js';
+import type { Project, Step } from './step.js';
+
+export interface Plan {
+  /** Applies the manifests of `-f` that accompany another project. */
+  readonly prepare: Step | undefined;
+  /** Installs the old version, if there is one. */
+  readonly installOld: Step | undefined;
+  readonly project: Project;
+}
+
+/** `directory` is for temporary files. */
+export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
+  const { filename, kustomize, path = kustomize, upgradeFrom, before, command } = settings;
+  if (filename !== undefined) await rejectRawSources(filename, settings.recursive);
+  const files =
+    filename === undefined ? undefined : manifestProject(await loadManifests(settings), filename);
+  const load = async (source: string): Promise<Project> => {
+    const format = source === kustomize ? 'kustomization' : formatOf(source);
+    if (format === 'chart') return loadChart(source, settings, directory);
+    if (format === 'manifests')
+      return manifestProject(await loadManifests({ ...settings, filename: source }), source);
+    const manifests = await renderKustomization(source, settings.signal);
+    return manifestProject({ manifests, errors: [] });
+  };
+  for (const source of [path, upgradeFrom])
+    if (source !== undefined && !existsSync(source)) throw new Error(`${source} does not exist`);
+
+  let project = files;
+  if (path !== undefined) project = await load(path);
+  else if (command.length > 0) project = commandProject(command);
+  if (project === undefined) throw new UsageError('nothing to try');
+  let installOld = before === undefined ? undefined : shellCommand(before);
+  if (upgradeFrom !== undefined) {
+    // Both versions of a chart must be one release.
+    const releaseName = project.releaseName;
+    installOld =
+      releaseName === undefined
+        ? (await load(upgradeFrom)).install
+        : (await loadChart(upgradeFrom, { ...settings, releaseName }, directory)).install;
+  }
+  return { prepare: project === files ? undefined : files?.install, installOld, project };
+}

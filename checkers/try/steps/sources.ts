@@ -1,0 +1,36 @@
+// Tells charts, kustomizations and plain manifests apart.
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { findKustomization } from '../../kustomize.js';
+
+export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
+
+/** A chart may also be named by its Chart.yaml. */
+export const chartPathOf = (path: string): string =>
+  basename(path) === 'Chart.yaml' ? dirname(path) : path;
+
+export function formatOf(path: string): 'chart' | 'kustomization' | 'manifests' {
+  if (isArchive(path) || existsSync(join(chartPathOf(path), 'Chart.yaml'))) return 'chart';
+  return findKustomization(path) === undefined ? 'manifests' : 'kustomization';
+}
+
+/** Returns the existing paths that a value of `-f` names. */
+export async function expandFilename(filename: string): Promise<string[]> {
+  const patterns = existsSync(filename) ? [filename] : filename.split(',');
+  return (await Promise.all(patterns.map(expandGlob))).flat();
+}
+
+/** Applying the files of a chart or a kustomization as they are would give untrue findings. */
+export async function rejectRawSources(filename: string, recursive = false): Promise<void> {
+  const paths = await expandFilename(filename);
+  // The reader of the manifests reports a path that cannot be read.
+  const files = await findManifestFiles(paths, { recursive }).catch(() => []);
+  for (const path of [...paths, ...files]) {
+    const format = formatOf(path);
+    if (format === 'manifests') continue;
+    const source = shellQuote(findKustomization(path) ?? chartPathOf(path));
+    throw new Error(`${source} is a ${format}, not plain manifests; run: frontdesk try ${source}`);
+  }
+}

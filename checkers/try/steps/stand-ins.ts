@@ -1,0 +1,80 @@
+// Provides the CRDs and Namespaces that a project expects to find in the user's cluster.
+import { setTimeout as delay } from 'node:timers/promises';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { groupKindOf, isKind } from '../../recorder.js';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
+import { findIntendedSpelling } from '../checks/suggest.js';
+import { unknownValue } from '../checks/typos.js';
+import type { Problem } from '../problem.js';
+import type { Trial } from '../trial.js';
+
+/** Resolves to true if it has added something, so that a failed step is worth repeating. */
+export async function provideStandIns(
+  trial: Trial,
+  objects: readonly KubeObject[],
+): Promise<boolean> {
+  const { cluster, settings, standIns } = trial;
+  const served = cluster
+    .resources()
+    .filter((it) => !standIns.some(({ group }) => group === it.group));
+  let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
+  for (const unknown of findUnknownKinds(objects, served)) {
+    const { group, kind, versions } = unknown;
+    const earlier = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
+    if (versions.every((version) => earlier.includes(version))) continue;
+    const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
+    const problem = {
+      rule: 'unknown-kind',
+      target: { kind, namespace: undefined, name },
+      message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
+    } as const satisfies Problem;
+    const isAccepted = settings.patterns.some((it) => it.matches(problem, trial.aliasesOf));
+    if (!settings.hasPath && !isAccepted) {
+      const message = `the kind ${kind} of ${group} has no CRD`;
+      const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
+      trial.report([{ ...problem, severity: 'error', message, advice }]);
+      continue;
+    }
+    trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
+    await serve(trial, { group, kind, versions: [...new Set([...earlier, ...versions])] });
+    hasAdded = true;
+  }
+  return hasAdded;
+}
+
+const maxPolls = 1000;
+
+async function serve({ client, cluster, standIns }: Trial, unknown: UnknownKind): Promise<void> {
+  standIns.push(unknown);
+  try {
+    await client.apply(standInCrd(unknown), { fieldManager: 'frontdesk', force: true });
+  } catch (error) {
+    // No CRD can have this group, kind or version. The step reports the object.
+    if (error instanceof ApiError) return;
+    throw error;
+  }
+  const countServed = (): number => cluster.resources().filter((it) => isKind(it, unknown)).length;
+  for (let poll = 0; poll < maxPolls && countServed() < unknown.versions.length; poll++)
+    await delay(5);
+}
+
+async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {
+  const kind = { apiVersion: 'v1', kind: 'Namespace' };
+  const known = [...(await trial.client.list(kind)).items, ...objects.filter(isNamespace)].map(
+    ({ metadata }) => metadata.name ?? '',
+  );
+  let hasAdded = false;
+  for (const name of new Set(objects.map(({ metadata }) => metadata.namespace))) {
+    if (typeof name !== 'string' || name === '' || known.includes(name)) continue;
+    // The step reports the objects of a Namespace whose name is invalid.
+    if (!(await trial.client.create({ ...kind, metadata: { name } }).catch(() => false))) continue;
+    const target = { kind: 'Namespace', namespace: undefined, name };
+    const message = `the project has objects in the namespace "${name}", but does not create it`;
+    const diagnosis = unknownValue(findIntendedSpelling(name, known));
+    trial.report([{ rule: 'missing-namespace', target, message, ...diagnosis }]);
+    hasAdded = true;
+  }
+  return hasAdded;
+}

@@ -1,0 +1,347 @@
+// Tests `try PATH` with projects that have one mistake each, and with their corrected versions.
+import { execFileSync } from 'node:child_process';
+import { readdirSync, symlinkSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { tryInstall } from '../../../checkers/index.js';
+import { runCli } from '../../cli/in-process.js';
+import { findProgram } from '../../support/kubectl.js';
+import { deployment, job, service } from '../../support/workloads.js';
+import { configMap, crd, object } from './objects.js';
+import { fixture, runTry, write, writeFiles } from './run-try.js';
+
+const { PATH } = process.env;
+let bin = '';
+let isHelm4 = false;
+beforeAll(async () => {
+  bin = await mkdtemp(join(tmpdir(), 'frontdesk-bin-'));
+  for (const name of ['helm', 'kubectl']) symlinkSync(await findProgram(name), join(bin, name));
+  process.env['PATH'] = `${bin}${delimiter}${PATH}`;
+  isHelm4 = String(execFileSync('helm', ['version', '--short'])).startsWith('v4');
+  // With this driver, an upgrade would not find its release.
+  process.env['HELM_DRIVER'] = 'memory';
+});
+afterAll(() => rm(bin, { recursive: true }));
+
+const input = (path) => fixture(`inputs/${path}`);
+const timeoutMs = 300_000;
+
+/** Returns the errors, each finding as `severity phase rule Kind/name`, and the notes' assumptions. */
+async function resultOf(path, { upgradeFrom, ...options } = {}) {
+  const report = await tryInstall({
+    path: input(path),
+    upgradeFrom: upgradeFrom && input(upgradeFrom),
+    ...options,
+  });
+  return [
+    ...report.errors,
+    ...report.findings.map(
+      (it) => `${it.severity} ${it.phase} ${it.rule} ${it.object.kind}/${it.object.name}`,
+    ),
+    ...report.notes.map(({ assumption }) => assumption),
+  ];
+}
+
+describe('try PATH at installation', () => {
+  it.concurrent.each([
+    ['servicemonitor', 'custom-reference ServiceMonitor/web', ['crd-is-installed']],
+    ['service-selects-too-much', 'service-selects-too-much Service/web', []],
+    ['policy-service-port', 'policy-blocks-service Service/web', []],
+    ['variable-order', 'variable-not-expanded Deployment/agent', []],
+    ['rule-wrong-group', 'rule-grants-nothing ClusterRole/watcher', []],
+  ])(
+    'finds the mistake in %s',
+    async (name, finding, notes) => {
+      expect(await resultOf(`${name}/bad.yaml`, { phases: [] })).toEqual([
+        `warning install ${finding}`,
+        ...notes,
+      ]);
+      expect(await resultOf(`${name}/fixed.yaml`, { phases: [] })).toEqual(notes);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent.each([
+    ['numeric-target-port/bad.yaml', ['container-listens']],
+    ['numeric-target-port/fixed.yaml', []],
+    [
+      'prefix-misses-reference/bad',
+      ['warning install custom-reference VerticalPodAutoscaler/dev-web', 'crd-is-installed'],
+    ],
+    ['prefix-misses-reference/fixed', ['crd-is-installed']],
+    ['kustomization/one', []],
+    ['unknown-kind', ['crd-is-installed', 'cluster-provides', 'controller-creates-object']],
+    ['generate-name', []],
+  ])(
+    'gives the result of %s',
+    async (path, result) => {
+      expect(await resultOf(path, { phases: ['upgrade', 'uninstall'] })).toEqual(result);
+    },
+    timeoutMs,
+  );
+});
+
+describe('try PATH after installation', () => {
+  const upgrade = { phases: ['upgrade'] };
+  const from = (name) => ({ ...upgrade, upgradeFrom: `${name}/v1` });
+  const toV2 = { ...upgrade, upgradeSet: 'v=2' };
+
+  it.concurrent.each([
+    ['version-in-selector/v2', upgrade, ['error upgrade immutable-field Deployment/web']],
+    [
+      'version-in-claim-template/v2',
+      from('version-in-claim-template'),
+      ['error upgrade immutable-field StatefulSet/db'],
+    ],
+    [
+      'upgrade-hook-account/v2',
+      from('upgrade-hook-account'),
+      [
+        'error upgrade hook-failed Job/migrate',
+        'warning upgrade missing-service-account Job/migrate',
+      ],
+    ],
+    [
+      'object-becomes-hook/v2',
+      from('object-becomes-hook'),
+      ['warning upgrade missing-configmap Deployment/web'],
+    ],
+    ['random-password/chart', upgrade, ['warning upgrade secret-replaced Secret/db']],
+    [
+      'config-change-no-restart/chart',
+      { ...upgrade, upgradeSet: 'level=debug' },
+      ['warning upgrade stale-config Deployment/web'],
+    ],
+    [
+      'rwo-rolling-update/chart',
+      { phases: ['restart'] },
+      ['warning restart rollout-stuck Deployment/wiki'],
+    ],
+    [
+      'rollout-deadlock/chart',
+      { ...upgrade, upgradeSet: 'tag=2' },
+      ['warning upgrade rollout-stuck Deployment/web'],
+    ],
+    [
+      'delete-hook-order/chart',
+      { phases: ['uninstall'] },
+      [
+        'error uninstall hook-failed Job/cleanup',
+        'warning uninstall missing-service-account Job/cleanup',
+      ],
+    ],
+  ])(
+    'finds the mistake in %s, and none in its fixed version',
+    async (path, options, result) => {
+      expect(await resultOf(path, options)).toEqual(result);
+      expect(await resultOf(path, { ...options, set: 'fixed=true' })).toEqual([]);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent.each([
+    [
+      'upgrade-claim-deleted',
+      toV2,
+      ['warning upgrade data-lost PersistentVolumeClaim/data-1', 'outage-by-design'],
+    ],
+    ['upgrade-service-selects-version', toV2, ['warning upgrade service-outage Service/app']],
+    ['upgrade-hook-account/v2', upgrade, []],
+    ['budget-blocks-drain/bad.yaml', {}, ['warning drain drain-blocked PodDisruptionBudget/web']],
+    ['budget-blocks-drain/fixed.yaml', {}, []],
+  ])(
+    'gives the result of %s',
+    async (path, options, result) => {
+      expect(await resultOf(path, options)).toEqual(result);
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
+    'finds that an autoscaler owns the replicas that Helm 4 applies',
+    async () => {
+      const path = 'autoscaler-owns-replicas/chart';
+      expect(await resultOf(path, upgrade)).toEqual(
+        isHelm4 ? ['error upgrade field-conflict Deployment/web'] : [],
+      );
+      expect(await resultOf(path, { ...upgrade, set: 'fixed=true' })).toEqual([]);
+    },
+    timeoutMs,
+  );
+});
+
+describe('frontdesk try PATH', () => {
+  it('runs all phases on an archive, and lists what restarted', async () => {
+    const directory = writeFiles({});
+    execFileSync('helm', ['package', input('upgrade-healthy'), '-d', directory], {
+      env: { ...process.env, HELM_DRIVER: '' },
+    });
+    const archive = join(directory, readdirSync(directory)[0]);
+    const { code, stdout, stderr } = await runCli([
+      'try',
+      archive,
+      '--upgrade-set',
+      'v=2',
+      '--fail-on-note',
+    ]);
+    expect(stdout).toContain('The upgrade restarted Deployment default/app.\n');
+    expect(stderr).toContain('frontdesk: uninstall (5 of 5)\n');
+    expect(code).toBe(0);
+  });
+
+  /** Writes a chart whose templates are the objects. */
+  const chart = (objects, fields = {}) =>
+    writeFiles({
+      'Chart.yaml': [{ apiVersion: 'v2', name: 'shop', version: '1.0.0', ...fields }],
+      'templates/all.yaml': objects,
+    });
+  const widget = object('example.com/v1', 'Widget');
+
+  it("provides a chart's unknown kinds, but not one whose CRD comes too late", async () => {
+    const hook = object('example.com/v1', 'Task')(
+      'a',
+      {},
+      { annotations: { 'helm.sh/hook': 'post-install' } },
+    );
+    expect(await runTry(chart([widget('a'), hook]), '--phases', 'install')).toMatchObject({
+      code: 0,
+      notes: [{ assumption: 'crd-is-installed' }, { assumption: 'crd-is-installed' }],
+    });
+    expect(await runTry(chart([crd('example.com', 'Widget'), widget('a')]))).toMatchObject({
+      code: 1,
+      errors: [expect.stringContaining('no matches for kind "Widget"')],
+    });
+  });
+
+  it('gives the command to run for a template error and for missing dependencies', async () => {
+    const broken = chart([configMap('{{ fail `no name` }}')]);
+    const { errors, phases } = await runTry(input('upgrade-healthy'), '--upgrade-from', broken);
+    expect(errors).toEqual([
+      expect.stringMatching(
+        /^the old version: helm install failed: .*no name[^]*run: helm template /,
+      ),
+    ]);
+    expect(phases.map(({ result }) => result).join()).toBe(
+      'failed,skipped,skipped,skipped,skipped',
+    );
+    const incomplete = chart([], { dependencies: [{ name: 'db', version: '1.0.0' }] });
+    expect((await runTry(incomplete)).errors).toEqual([
+      expect.stringContaining(`run: helm dependency build ${incomplete}`),
+    ]);
+  });
+
+  it('lets a Job reach its TTL before the upgrade changes it', async () => {
+    const migration = (name, spec) => job(name, spec, { image: 'tasks:{{ .Chart.AppVersion }}' });
+    const jobs = [migration('kept', {}), migration('expires', { ttlSecondsAfterFinished: 86_400 })];
+    const { lines } = await runTry(chart(jobs, { appVersion: '1' }));
+    expect(lines).toEqual([expect.stringMatching(/^immutable-field Job\/kept: .* spec.template/)]);
+  });
+
+  it('calls no webhook that has a URL', async () => {
+    let calls = 0;
+    const server = createServer((socket) => socket.destroy(void calls++));
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const webhook = {
+      name: 'all.example.com',
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      clientConfig: { url: `https://127.0.0.1:${server.address().port}` },
+      rules: [
+        { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['*'] },
+      ],
+    };
+    const configuration = object(
+      'admissionregistration.k8s.io/v1',
+      'ValidatingWebhookConfiguration',
+    );
+    const report = await runTry(
+      write(configuration('all', { webhooks: [webhook] }), configMap('a')),
+    ).finally(() => server.close());
+    expect({ ...report, calls }).toMatchObject({
+      code: 0,
+      lines: [],
+      notes: [{ assumption: 'webhook-admits' }],
+      calls: 0,
+    });
+  });
+
+  it('finds an outage and a drain with two budgets, and creates a missing Namespace', async () => {
+    const budget = object('policy/v1', 'PodDisruptionBudget');
+    const spec = { maxUnavailable: 1, selector: { matchLabels: { app: 'web' } } };
+    const objects = [
+      deployment('web', { replicas: 2, strategy: { type: 'Recreate' } }),
+      service('web'),
+      budget('a', { spec }),
+      budget('b', { spec }),
+      configMap('held', {}, { namespace: 'shop', finalizers: ['example.com/cleanup'] }),
+    ];
+    const { findings, notes } = await runTry(write(...objects));
+    expect(findings).toMatchObject([
+      { phase: 'restart', rule: 'service-outage' },
+      { phase: 'drain', message: expect.stringContaining('several budgets select them: a, b') },
+    ]);
+    expect(notes.map(({ assumption }) => assumption)).toEqual([
+      'cluster-provides',
+      'controller-removes-finalizer',
+    ]);
+  });
+
+  it('says that helm is missing', async () => {
+    const path = process.env['PATH'];
+    process.env['PATH'] = '';
+    const result = await runCli(['try', input('upgrade-healthy')]).finally(
+      () => (process.env['PATH'] = path),
+    );
+    expect(result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('is a chart, but helm is not on PATH'),
+    });
+  });
+});
+
+describe('frontdesk try with commands', () => {
+  it('upgrades with the command after --, and skips the time that it waits', async () => {
+    const files = [1, 2].map((tag) => write(deployment('web', { minReadySeconds: 240 + tag })));
+    const apply = (file) => `kubectl apply -f ${file} && kubectl rollout status deployment/web`;
+    const report = await runTry('--before', apply(files[0]), '--', 'sh', '-c', apply(files[1]));
+    expect(report).toMatchObject({ code: 0, lines: [], command: { exitCode: 0 } });
+    expect(report.phases.map(({ name }) => name)).toEqual([
+      'install',
+      'upgrade',
+      'restart',
+      'drain',
+    ]);
+  });
+
+  it("reports the server's warning once, as a note unless there are phases", async () => {
+    const flags = isHelm4 ? '--server-side=false' : '--disable-openapi-validation';
+    const command = [
+      '--',
+      'sh',
+      '-c',
+      `HELM_DRIVER= helm install r ${input('misplaced-field/chart')} ${flags} >/dev/null 2>&1`,
+    ];
+    expect((await runTry('--phases', 'install', ...command)).lines).toEqual([
+      expect.stringMatching(
+        /^server-warning Deployment\/web: .*unknown field .*initialDelaySeconds/,
+      ),
+    ]);
+    expect(await runTry('--fail-on-warning', ...command)).toMatchObject({
+      code: 0,
+      notes: [{ assumption: 'rule-needs-phases' }],
+    });
+  });
+
+  it.each([
+    ['-f', [input('unknown-kind')]],
+    ['--', ['sh', '-c', `kubectl apply -f ${input('unknown-kind')} >/dev/null`]],
+  ])('fails on an unknown kind with %s, unless --ignore accepts it', async (flag, args) => {
+    const failed = await runTry(flag, ...args);
+    expect(failed.findings[0]).toMatchObject({ rule: 'unknown-kind', severity: 'error' });
+    const accepted = await runTry('--ignore', 'unknown-kind', flag, ...args);
+    expect([failed.code, accepted.code, accepted.lines]).toEqual([1, 0, []]);
+  });
+});
