@@ -55,5 +55,29 @@ export const exceptions: Record<string, Exception[]> = {
       message: /ignore\[0\]: expected at least one of kind, name, field/,
       reason: 'the same error has other words',
     },
+    {
+      file: 'test/cli/command-table.test.ts',
+      title: /suggest similar names and report the position of a manifest error/,
+      message: /no version app\/v1; did you mean apiVersion: apps\/v1\?/,
+      reason: 'the same error now ends with a hint',
+    },
+    {
+      file: 'test/cli/test-controller/test-controller.long.test.ts',
+      title: /reports denied requests, unused permissions and what is left behind/,
+      message: /Expected {2}- 0\n[^]*\+ +"type": "left-after-deletion"/,
+      reason: 'a warning in the JSON report has the additional field `type`',
+    },
+    {
+      file: 'test/cli/test-controller/test-controller.long.test.ts',
+      title: /no-such-program/,
+      message: /"no-such-program" not found/,
+      reason: 'a missing program is a usage error, and "inconclusive" was a wrong result',
+    },
+    {
+      file: 'test/docs/guides.long.test.ts',
+      title: /docs\/try\.md/,
+      message: /Expected {2}- 0\n[^]*\+ Checked:/,
+      reason: 'the text report keeps its lines, and adds what was checked and the lowest release',
+    },
   ],
 };
