@@ -44,6 +44,7 @@ function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]):
   if (!group.includes('.')) return true;
   return served.some((other) => {
     if (other.kind !== kind) return false;
+    if (closestTo(group, [other.group]) !== undefined) return true;
     const labels = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
     return group.split('.').every((label) => closestTo(label, labels) !== undefined);
   });

@@ -20,7 +20,7 @@ import type { Problem } from './problem.js';
 import type { Plan } from './steps/plan.js';
 import type { Step } from './steps/step.js';
 import type { Outcome, Trial } from './trial.js';
-import type { TryChanges, TryPhaseResult } from './types.js';
+import type { TryChanges, TryPhase, TryPhaseResult } from './types.js';
 
 /** An autoscaler scales down after five minutes by default. */
 const autoscalerDelayMs = 330_000;
@@ -45,40 +45,40 @@ export class Phases {
   /** With `keepsFailure`, a run that has failed is not uninstalled, so that it can be inspected. */
   async run(keepsFailure: boolean): Promise<void> {
     const trial = this.#trial;
-    const { phases, hasPhases, log } = trial.settings;
-    const laterPhases = {
+    const later = {
       upgrade: (before: Outcome) => this.#upgrade(before),
       restart: (before: Outcome) => this.#restart(before),
       drain: (before: Outcome) => this.#drain(before),
       uninstall: (before: Outcome) => this.#uninstall(before),
     };
-    /** It is undefined once a phase has failed in a way that leaves nothing sound to go on from. */
-    let current: Outcome | undefined;
-    for (const name of phases) {
-      const isKept = name === 'uninstall' && keepsFailure && this.#hasFailed();
-      const before = isKept ? undefined : current;
-      const runPhase =
-        name === 'install' ? () => this.#install() : before && (() => laterPhases[name](before));
-      if (runPhase === undefined) {
-        this.results.push({ name, result: 'skipped' });
-        continue;
-      }
-      if (hasPhases) log(`frontdesk: ${name} (${this.results.length + 1} of ${phases.length})`);
-      trial.phase = name;
-      const errorCount = trial.errors.length;
-      current = await runPhase();
-      if (trial.errors.length > errorCount) current = undefined;
-      const isOk =
-        current !== undefined && trial.judge(trial.problems.filter((it) => it.phase === name)).ok;
-      this.results.push({ name, result: isOk ? 'passed' : 'failed' });
-      if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
+    let current = await this.#runPhase('install', () => this.#install());
+    if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
+    for (const name of trial.settings.phases.filter((it) => it !== 'install')) {
+      const before = current;
+      const hasFailed = this.results.some(({ result }) => result === 'failed');
+      const isKept = name === 'uninstall' && keepsFailure && hasFailed;
+      if (before === undefined || isKept) this.results.push({ name, result: 'skipped' });
+      else current = await this.#runPhase(name, () => later[name](before));
     }
     const { rules } = trial.behaviors;
     if (rules.length > 0) trial.report(checkBehaviorRules(rules, await trial.observe()), 'install');
   }
 
-  #hasFailed(): boolean {
-    return this.results.some(({ result }) => result === 'failed');
+  /** Like each phase, it resolves to undefined if a failure has left nothing to go on from. */
+  async #runPhase(
+    name: TryPhase,
+    run: () => Promise<Outcome | undefined>,
+  ): Promise<Outcome | undefined> {
+    const trial = this.#trial;
+    const { phases, hasPhases, log } = trial.settings;
+    if (hasPhases) log(`frontdesk: ${name} (${this.results.length + 1} of ${phases.length})`);
+    trial.phase = name;
+    const outcome = await run();
+    const isComplete = outcome !== undefined && trial.errors.length === 0;
+    const isOk = isComplete && trial.judge(trial.problems.filter((it) => it.phase === name)).ok;
+    this.results.push({ name, result: isOk ? 'passed' : 'failed' });
+    if (hasPhases && !isComplete) trial.notChecked.push(`the rest of ${name}, after its failure`);
+    return isComplete ? outcome : undefined;
   }
 
   async #install(): Promise<Outcome | undefined> {
@@ -231,6 +231,7 @@ export class Phases {
     const result = await step(trial);
     if (result.ok) return true;
     const history = await trial.observe();
+    this.installed ??= { history, readiness: new Map() };
     const failedHooks = trial.settings.hasPhases ? [...checkHooks(history, sinceMs)] : [];
     const causes = [
       ...failedHooks,

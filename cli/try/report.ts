@@ -168,7 +168,7 @@ function toTestCase(
 }
 
 const caseNameOf = (finding: TryFinding): string =>
-  describeObject(finding.object) + (isReadiness(finding) ? '' : `: ${finding.rule}`);
+  describeObject(finding.object) + (isReadiness(finding) ? '' : `: ${finding.rule}`) + (finding.phase === undefined ? '' : ` in ${finding.phase}`);
 
 function formatXml(
   { command, errors, workloads, findings, notes }: TryReport,

@@ -32,6 +32,7 @@ describe('findUnknownKinds', () => {
     ['rbac.k8s.io/v1', 'Role'],
     ['rbac.authorisation.k8s.io/v1', 'Role'],
     ['networking.io/v1', 'Ingress'],
+    ['networking.k8.io/v1', 'Ingress'],
   ])('leaves out the mistake %s %s', (apiVersion, kind) => {
     expect(findUnknownKinds([object(apiVersion, kind)], served)).toEqual([]);
   });

@@ -105,12 +105,24 @@ function* checkTarget(
   const group =
     typeof stated === 'string' && (stated !== '' || kind !== row.kind) ? stated : (row.group ?? '');
   const type = group.includes('.') && kind !== 'Service' ? `${kind}.${group}` : kind;
-  if (subject.find(type, namespace, name) !== undefined) return;
-  const names = subject.list(type, namespace).map(({ metadata }) => metadata.name);
   const target = { kind, namespace, name };
+  const found = subject.find(type, namespace, name);
+  if (found !== undefined) {
+    const section = field('sectionName');
+    const listeners = getObjects(found, 'spec', 'listeners').map((it) => getString(it, 'name'));
+    if (section === undefined || kind !== 'Gateway' || listeners.includes(section)) return;
+    const message = `Gateway "${name}" has no listener "${section}" (${row.path})`;
+    yield { target, message, advice: suggest(section, listeners, 'it has') };
+    return;
+  }
+  const names = subject.list(type, namespace).map(({ metadata }) => metadata.name);
   const message = `${kind} "${name}" not found (${row.path})`;
-  if (row.isShared === true || isClusterScoped)
-    yield { target, message, ...unknownValue(likelyName(name, names)) };
+  const otherScope = isClusterScoped ? type.replace('Cluster', '') : `Cluster${type}`;
+  const namesake = subject.find(otherScope, undefined, name);
+  // A project that has objects of the kind in its own namespace means one of those.
+  const isShared = isClusterScoped || (row.isShared === true && names.length === 0);
+  if (namesake !== undefined) yield { target, message, advice: `; there is ${labelOf(namesake)}` };
+  else if (isShared) yield { target, message, ...unknownValue(likelyName(name, names)) };
   else {
     const cause = { type: 'missing-object', subject, target } as const;
     yield { target, message, advice: suggest(name, names, 'there are'), cause };
@@ -139,9 +151,8 @@ function* checkMonitor(
     const own = candidates.filter(({ metadata }) => history.rootOf(history.get(metadata.uid)));
     const closest = closestByLabels(wanted, own);
     const elsewhere = all.find(({ metadata }) => matcher.matches(metadata.labels));
-    let advice = closest?.distance
-      ? `; ${labelOf(closest.object)} has ${describeMiss(closest)}`
-      : '';
+    const owner = history.rootOf(history.get(closest?.object.metadata.uid))?.object;
+    let advice = owner && closest?.distance ? `; ${labelOf(owner)} has ${describeMiss(closest)}` : '';
     if (elsewhere) advice = `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`;
     const isTypo = elsewhere !== undefined || (closest?.isTypo === true && closest.distance > 0);
     // A monitor that looks beyond its own namespace, or comes without a target, is for other software.

@@ -14,6 +14,8 @@ import { findUnfinishedHooks } from '../waiting-for.js';
 import { labelOf, livePods } from './subject.js';
 
 const maxDetailLength = 300;
+/** The API has no reason for an immutable field, so its clients go by kube-apiserver's words. */
+const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
 export function* checkHooks(history: History, sinceMs: number): Iterable<Problem> {
   for (const { entry, reason } of findUnfinishedHooks(history)) {
@@ -62,15 +64,11 @@ function describeRejection(
       message: `the upgrade sets ${fields}, which another manager has changed: ${conflict.message}`,
       advice: '; leave the field out of the manifest',
     };
-  // The API has no reason for an immutable field. Clients know it by apimachinery's
-  // FieldImmutableErrorMsg, or by an update that is forbidden.
-  const forbidden = causes.find(({ reason }) => reason === 'FieldValueForbidden');
-  const isImmutable =
-    forbidden !== undefined || causes.some((it) => /immutable|may not change/.test(it.message));
-  if (code === 422 && verb !== 'create' && current !== undefined && isImmutable)
+  const fixed = causes.find((it) => immutableText.test(it.message));
+  if (code === 422 && verb !== 'create' && current !== undefined && fixed !== undefined)
     return {
       rule: 'immutable-field',
-      message: `the upgrade changes ${fields}, which cannot change${forbidden ? ` (${forbidden.message})` : ''}`,
+      message: `the upgrade changes ${fields}, which cannot change${fixed.reason === 'FieldValueForbidden' ? ` (${fixed.message.split('\n')[0] ?? ''})` : ''}`,
       advice: '; keep versions and other changing values out of it, or give the object a new name',
       cause: { type: 'immutable-field', object: current },
     };

@@ -1,4 +1,5 @@
 // Runs the user's own commands: the one after `--`, and that of --before.
+import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { CommandOutput } from '../../command.js';
 import { nothingCreatedProblem } from '../checks/inputs.js';
@@ -15,7 +16,7 @@ const stuckMessage = 'the command was stopped, because what Helm waited for coul
 
 /** Resolves to the exit code. The command runs again if --ignore has provided a kind that it lacked. */
 async function run(trial: Trial, args: readonly string[]): Promise<number> {
-  const { log, terminal, hasPhases } = trial.settings;
+  const { log, terminal, hasPhases, patterns } = trial.settings;
   const unknown: KubeObject[] = [];
   const onErrorLine = (line: string): void => {
     for (const [, kind = '', apiVersion = ''] of line.matchAll(noKindMatch))
@@ -25,11 +26,16 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
     onErrorLine(line);
     log(line);
   };
+  // An interactive program, such as a shell, must keep the terminal as its stderr.
+  const readsErrors =
+    !process.stderr.isTTY ||
+    ['helm', 'kubectl'].includes(basename(args[0] ?? '')) ||
+    patterns.some(({ text }) => text.startsWith('unknown-kind'));
   // Only a command outside the terminal can be stopped together with its children.
   const output: CommandOutput =
     terminal === undefined || hasPhases
       ? { type: 'lines', onLine }
-      : { type: 'terminal', stdout: terminal, onErrorLine };
+      : { type: 'terminal', stdout: terminal, ...(readsErrors && { onErrorLine }) };
   const { end, isStuck } = await drive(trial, args, { env: environmentOf(trial), output });
   if (end.type === 'not-started') {
     const [program = ''] = args;

@@ -22,8 +22,11 @@ export interface Plan {
 export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
   const { filename, kustomize, path = kustomize, upgradeFrom, before, command } = settings;
   if (filename !== undefined) await rejectRawSources(filename, settings.recursive);
-  const files =
-    filename === undefined ? undefined : manifestProject(await loadManifests(settings), filename);
+  const set = filename === undefined ? undefined : await loadManifests(settings);
+  const [error] = set?.errors ?? [];
+  if (error !== undefined && path !== undefined && formatOf(path) === 'chart')
+    throw new UsageError(`${error.message}; -f takes manifests, and --values a chart's values`);
+  const files = set && manifestProject(set, filename);
   const load = async (source: string): Promise<Project> => {
     const format = source === kustomize ? 'kustomization' : formatOf(source);
     if (format === 'chart') return loadChart(source, settings, directory);

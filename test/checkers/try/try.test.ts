@@ -208,6 +208,7 @@ describe('frontdesk try', () => {
     [['--phases', 'upgrade', '--', 'true'], 2, 'the phase upgrade needs --before'],
     [['-f', fixture('charts/job')], 1, 'is a chart, not plain manifests; run: frontdesk try '],
     [['-f', fixture('inputs/kustomization/one')], 1, 'is a kustomization, not plain manifests'],
+    [[fixture('charts/job'), '-f', fixture('charts/job/templates/all.yaml')], 2, 'and --values a'],
     [['missing'], 1, 'missing does not exist'],
     [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
     [['--', 'helm install'], 1, 'cannot run "helm install": command not found; for a shell'],
