@@ -61,7 +61,7 @@ itWithServer(
   'failing upgrades are rejected as by the kube-apiserver in KUBE_BIN_DIR',
   async () => {
     const directory = await mkdtemp(join(tmpdir(), 'frontdesk-upgrades-'));
-    const certificates = new EnvtestCertificates(directory);
+    const certificates = new EnvtestCertificates(join(directory, 'certificates'));
     await certificates.write();
     const etcd = await EtcdProcess.start();
     const cluster = await startCluster({ serviceClusterIpRange: ['10.96.0.0/16'] });
