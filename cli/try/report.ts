@@ -168,7 +168,9 @@ function toTestCase(
 }
 
 const caseNameOf = (finding: TryFinding): string =>
-  describeObject(finding.object) + (isReadiness(finding) ? '' : `: ${finding.rule}`) + (finding.phase === undefined ? '' : ` in ${finding.phase}`);
+  describeObject(finding.object) +
+  (isReadiness(finding) ? '' : `: ${finding.rule}`) +
+  (finding.phase === undefined ? '' : ` in ${finding.phase}`);
 
 function formatXml(
   { command, errors, workloads, findings, notes }: TryReport,

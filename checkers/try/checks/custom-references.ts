@@ -152,7 +152,8 @@ function* checkMonitor(
     const closest = closestByLabels(wanted, own);
     const elsewhere = all.find(({ metadata }) => matcher.matches(metadata.labels));
     const owner = history.rootOf(history.get(closest?.object.metadata.uid))?.object;
-    let advice = owner && closest?.distance ? `; ${labelOf(owner)} has ${describeMiss(closest)}` : '';
+    let advice =
+      owner && closest?.distance ? `; ${labelOf(owner)} has ${describeMiss(closest)}` : '';
     if (elsewhere) advice = `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`;
     const isTypo = elsewhere !== undefined || (closest?.isTypo === true && closest.distance > 0);
     // A monitor that looks beyond its own namespace, or comes without a target, is for other software.

@@ -24,6 +24,9 @@ export const raiseVersion = (version: string): string =>
     (_, head: string, last: string) => `${head}${BigInt(last) + 1n}`,
   );
 
+const flags = (name: string, list: string | readonly string[] = []): string[] =>
+  [list].flat().map((value) => `--${name}=${value}`);
+
 /** `temporary` is a directory for the copies. Nothing is written to the chart. */
 export async function loadChart(
   path: string,
@@ -41,8 +44,6 @@ export async function loadChart(
   const isValidRelease = /^[a-z][a-z\d-]{0,51}[a-z\d]$/.test(field('name'));
   const { releaseName = isValidRelease ? field('name') : 'release' } = settings;
   const release = new Release(releaseName, source, temporary);
-  const flags = (name: string, list: string | readonly string[] = []): string[] =>
-    [list].flat().map((value) => `--${name}=${value}`);
   const values = [...flags('values', settings.values), ...flags('set', settings.set)];
   const upgradeValues = [
     ...values,

@@ -441,11 +441,21 @@ describe('judge', () => {
 
 it.each([
   ['FieldValueInvalid', 'cannot change roleRef', 'immutable-field'],
-  ['FieldValueForbidden', "updates to statefulset spec for fields other than 'replicas' are forbidden", 'immutable-field'],
-  ['FieldValueForbidden', "may not be specified when strategy `type` is 'Recreate'", 'object-rejected'],
+  [
+    'FieldValueForbidden',
+    "updates to statefulset spec for fields other than 'replicas' are forbidden",
+    'immutable-field',
+  ],
+  [
+    'FieldValueForbidden',
+    "may not be specified when strategy `type` is 'Recreate'",
+    'object-rejected',
+  ],
   ['FieldValueInvalid', 'Invalid value: "hunter2"', 'object-rejected'],
 ])('checkRejections classifies %s: %s, and quotes no Secret', (reason, message, rule) => {
-  const error = new ApiError(422, 'Invalid', message, { details: { causes: [{ reason, message, field: 'spec' }] } });
+  const error = new ApiError(422, 'Invalid', message, {
+    details: { causes: [{ reason, message, field: 'spec' }] },
+  });
   const request = { verb: 'patch', resource: { kind: 'Secret', group: '' }, name: 'a', error };
   expect(checkRejections(historyOf(secret('a'), { request }), 0)).toMatchObject([
     { rule, message: expect.not.stringContaining('hunter2') },
@@ -454,18 +464,36 @@ it.each([
 
 describe('the references of well-known custom resources', () => {
   const monitor = (kind, spec) =>
-    resource('monitoring.coreos.com', kind, 'a', { selector: { matchLabels: { app: 'web' } }, ...spec });
+    resource('monitoring.coreos.com', kind, 'a', {
+      selector: { matchLabels: { app: 'web' } },
+      ...spec,
+    });
   const issued = (issuerRef) => resource('cert-manager.io', 'Certificate', 'a', { issuerRef });
   const gateway = (kind, spec) => resource('gateway.networking.k8s.io', kind, 'gw', spec);
 
   it.each([
-    [[monitor('PodMonitor', { podMetricsEndpoints: [{ port: 'metrics' }] })], 'no port named "metrics"'],
-    [[monitor('PodMonitor', { namespaceSelector: { matchNames: ['prod'] } })], 'it matches one in namespace default'],
-    [[resource('keda.sh', 'ScaledObject', 'a', { scaleTargetRef: { name: 'wbe' } })], 'did you mean "web"?'],
-    [[issued({ name: 'ca' }), resource('cert-manager.io', 'ClusterIssuer', 'ca')], 'there is ClusterIssuer ca'],
+    [
+      [monitor('PodMonitor', { podMetricsEndpoints: [{ port: 'metrics' }] })],
+      'no port named "metrics"',
+    ],
+    [
+      [monitor('PodMonitor', { namespaceSelector: { matchNames: ['prod'] } })],
+      'it matches one in namespace default',
+    ],
+    [
+      [resource('keda.sh', 'ScaledObject', 'a', { scaleTargetRef: { name: 'wbe' } })],
+      'did you mean "web"?',
+    ],
+    [
+      [issued({ name: 'ca' }), resource('cert-manager.io', 'ClusterIssuer', 'ca')],
+      'there is ClusterIssuer ca',
+    ],
     [[issued({ name: 'ca' }), resource('cert-manager.io', 'Issuer', 'own')], 'there are own'],
     [
-      [gateway('Gateway', { listeners: [{ name: 'https' }] }), gateway('HTTPRoute', { parentRefs: [{ name: 'gw', sectionName: 'tls' }] })],
+      [
+        gateway('Gateway', { listeners: [{ name: 'https' }] }),
+        gateway('HTTPRoute', { parentRefs: [{ name: 'gw', sectionName: 'tls' }] }),
+      ],
       'has no listener "tls"',
     ],
   ])('find mistake %#', async (objects, text) => {
