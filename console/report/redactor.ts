@@ -13,6 +13,8 @@ const minLength = 4;
 const minSubstringLength = 8;
 /** The lines of a value are also replaced one by one, because logs indent and prefix them. */
 const minLineLength = 20;
+/** A shorter text has not been cut off. */
+const minCutLength = 256;
 const hidden = '[redacted]';
 
 /** Credentials that are recognized by their form. A first group is kept. */
@@ -91,11 +93,12 @@ export class Redactor {
     let result = '';
     let end = 0;
     for (const { index } of text.matchAll(this.#prefixes)) {
-      const candidates = this.#byPrefix.get(text.slice(index, index + minLength));
-      const value = candidates?.find((candidate) => occursAt(text, index, candidate));
-      if (value === undefined || index + value.length <= end) continue;
-      result += text.slice(end, index) + (this.#labels.get(value) ?? hidden);
-      end = index + value.length;
+      for (const value of this.#byPrefix.get(text.slice(index, index + minLength)) ?? []) {
+        const length = matchLength(text, index, value);
+        if (length === 0 || index + length <= end) continue;
+        result += text.slice(end, index) + (this.#labels.get(value) ?? hidden);
+        end = index + length;
+      }
     }
     return result + text.slice(end);
   }
@@ -122,14 +125,19 @@ export class Redactor {
   }
 }
 
-function occursAt(text: string, index: number, value: string): boolean {
-  if (value.length < minSubstringLength) {
-    const neighbors = `${text[index - 1] ?? ''}${text[index + value.length] ?? ''}`;
-    return text.startsWith(value, index) && !/[\w-]/.test(neighbors);
+/** Returns how many characters at `index` show the value, or its start if the text was shortened. */
+function matchLength(text: string, index: number, value: string): number {
+  let length = 0;
+  while (length < value.length && text[index + length] === value[length]) length += 1;
+  const end = index + length;
+  if (length < minSubstringLength) {
+    const isWord = !/[\w-]/.test(`${text[index - 1] ?? ''}${text[end] ?? ''}`);
+    return length === value.length && isWord ? length : 0;
   }
-  // The request log shortens long messages, possibly in the middle of a value.
-  const found = text.slice(index, index + value.length);
-  return found === value || (index >= 256 && value.startsWith(found));
+  // Assertion libraries end a long string with an ellipsis, and the request log just cuts it off.
+  const isShortened =
+    /^(?:…|\.\.\.)/.test(text.slice(end, end + 3)) || (end === text.length && end >= minCutLength);
+  return length === value.length || isShortened ? length : 0;
 }
 
 /** Tools such as kubectl, kapp and kopf keep a copy of the whole object in an annotation. */

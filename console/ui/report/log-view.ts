@@ -19,7 +19,8 @@ export const noFilter: RowFilter = { search: '', user: '', client: '', resource:
 /** Equal requests, oldest first. */
 export type RowGroup = readonly [LogRow, ...LogRow[]];
 
-export const clientOf = ({ userAgent }: LogRow): string => clientNameOf(userAgent);
+export const clientOf = ({ userAgent }: LogRow): string =>
+  clientNameOf(userAgent).replace(/^kubernetes-client-/, '');
 
 /** A failure is never hidden. On a Lease, it stops a controller from leading. */
 export const isBackground = ({ resource, code = 0, fault }: LogRow): boolean =>

@@ -21,6 +21,7 @@ it.each([
   ['another-\x1b[7mvalue\x1b[27m', '[Secret db/pw #2]'],
   ['log: second line of the private file', 'log: [Secret db/config]'],
   [`${'.'.repeat(490)}another-va`, `${'.'.repeat(490)}[Secret db/pw #2]`],
+  ["expected 'another-va…' and another-vase", "expected '[Secret db/pw #2]…' and another-vase"],
   ['admin, cluster-admin, 7, true', '[Secret db/user], cluster-admin, 7, true'],
   ['Authorization: Bearer abcdef.0123456789', 'Authorization: Bearer [redacted]'],
   ['got eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhIn0.c2ln.', 'got [redacted].'],
