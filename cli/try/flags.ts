@@ -21,6 +21,7 @@ const repeated = (value: string, help: string) => ({
   isRepeated: true,
 });
 const phase = oneOf('install', 'upgrade', 'restart', 'drain', 'uninstall');
+import { reportFlag } from '../output/report-flag.js';
 
 export const tryFlags = {
   kustomize: { ...text('DIR', 'Like PATH, for a kustomization.'), shorthand: 'k' },
@@ -55,6 +56,7 @@ export const tryFlags = {
     help: "Output format: text (the default), or json or junit, which move the command's output to stderr.",
     parse: oneOf('text', 'json', 'junit'),
   },
+  report: reportFlag,
   'fail-on-warning': {
     value: '',
     default: 'false',

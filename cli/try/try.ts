@@ -10,6 +10,7 @@ import { printable } from '../../runtime/sanitize.js';
 import { splitShorthands } from '../client/flags.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { tryFlags } from './flags.js';
+import { writeTryReport } from './html-report.js';
 import { formatters } from './report.js';
 
 type Flags = FlagValues<typeof tryFlags>;
@@ -37,14 +38,23 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
       {
         keepsFailure: keepMs > 0,
         onStart: async ({ cluster }) => {
+          if (flags.report !== undefined) await cluster.startRequestLog();
           if (keepMs > 0) await cluster.openConsole(debuggingConsole);
         },
-        onReport: async (report, { cluster: { consoleLink }, kubeconfigPath }) => {
+        onReport: async (report, { cluster, kubeconfigPath }) => {
           process.stdout.write(formatters[output](report, settings));
+          const text = formatters.text(report, settings);
+          if (flags.report !== undefined)
+            await writeTryReport(flags.report, { report, argv, text, cluster });
           if (report.ok) return;
           await keepOnFailure(
-            { consoleLink, kubeconfigPath },
-            { subject: 'the run', keepMs, signal },
+            { consoleLink: cluster.consoleLink, kubeconfigPath },
+            {
+              subject: 'the run',
+              failure: { title: 'frontdesk try', error: text },
+              keepMs,
+              signal,
+            },
           );
         },
       },

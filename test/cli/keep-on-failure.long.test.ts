@@ -125,6 +125,27 @@ it(
 );
 
 it(
+  'frontdesk try --report shows its phases, findings and requests, without Secret values',
+  async () => {
+    const manifests = [
+      '{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: not-for-reports}}',
+      '{apiVersion: v1, kind: Pod, metadata: {name: bad}}',
+    ];
+    writeFileSync(join(directory, 'app.yaml'), manifests.join('\n---\n'));
+    const { code } = await start([program, 'try', 'app.yaml', '--report=try.html'], '').ended;
+    const html = readFileSync(join(directory, 'try.html'), 'utf8');
+    const { verdict, grid, findings, runs } = readReport(html);
+    expect([code, verdict.label]).toEqual([1, 'Failed']);
+    expect(grid.rows[0]).toMatchObject({ title: 'install', cells: [[{ label: 'failed' }]] });
+    expect(findings[0]).toMatchObject({ outcome: 'error', text: expect.stringContaining('"bad"') });
+    expect(runs[0].rows.find(({ id }) => id === runs[0].focusId).code).toBe(422);
+    expect(html).toContain('[Secret db/password]');
+    expect(html).not.toMatch(new RegExp(`not-for-reports|${btoa('not-for-reports')}`));
+  },
+  timeoutMs,
+);
+
+it(
   'frontdesk try does not wait after a success, and rejects a value without a unit',
   async () => {
     const manifest = '{apiVersion: v1, kind: ConfigMap, metadata: {name: good}}';

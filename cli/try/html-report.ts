@@ -1,0 +1,63 @@
+// The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
+import type { CheckedCluster } from '../../checkers/checked-cluster.js';
+import { describeObject } from '../../checkers/report.js';
+import type { TryReport } from '../../checkers/try/types.js';
+import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
+import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
+
+const phaseOutcomes = { passed: 'passed', failed: 'error', skipped: 'skipped' } as const;
+
+function summarize(report: TryReport, argv: readonly string[], text: string): ReportSummary {
+  const { ok, errors, command, phases, notes } = report;
+  const active = report.findings
+    .filter(({ ignored }) => !ignored)
+    .sort((a, b) => Number(a.severity !== 'error') - Number(b.severity !== 'error'));
+  const failures = [...errors];
+  if (command !== undefined && command.exitCode !== 0) {
+    const awaited = (command.waitingFor ?? []).map((it) => `${describeObject(it)}: ${it.reason}`);
+    failures.push([`The command exited with code ${command.exitCode}`, ...awaited].join('\n'));
+  }
+  const findings: ReportFinding[] = [
+    ...active.map(({ severity, object, rule, message, phase }) => ({
+      outcome: severity,
+      title: `${describeObject(object)}: ${rule}${phase === undefined ? '' : ` (${phase})`}`,
+      text: message,
+      objectName: object?.name,
+    })),
+    ...findingsOfNotes(notes),
+  ];
+  // A shortened title could end in a part of a Secret's value, which would not be recognized.
+  findings.unshift(
+    ...failures.map((error) => ({
+      outcome: 'error' as const,
+      title: error.replace(/(?:: |\n)[^]*/, ''),
+      text: error,
+    })),
+  );
+  const rows = phases.map(({ name, result }) => {
+    const index = active.findIndex(({ phase }) => phase === name);
+    const finding = index < 0 ? undefined : failures.length + index;
+    return { title: name, cells: [[{ label: result, outcome: phaseOutcomes[result], finding }]] };
+  });
+  return {
+    title: formatCommand('try', argv),
+    verdict: ok ? { label: 'Passed', outcome: 'passed' } : { label: 'Failed', outcome: 'error' },
+    grid: { title: 'Phase', columns: ['Result'], rows },
+    findings,
+    sections: [{ title: 'The whole output', text }],
+  };
+}
+
+interface TryResult {
+  readonly report: TryReport;
+  readonly argv: readonly string[];
+  /** The report as the terminal shows it. */
+  readonly text: string;
+  readonly cluster: CheckedCluster;
+}
+
+export const writeTryReport = (path: string, { report, argv, text, cluster }: TryResult) =>
+  writeHtmlReport(path, async () => ({
+    summary: summarize(report, argv, text),
+    runs: new Map([['Requests', await cluster.failureReports.record()]]),
+  }));
