@@ -27,6 +27,7 @@ it('each flag that a page mentions exists', () => {
     'all',
     'cases',
     'context',
+    'enable-source-maps',
     'force',
     'grace-period',
     'help',
