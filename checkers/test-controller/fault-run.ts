@@ -247,7 +247,12 @@ export class FaultRun {
     const before = index === endIndex ? this.#before : undefined;
     // In these runs, the objects have another history on purpose.
     const present = differences.filter(isCorrectable);
-    if (type === 'drift') return present.filter(({ object }) => object === drift?.key);
+    // Only the drift itself counts, and not an annotation that records its repair.
+    if (type === 'drift')
+      return present.filter(
+        ({ object, field = '' }) =>
+          object === drift?.key && !field.startsWith('metadata.annotations'),
+      );
     if (type === 'fresh-creation') return present;
     if (type === 'upgrade')
       return [

@@ -50,7 +50,7 @@ export function flatten(objects: readonly KubeObject[], options: FlattenOptions 
 }
 
 function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
-  const { rewrite = (text) => text, isCompared = () => true } = options;
+  const { rewrite = (text: string) => text, isCompared = () => true } = options;
   const leaf = (path: string, text: string): Leaf[] =>
     isCompared(rewrite(path)) ? [[rewrite(path), rewrite(text)]] : [];
 

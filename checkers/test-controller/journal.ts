@@ -115,7 +115,7 @@ function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
 
 /** The recorder must have been refreshed. */
 export function takeSnapshot(recorder: Recorder, options: JournalOptions): Snapshot {
-  const { controllerUser, stepStartMs, ignore } = options;
+  const { controllerUser, ignore } = options;
   const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
   const own = recorder.requests.filter(({ user }) => user === controllerUser);
   const statusKinds = new Set([

@@ -221,7 +221,7 @@ function planSpans({ baseline, steps, index, writes, plan }: StepContext): Plann
     stepChanges.some((path) => path === wholeObject || later.stepChanges.includes(path));
   const span: Span = {
     startsWithCreation: first.every(({ isNew }) => isNew),
-    isOverwritten: first.some((it) => !it.exists || second.some((later) => overwrites(it, later))),
+    isOverwritten: first.some((it) => second.some((later) => overwrites(it, later))),
     endsWithDeletion: second.some(
       ({ stepChanges, isNew }) => !isNew && stepChanges.includes(wholeObject),
     ),

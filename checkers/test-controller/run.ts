@@ -217,12 +217,13 @@ export class Run {
     this.settings.signal.throwIfAborted();
     await this.onTick?.();
     await this.controller.restartIfDue();
-    const isBusy = this.#isBusy();
     // While this process has no time to spare, a TLS handshake or an event can be waiting for it.
     // Such a tick counts only after several ticks without any work.
     const hadSpareTime = performance.eventLoopUtilization(utilization).idle > 0;
     const saturatedMs = isSteady ? steadyTickMs : 0;
     const maxIdleMs = hadSpareTime ? (isSteady ? 2 * steadyTickMs : 1.2 * tickMs) : saturatedMs;
+    // Reading the states of the threads is costly, and would add to the load for nothing.
+    const isBusy = this.#isServing() || (maxIdleMs > 0 && this.controller.isRunnable);
     const idleMs = isBusy ? 0 : Math.min(performance.now() - startMs, maxIdleMs);
     const isActive = this.activity !== this.#lastActivity;
     this.#idleTicks = isBusy || isActive ? 0 : this.#idleTicks + Number(idleMs > 0);
@@ -233,17 +234,13 @@ export class Run {
     if (this.quietMs >= waitingAfterMs) this.onWaiting?.();
   }
 
-  #isBusy(): boolean {
+  #isServing(): boolean {
     if (this.requestCount !== this.#lastRequestCount) return true;
     const { simulation } = this.environment.cluster;
     const { busy = [], timers = [] } = simulation?.pendingWork(timerHorizonMs) ?? {};
     const isServed = ({ id, verb, subresource, fault }: RequestRecord): boolean =>
       id > this.#startId && verb !== 'watch' && subresource !== 'log' && fault?.type !== 'hold';
-    return (
-      busy.length + timers.length > 0 ||
-      this.#openRequests().some(isServed) ||
-      this.controller.isRunnable
-    );
+    return busy.length + timers.length > 0 || this.#openRequests().some(isServed);
   }
 
   /**

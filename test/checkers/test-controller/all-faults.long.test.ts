@@ -70,7 +70,7 @@ describe('test-controller --faults all', () => {
     ],
     [
       'remembers-deletion',
-      [...one, '--quiet-period=2s'],
+      [...one, '--quiet-period=5s'],
       '2/recreate',
       'Pod default/demo: is missing',
     ],
@@ -104,7 +104,7 @@ describe('test-controller --faults all', () => {
       ];
       const { code, stdout } = await startSweep([...args, ...servers('keeps-keys')]).result;
       expect(stdout).toMatch(
-        /<failure message="1 warning">Warning: ConfigMap default\/demo: data.clustered is &quot;true&quot; after an update, but unset after a fresh creation/,
+        /<failure message="1 warning">Warning: ConfigMap default\/demo: data.clustered is &#34;true&#34; after an update, but unset after a fresh creation/,
       );
       expect(code).toBe(1);
     },

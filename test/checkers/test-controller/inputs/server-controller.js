@@ -56,7 +56,7 @@ async function runServer(name, ownerReferences) {
 async function reconcile(widget) {
   const { name, uid, deletionTimestamp, finalizers } = widget.metadata;
   if (deletionTimestamp) return finalize(widget);
-  if (has('remembers-deletion') && Date.now() - deletedAt.get(name) < 1500) return;
+  if (has('remembers-deletion') && Date.now() - deletedAt.get(name) < 4500) return;
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Widget', name, uid }];
   const tokens = has('cached-token') ? [...secretCache.values()] : (await read(secrets)).items;
   if (!tokens.some(({ metadata }) => metadata.ownerReferences[0].uid === uid))
