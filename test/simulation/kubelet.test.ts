@@ -31,7 +31,12 @@ function summarize({ status }) {
 }
 
 const newKubelet = (settings = {}) =>
-  createKubelet({ behaviors: { rules: [] }, podMemories: new Map(), ...settings });
+  createKubelet({
+    behaviors: { rules: [] },
+    podMemories: new Map(),
+    attachment: { isExclusive: false },
+    ...settings,
+  });
 
 /** Applies the kubelet's writes and follows its timers. Each step is `second state containers`. */
 function run(initial, { from = 0, until = 100, others = [], ...settings } = {}) {

@@ -1,10 +1,12 @@
-// The waits of `frontdesk/testing`, for tests that have only a client.
-import * as waits from '../../cluster/testing/wait-for.js';
+// The waits of a cluster, for tests that have only a client.
+import { createWaits } from '../../cluster/test-controls/wait-for.js';
 
-const clusterOf = (client) => ({ client: () => client, diagnose: () => Promise.resolve([]) });
+const waitsOf = (client) =>
+  createWaits(
+    (start) => start({ client: () => client, diagnose: () => Promise.resolve([]) }).result,
+  );
 
 export const until = (client, ref, predicate?, timeoutMs?) =>
-  waits.until(clusterOf(client), ref, waits.fromPredicate(predicate), timeoutMs).result;
+  waitsOf(client).until(ref, predicate, timeoutMs);
 
-export const untilGone = (client, ref, timeoutMs?) =>
-  waits.untilGone(clusterOf(client), ref, timeoutMs).result;
+export const untilGone = (client, ref, timeoutMs?) => waitsOf(client).untilGone(ref, timeoutMs);
