@@ -25,9 +25,13 @@ const credentialPatterns: readonly RegExp[] = [
   /()\beyJ[\w-]{8,}\.[\w-]+\.?[\w-]*/g,
   /(\bBearer )[\w.~+/=-]{8,}/g,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@[]+(?=@)/g,
-  /((?:password|passwd|token|api[-_]?key)(?:=|["']: ?["']))[^\s"'&[]+/gi,
-  /(--[\w-]{0,40}(?:password|token) |^ *token: )[^\s[]+/gim,
+  /((?:password|passwd|token|(?:api|private|secret|access)[-_]?key)(?:=|["']?: ?["']|["'],\s*["']?value["']?: ?["']))[^\s"'&[]+/gi,
+  // The rejection of a patch quotes it, and its values were never stored.
+  /(patch: Invalid value: )(?=.*\b(?:stringData|data)\b).*/g,
+  /(--[\w-]{0,40}(?:password|token) |^ *(?:token|password): )[^\s[]+/gim,
 ];
+/** A start of a value that is this long is removed wherever it is, because any tool may cut it off. */
+const minPartLength = 24;
 const credentialName = /(?:password|passwd|token|(?:api|private|secret|access)[-_]?key)$/i;
 
 const mapValues = (object: JsonObject, map: (value: Json, key: string) => Json): JsonObject =>
@@ -137,7 +141,7 @@ function matchLength(text: string, index: number, value: string): number {
   // Assertion libraries end a long string with an ellipsis, and the request log just cuts it off.
   const isShortened =
     /^(?:…|\.\.\.)/.test(text.slice(end, end + 3)) || (end === text.length && end >= minCutLength);
-  return length === value.length || isShortened ? length : 0;
+  return length === value.length || isShortened || length >= minPartLength ? length : 0;
 }
 
 /** Tools such as kubectl, kapp and kopf keep a copy of the whole object in an annotation. */
