@@ -153,9 +153,7 @@ def cluster(request: pytest.FixtureRequest, _frontdesk_servers: _Servers) -> Ite
     _clusters[request.node] = cluster
     with redirect_clients(server.url, server.kubeconfig):
         yield cluster
-    for rule in (
-        cluster.unmatched_rules() + cluster.unused_exec_rules() if server.is_running() else []
-    ):
+    for rule in cluster.unmatched_rules() if server.is_running() else []:
         message = f"a rule never matched a request: {json.dumps(rule)}"
         warnings.warn(pytest.PytestWarning(message), stacklevel=1)
 

@@ -130,7 +130,8 @@ def test_native_toml_settings_have_the_types_of_the_marker(pytester, run):
         """
     )
     result.assert_outcomes(passed=1)
-    result.stdout.fnmatch_lines(["*never matched*unused*"])
+    # A warning would fail a suite that has `filterwarnings = error`.
+    result.stdout.no_fnmatch_line("*never matched*")
 
 
 def test_a_directory_named_kubernetes_is_not_taken_for_the_client(pytester, run):
