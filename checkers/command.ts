@@ -130,7 +130,8 @@ export class Command {
   kill(): Promise<CommandEnd> {
     const { pid } = this.#child;
     try {
-      if (pid !== undefined && runningGroups.has(this)) process.kill(-pid, 'SIGKILL');
+      if (pid === undefined) return this.ended;
+      if (runningGroups.has(this)) process.kill(-pid, 'SIGKILL');
       else this.#child.kill('SIGKILL');
     } catch {
       // The group is empty, or the platform has no process groups.

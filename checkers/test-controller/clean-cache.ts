@@ -69,7 +69,9 @@ export class CleanRunCache {
       fs.renameSync(temporary, this.#path);
       const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
       paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
-      for (const path of paths.slice(maxEntries)) fs.rmSync(path);
+      // The entries hold the scenario's Secrets, so an expired one is removed.
+      for (const [index, path] of paths.entries())
+        if (index >= maxEntries || Date.now() - fs.statSync(path).mtimeMs > dayMs) fs.rmSync(path);
     });
   }
 }

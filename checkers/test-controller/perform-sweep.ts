@@ -113,6 +113,7 @@ function formatReplayCommand({ flags, args, command }: Invocation, id: string): 
   }
   // This name adds a check to the run, and not a run.
   if (flags.faults?.includes('skipped-work') === true) keptArgs.push('--faults', 'all');
+  else if (flags.faults !== undefined && flags['as-pod']) keptArgs.push('--faults', 'default');
   const words = ['frontdesk', 'test-controller', ...keptArgs, '--replay', id, '--', ...command];
   return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
 }

@@ -206,7 +206,7 @@ const table: Readonly<Record<string, Explainers>> = {
     outage: ({ podCount, hasNewSelector }) =>
       podCount === 1 && !hasNewSelector && 'a single replica may be down while it is replaced',
   },
-  'restarted-in-turn': {
+  'restarted-separately': {
     outage: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
   },
   'change-is-intended': {

@@ -245,7 +245,10 @@ export class Phases {
     // Each rejected manifest has its own error, and a finding replaces only one of them.
     const isExplained = causes.length > 0 && causes.length >= result.errors.length;
     if (!isExplained) trial.errors.push(...result.errors.map((error) => prefix + error));
-    return isExplained && trial.judge(causes).findings.every(({ ignored }) => ignored);
+    const isAccepted = isExplained && trial.judge(causes).findings.every(({ ignored }) => ignored);
+    if (isAccepted)
+      trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);
+    return isAccepted;
   }
 
   async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<Problem[]> {

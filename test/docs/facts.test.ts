@@ -32,6 +32,7 @@ it('each flag that a page mentions exists', () => {
     'grace-period',
     'help',
     'leader-elect',
+    'master',
     'no-headers',
     'prune',
     'short',

@@ -113,11 +113,14 @@ export function containerArguments(
     const firstFlag = command.length > 1 ? 0 : args.findIndex((word) => word.startsWith('--'));
     words = isScript || firstFlag === -1 ? [] : args.slice(firstFlag);
   }
-  return withoutFlags(
-    words,
-    userCommand.flatMap((word) => flagNameOf(word) ?? []),
-  );
+  return withoutFlags(words, [
+    ...clusterFlags,
+    ...userCommand.flatMap((word) => flagNameOf(word) ?? []),
+  ]);
 }
+
+/** These would override the kubeconfig, and could lead to a real cluster. */
+const clusterFlags = ['kubeconfig', 'master'];
 
 /** Go accepts a flag with one dash or two. */
 const flagNameOf = (word: string): string | undefined => /^--?([a-z][^=]*)/i.exec(word)?.[1];

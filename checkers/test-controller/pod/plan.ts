@@ -25,7 +25,7 @@ export interface PodPlan {
 
 /** These variables choose the code that runs or the cluster that it reaches, or name host paths. */
 export const isReservedVariable = (name: string): boolean =>
-  /^(?:PATH|HOME|TMPDIR|KUBECONFIG|KUBECACHEDIR|KUBERNETES_(?:MASTER|SERVICE_(?:HOST|PORT))|(?:DY)?LD_.*|NODE_(?:OPTIONS|PATH)|BASH_ENV|PYTHON(?:PATH|HOME)|(?:JAVA_TOOL|JDK_JAVA)_OPTIONS|RUBYOPT|GO(?:FLAGS|ROOT|PATH|CACHE))$/.test(
+  /^(?:PATH|HOME|TMPDIR|KUBECONFIG|KUBECACHEDIR|HELM_KUBE.*|NO_PROXY|no_proxy|KUBERNETES_(?:MASTER|SERVICE_(?:HOST|PORT))|(?:DY)?LD_.*|NODE_(?:OPTIONS|PATH)|BASH_ENV|PYTHON(?:PATH|HOME)|(?:JAVA_TOOL|JDK_JAVA)_OPTIONS|RUBYOPT|GO(?:FLAGS|ROOT|PATH|CACHE))$/.test(
     name,
   );
 
@@ -135,6 +135,8 @@ function findLimits(
   for (const { name } of container.env ?? [])
     if (isReservedVariable(name))
       limits.push(`the variable ${name} is never taken from a manifest`);
+  if (/sh$/.test(command[0] ?? '') && command[1] === '-c' && !command[2]?.includes('$@'))
+    limits.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
   if (!sandbox.isAvailable)
     return [
       `${sandbox.reason}, so the command has no ServiceAccount token, mounts or private network; it gets a kubeconfig, and no flag for leader election`,

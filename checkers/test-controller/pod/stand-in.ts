@@ -85,8 +85,13 @@ export class StandIn {
     const argumentsFor = (command: readonly string[]): string[] =>
       containerArguments(container, command).map((it) => expand(it, (name) => variables.get(name)));
     const launch = { env: Object.fromEntries(variables), wrap: argumentsFor };
-    if (this.#socketsFd === undefined) return launchOnHost(launch, root, volumes.mountPaths);
-    return this.#launchInSandbox(launch, Number(new URL(cluster.url).port), volumes.mountPaths);
+    const { mountPaths } = volumes;
+    if (this.#socketsFd === undefined)
+      return launchOnHost(relocate(launch, root, mountPaths), root);
+    // At a path that is not mounted, the controller would take the user's own files for its volume.
+    const unmounted = mountPaths.filter((path) => findMountObstacle(path, []) !== undefined);
+    const apiPort = Number(new URL(cluster.url).port);
+    return this.#launchInSandbox(relocate(launch, root, unmounted), apiPort, mountPaths);
   }
 
   async #launchInSandbox(
@@ -139,20 +144,21 @@ export class StandIn {
   }
 }
 
-/** Without a sandbox nothing can be mounted, so arguments and variables name the files under `root`. */
-function launchOnHost({ env, wrap }: Launch, root: string, mountPaths: readonly string[]): Launch {
-  const relocate = (text: string): string =>
+/** Lets arguments and variables name the copy under `root` of a volume that is not mounted. */
+function relocate({ env, wrap }: Launch, root: string, mountPaths: readonly string[]): Launch {
+  const inText = (text: string): string =>
     text.replace(/(?<=^|=)\/.*/s, (path) =>
       mountPaths.some((it) => `${path}/`.startsWith(`${it}/`)) ? join(root, path) : path,
     );
-  const variables = Object.entries(env).map(([name, value]) => [name, relocate(value)] as const);
+  const variables = Object.entries(env).map(([name, value]) => [name, inText(value)] as const);
+  return { env: Object.fromEntries(variables), wrap: (command) => wrap(command).map(inText) };
+}
+
+function launchOnHost({ env, wrap }: Launch, root: string): Launch {
   return {
-    env: { ...Object.fromEntries(variables), TMPDIR: join(root, 'tmp') },
+    env: { ...env, TMPDIR: join(root, 'tmp') },
     // Leader election needs the namespace file of a Pod.
-    wrap: (command) => [
-      ...command,
-      ...withoutFlags(wrap(command), leaderElectionFlags).map(relocate),
-    ],
+    wrap: (command) => [...command, ...withoutFlags(wrap(command), leaderElectionFlags)],
   };
 }
 

@@ -357,7 +357,7 @@ const cases = [
     outage('upgrade', ['a'], ['v1', 'v2']),
   ],
   [
-    'restarted-in-turn',
+    'restarted-separately',
     'service-outage',
     outage('restart', ['a', 'b']),
     outage('upgrade', ['a', 'b']),

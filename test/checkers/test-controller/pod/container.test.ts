@@ -9,6 +9,7 @@ it.each([
   [[], ['serve', '--port=1'], './bin/manager', 'serve --port=1'],
   [['/manager', 'serve'], ['-v=2'], 'go run ./cmd', 'serve -v=2'],
   [['/manager'], ['--a=1', '--b', '2', '--c'], 'manager -a=3 --b=4', '--c'],
+  [['/manager'], ['--kubeconfig', '/etc/config', '--master=a', '--c'], 'manager', '--c'],
   [['python3', '-m', 'operator'], ['--debug'], 'python3 operator.py', '--debug'],
   [['node'], ['dist/main.js', '--debug'], 'node main.js', '--debug'],
   [['sh', '-c'], ['exec /manager --a'], './bin/manager', ''],
