@@ -26,7 +26,8 @@ export const authenticate =
 /**
  * Prevents cross-site WebSocket hijacking. A browser lets any page open a WebSocket with the user's
  * client certificate, or with the cookie that a front proxy checks, but a page must know a token to
- * send it. An http:// origin is not trusted, because a network attacker could forge it.
+ * send it. An http:// origin is not trusted, because a network attacker could forge it. A proxy
+ * that adds a bearer token must check the Origin itself.
  */
 function identify(
   authenticator: Authenticator,
