@@ -9,7 +9,8 @@ const serverCommands: readonly (string | undefined)[] = [
 ];
 
 const historyFlags = ['--history=', '--keys-only', '--limit=', '--reverse'];
-const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags];
+const watchFlags = ['--resource-version=', '--show-resource-version'];
+const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags, ...watchFlags];
 
 /**
  * Returns the command name and its arguments. Only client flags can precede the name. Without a

@@ -9,7 +9,8 @@ import type {
   KubeObject,
 } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import type { Allocation, StorageHooks } from '../storage/storage-types.js';
+import type { StorageHooks } from '../storage/storage-hooks.js';
+import type { Allocation } from '../storage/storage-types.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';

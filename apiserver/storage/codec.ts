@@ -18,7 +18,7 @@ import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
 import { getInternedJson } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { hasOmittedDefaults, trackOmittedDefaults } from '../schema/structural/coerce-stored.js';
-import type { StorageHooks } from './storage-types.js';
+import type { StorageHooks } from './storage-hooks.js';
 import { retryDecryption, unreadable } from './decryption-state.js';
 
 /** Describes a kind's stored and served representations. */

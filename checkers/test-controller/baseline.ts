@@ -2,7 +2,6 @@
 // are compared with it.
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import { isRejected } from '../../cluster/test-controls/match.js';
 import type { Checkpoint } from './clean-run.js';
 import { compare, writesBetween, type Difference } from './compare.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
@@ -14,14 +13,8 @@ import {
   type NormalizeOptions,
   type State,
 } from './normalize.js';
+import { isWatch, resourceNameOf } from './request-records.js';
 import type { Scenario } from './scenario.js';
-
-/** Returns kubectl's notation, such as `deployments.apps`. */
-export const resourceNameOf = ({ resource, group }: Pick<RequestRecord, 'resource' | 'group'>) =>
-  group === '' ? resource : `${resource}.${group}`;
-
-export const isWatch = (record: RequestRecord): boolean =>
-  record.verb === 'watch' && !isRejected(record);
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {

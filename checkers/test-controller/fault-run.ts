@@ -3,7 +3,8 @@ import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import { classify, type Classification, type Remark } from './assumptions.js';
-import { resourceNameOf, type Baseline } from './baseline.js';
+import type { Baseline } from './baseline.js';
+import { resourceNameOf } from './request-records.js';
 import {
   compare,
   compareWork,

@@ -4,7 +4,7 @@ import type { PolicyRule } from '../../apiserver/auth/authorization/authorizer.j
 import { readRules } from '../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
-import { resourceNameOf } from './baseline.js';
+import { resourceNameOf } from './request-records.js';
 import type { ServiceAccountRef } from './settings.js';
 
 interface Binding {

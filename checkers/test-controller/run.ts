@@ -8,7 +8,7 @@ import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import { isTerminating, performAction, unmetConditions } from './actions.js';
-import { isWatch, resourceNameOf } from './baseline.js';
+import { isWatch, resourceNameOf } from './request-records.js';
 import type { Difference } from './compare.js';
 import { ControllerProcess } from './controller-process.js';
 import { openEnvironment, stepUser, type Environment } from './environment.js';

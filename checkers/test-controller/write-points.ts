@@ -5,7 +5,8 @@ import type {
 } from '../../apiserver/apimachinery/test-control-types.js';
 import { matchesRequest } from '../../cluster/test-controls/match.js';
 import { append } from '../append.js';
-import { resourceNameOf, type Baseline } from './baseline.js';
+import type { Baseline } from './baseline.js';
+import { resourceNameOf } from './request-records.js';
 import type { Checkpoint } from './clean-run.js';
 import { flatten } from './flatten.js';
 import type { ObjectHistory } from './journal.js';

@@ -73,3 +73,5 @@ export interface Problem extends Pick<
   /** Without a cause, no assumption applies. */
   readonly cause?: Cause | undefined;
 }
+
+export type Check = (subject: Subject) => Iterable<Problem>;

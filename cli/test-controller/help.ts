@@ -13,7 +13,7 @@ Placeholders in COMMAND:
 The exit code is 0 without findings, 1 with findings, and 2 if the sweep is inconclusive or cannot
 start.`;
 
-const inputs = '-f crd.yaml --sample sample.yaml --parallel 8';
+const inputs = '-f crd.yaml --sample sample.yaml';
 
 export const testControllerHelp: CommandHelp = {
   details,

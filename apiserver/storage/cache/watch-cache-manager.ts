@@ -3,7 +3,7 @@
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { Codec } from '../codec.js';
-import type { StorageHooks } from '../storage-types.js';
+import type { StorageHooks } from '../storage-hooks.js';
 import { RevisionFetcher } from './revision-fetcher.js';
 import {
   decodeKey,

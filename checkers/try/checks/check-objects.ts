@@ -2,7 +2,7 @@
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { nameOf, type History } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { Check, Problem } from '../problem.js';
 import { checkCustomReferences } from './custom-references.js';
 import {
   checkRoleRules,
@@ -22,7 +22,7 @@ import { checkServicePorts } from './ports.js';
 import { checkReferences, checkScaleTarget } from './references.js';
 import { checkNodeSelector, checkPodSelectors } from './selectors.js';
 import { checkCrd, checkEvents } from './statuses.js';
-import { Subject, type Check } from './subject.js';
+import { Subject } from './subject.js';
 import {
   checkDataSources,
   checkNamespaceSelectors,

@@ -8,9 +8,6 @@ import {
 } from '../../../apiserver/kinds/objects.js';
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isUserRequest, type AnyObject, type Entry, type History } from '../history.js';
-import type { Problem } from '../problem.js';
-
-export type Check = (subject: Subject) => Iterable<Problem>;
 
 const templatePaths: Readonly<Record<string, readonly string[]>> = {
   CronJob: ['jobTemplate', 'spec', 'template'],
