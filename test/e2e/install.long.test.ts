@@ -104,7 +104,8 @@ it.concurrent.each([
     const installed = (path) => readFile(join(project, 'node_modules/frontdesk', path), 'utf8');
     expect(await installed('THIRD_PARTY_LICENSES')).toContain('Permission is hereby granted');
     const { types } = JSON.parse(await installed('package.json'));
-    expect(await installed(types)).toContain('startCluster');
+    expect(await installed(types)).toContain('tryInstall');
+    expect(await installed(types.replace('checkers', 'cluster'))).toContain('startCluster');
   },
   timeoutMs,
 );
