@@ -38,7 +38,7 @@ async function run(cwd, command, ...args) {
 }
 
 /** Installing from git installs every devDependency. The build does not use these large ones. */
-const testTools = /jest|eslint|prettier|playwright|kubectl|etcd3|fast-check/;
+const testTools = /jest(?!\/diff-sequences)|eslint|prettier|playwright|kubectl|etcd3|fast-check/;
 
 let directory;
 const sources = {};
