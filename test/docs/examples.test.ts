@@ -29,7 +29,8 @@ it('the node:test example passes with no other package than frontdesk', async ()
 it.each(handwrittenPages)('%s sets KUBECONFIG before its first client command', (path) => {
   const visible = readPage(path).replace(/<!--[^]*?-->/g, '');
   const blocks = visible.match(/^ *```(?:sh|console)\b[^]*?```$/gm) ?? [];
-  const client = /^[ $]*(?:kubectl|helm(?! template)|frontdesk (?:apply|get|watch|delete)) |\| kubectl /;
+  const client =
+    /^[ $]*(?:kubectl|helm(?! template)|frontdesk (?:apply|get|watch|delete)) |\| kubectl /;
   const first = blocks
     .flatMap((block) => block.split('\n'))
     .find((line) => /KUBECONFIG/.test(line) || (client.test(line) && !/--kubeconfig/.test(line)));
