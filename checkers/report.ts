@@ -25,7 +25,7 @@ export interface Note {
   readonly ignored?: boolean | undefined;
 }
 
-/** What a verdict is worth. Each entry is a phrase, such as `the contents of images`. */
+/** The scope of a verdict. Each entry is a phrase, such as `the contents of images`. */
 export interface Coverage {
   readonly checked: readonly string[];
   readonly notChecked: readonly string[];

@@ -206,7 +206,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** What a failure report and the console say about a failed test. */
+/** The description of a failed test, for a report and the console. */
 export interface TestFailure {
   /** The name of the test. */
   readonly title: string;

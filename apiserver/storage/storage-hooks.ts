@@ -1,4 +1,4 @@
-// What a kind can change between an object's stored and served forms.
+// The hooks that convert an object between its stored and served forms.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 
 /** How a resource's objects change between the store and the API. */

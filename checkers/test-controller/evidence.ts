@@ -7,7 +7,7 @@ import { formatKey } from './normalize.js';
 import type { Run } from './run.js';
 import type { Evidence } from './types.js';
 
-/** What a finding is about, so that the excerpts can leave out the rest. */
+/** The subject of a finding, so that the excerpts can leave out the rest. */
 interface Focus {
   /** The keys of the objects that differ. */
   readonly objects?: readonly string[];

@@ -130,7 +130,7 @@ export class FaultRun {
       run,
       planned,
       steps: run.settings.scenario.steps.slice(index, endIndex + 1),
-      cleanIdleMs: this.#cleanMax(index, 'idleMs') + this.#cleanMax(0, 'idleMs'),
+      cleanIdleMs: this.#maxClean(index, 'idleMs') + this.#maxClean(0, 'idleMs'),
       revisionAfter: (each) => this.#revisions[each] ?? 0,
       finishStep: () => this.#finishStep(index, step),
       recordState: async () => {
@@ -142,7 +142,7 @@ export class FaultRun {
   }
 
   /** Returns the most that a clean run has spent on a step, or on all steps of the fault. */
-  #cleanMax(index: number, measure: 'idleMs' | 'writeCount'): number {
+  #maxClean(index: number, measure: 'idleMs' | 'writeCount'): number {
     const { baseline } = this.#options;
     const from = index === this.#applied?.endIndex ? this.#applied.index : index;
     const totals = baseline.runs.map((run) =>
@@ -156,9 +156,9 @@ export class FaultRun {
     const run = this.#run;
     const extraMs = this.#applied === undefined ? run.settings.quietMs : this.#options.timeoutMs;
     const limits = {
-      timeoutMs: extraMs + this.#cleanMax(index, 'idleMs'),
+      timeoutMs: extraMs + this.#maxClean(index, 'idleMs'),
       quietMs: fault.quietMs,
-      maxWrites: 20 + 5 * this.#cleanMax(index, 'writeCount'),
+      maxWrites: 20 + 5 * this.#maxClean(index, 'writeCount'),
     };
     const stopwatch = new Stopwatch(run);
     let judged: { readonly state: State; readonly result: Classification } | undefined;

@@ -9,7 +9,7 @@ export const stepFaultTypes = [
   'stale-list',
   'watch-stall',
 ] as const;
-/** What `all` adds to `default`. */
+/** The faults that `all` adds to `default`. */
 export const additionalFaultTypes = [
   'later-writes',
   'kind-lag',
