@@ -40,7 +40,7 @@ export interface RecordedRequest {
   readonly query: URLSearchParams;
   /** Defined if the request was rejected. */
   readonly error: ApiError | undefined;
-  /** The texts of the response's Warning headers. Only a request over HTTP has any. */
+  /** The texts of the response's warnings. The built-in controllers' requests have none. */
   readonly warnings: readonly string[];
 }
 

@@ -317,6 +317,7 @@ class Client implements LocalClient {
     const { options, parameters, value, valueBytes, contentType, skipLock } = input;
     const { signal = neverAborted, onWarning, ...queryOptions } = options;
     const onAnyWarning = this.#onAnyWarning;
+    const warnings: string[] | undefined = onWarning && [];
     return {
       verb,
       ...target,
@@ -331,7 +332,9 @@ class Client implements LocalClient {
       preconditions: this.#preconditions,
       skipLock,
       signal,
-      warn: (text) => {
+      warnings,
+      warn: (text, origin) => {
+        if (origin === undefined) warnings?.push(text);
         onWarning?.(text);
         onAnyWarning?.(text);
       },

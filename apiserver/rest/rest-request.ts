@@ -45,7 +45,7 @@ export interface RestRequest {
   readonly isAborted?: boolean | undefined;
   /** Becomes a `Warning: 299 - "..."` header. `simulation` marks one that a real server never sends. */
   readonly warn: (text: string, origin?: 'simulation') => void;
-  /** The warnings of an HTTP request so far, apart from those that `simulation` marks. */
+  /** The warnings so far, if the client reads them, apart from those that `simulation` marks. */
   readonly warnings?: readonly string[] | undefined;
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;

@@ -62,6 +62,8 @@ export class Trial {
   /** The objects that are older than this only accompany the project. */
   projectStartMs = 0;
   command: TryCommand | undefined;
+  /** The request log sees only HTTP, so manifests are then not applied in process. */
+  logsRequests = false;
 
   constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
     this.cluster = cluster;

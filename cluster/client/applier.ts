@@ -10,14 +10,14 @@ import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/a
 import { ServerError, type ApiClient } from './api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from './manifests.js';
-import { ObjectEndpoint, type WriteOptions } from './object-endpoint.js';
+import { HttpEndpoint, type ObjectEndpoint, type WriteOptions } from './object-endpoint.js';
 import { formatObjectName, resourcePath, RestMapper, type ServedResource } from './rest-mapper.js';
 
-const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' };
+const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
 const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
 
-/** Each option has the meaning of kubectl's flag of that name. */
+/** An option with the name of a kubectl flag has that flag's meaning. */
 export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
   readonly namespace?: string | undefined;
   readonly dryRun?: WriteOptions['dryRun'] | undefined;
@@ -25,6 +25,8 @@ export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
   readonly serverSide?: boolean | undefined;
   readonly forceConflicts?: boolean | undefined;
   readonly fieldManager?: string | undefined;
+  /** Replaces HTTP for the objects. Discovery always uses it. */
+  readonly endpointOf?: ((object: KubeObject, options: WriteOptions) => ObjectEndpoint) | undefined;
 }
 
 interface AppliedObject {
@@ -68,7 +70,9 @@ export class Applier {
     else object.metadata.namespace = namespace;
     const label = formatObjectName(resource, name);
     const path = resourcePath(resource, namespace, name);
-    const endpoint = new ObjectEndpoint(this.#client, path, this.#writeOptions);
+    const endpoint =
+      this.#options.endpointOf?.(object, this.#writeOptions) ??
+      new HttpEndpoint(this.#client, path, this.#writeOptions);
     let result: string;
     try {
       result = await this.#applyObject(endpoint, object);

@@ -5,7 +5,7 @@ import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.
 
 export interface WriteOptions {
   readonly fieldManager: string;
-  readonly fieldValidation: string;
+  readonly fieldValidation: 'Strict' | 'Warn' | 'Ignore';
   readonly dryRun: 'none' | 'client' | 'server';
   readonly onWarning: (text: string) => void;
 }
@@ -20,11 +20,14 @@ const patchContentTypes = {
 // Safe because the server responds to these requests with the object.
 const parseObject = (body: string): KubeObject => parseTrustedJson(body) as KubeObject;
 
+export type ObjectEndpoint = Pick<HttpEndpoint, 'options' | 'get' | 'create' | 'patch'>;
+
 /** In a client dry run, the write methods send nothing and resolve to undefined. */
-export class ObjectEndpoint {
+export class HttpEndpoint {
   readonly options: WriteOptions;
   readonly #client: ApiClient;
   readonly #path: string;
+  /** Each warning is reported once per object. */
   readonly #warnings = new Set<string>();
 
   constructor(client: ApiClient, path: string, options: WriteOptions) {
@@ -56,12 +59,6 @@ export class ObjectEndpoint {
     return this.#write('PATCH', this.#path, patchContentTypes[type], patch, force);
   }
 
-  /** Reports a warning, once per object. */
-  warn(text: string): void {
-    if (!this.#warnings.has(text)) this.options.onWarning(text);
-    this.#warnings.add(text);
-  }
-
   async #write(
     method: string,
     path: string,
@@ -80,7 +77,10 @@ export class ObjectEndpoint {
       contentType,
       body: stringifyJson(content),
     });
-    for (const warning of warnings) this.warn(warning);
+    for (const text of warnings) {
+      if (!this.#warnings.has(text)) this.options.onWarning(text);
+      this.#warnings.add(text);
+    }
     return parseObject(body);
   }
 }

@@ -2,6 +2,7 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { adminName } from '../../../apiserver/pki/pki.js';
 import { ApiClient } from '../../../cluster/client/api-client.js';
 import { Applier } from '../../../cluster/client/applier.js';
 import { sourceOfError, type ManifestSet } from '../../../cluster/client/manifests.js';
@@ -9,6 +10,7 @@ import { describeFailure } from '../../../cluster/describe-failure.js';
 import { checkManifests, checkSubdirectories } from '../checks/inputs.js';
 import { labelOf } from '../checks/subject.js';
 import type { Trial } from '../trial.js';
+import { localEndpoint } from './local-endpoint.js';
 import { provideStandIns } from './stand-ins.js';
 import type { Project, StepResult } from './step.js';
 
@@ -37,12 +39,20 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
 }
 
 async function applyAll(
-  { settings, kubeconfigPath, versions }: Trial,
+  { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
   manifests: readonly SourceManifest[],
 ): Promise<{ accepted: SourceManifest[]; errors: string[] }> {
   const client = await ApiClient.open(kubeconfigPath);
-  // The recorder has the server's warnings, which become findings.
-  const applier = new Applier(client, { onWarning: () => undefined });
+  const admin = cluster.adminClient(adminName);
+  const applier = new Applier(client, {
+    // With phases, the server's warnings are findings.
+    onWarning: (text) => {
+      if (!settings.hasPhases) settings.log(`Warning: ${text}`);
+    },
+    endpointOf: logsRequests
+      ? undefined
+      : (object, options) => localEndpoint(admin, object, options),
+  });
   const accepted: SourceManifest[] = [];
   const errors: string[] = [];
   for (const manifest of manifests) {

@@ -1,0 +1,37 @@
+// Sends the requests of an apply in process, because HTTP would cost more than the writes.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { ServerError } from '../../../cluster/client/api-client.js';
+import type { ObjectEndpoint, WriteOptions } from '../../../cluster/client/object-endpoint.js';
+
+export function localEndpoint(
+  client: LocalClient,
+  object: KubeObject,
+  options: WriteOptions,
+): ObjectEndpoint {
+  const { fieldManager, fieldValidation, onWarning } = options;
+  const write = { fieldManager, fieldValidation, onWarning };
+  // The casts are safe because the applier sends only objects.
+  return {
+    options,
+    get: () =>
+      client
+        .get(object)
+        .catch((error: unknown) =>
+          error instanceof ApiError && error.code === 404 ? undefined : throwAsOverHttp(error),
+        ),
+    create: (body) => client.create(body as KubeObject, write).catch(throwAsOverHttp),
+    patch: (type, body, { force = false } = {}) =>
+      (type === 'apply'
+        ? client.apply(body as KubeObject, { ...write, force })
+        : client.patch(object, body as object, { ...write, type })
+      ).catch(throwAsOverHttp),
+  };
+}
+
+function throwAsOverHttp(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error;
+  const { message = '' } = error.toStatus();
+  throw new ServerError(error.code, `error from server (${error.reason}): ${message}`);
+}
