@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { readManifests, type SourceManifest } from '../apiserver/apimachinery/manifest-reader.js';
 import { isolatedEnvironment } from '../apiserver/kubeconfig/isolated-environment.js';
 import { inApplyOrder } from '../cluster/server/initial-objects/apply-order.js';
@@ -9,6 +10,8 @@ import { UsageError } from '../runtime/flag-parser.js';
 import { Command } from './command.js';
 
 const fileNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+
+const warningOrLogLine = /^(# Warning|[IWE]\d{4} )/;
 
 /** Neither program runs plugins or Helm unless a flag enables them. */
 const renderers = [
@@ -43,13 +46,15 @@ export async function renderKustomization(
     signal?.throwIfAborted();
     if (end.type === 'not-started') continue;
     if (end.exitCode !== 0) {
-      const lines = end.stderr.split('\n').filter((line) => !line.startsWith('# Warning'));
+      const lines = end.stderr.split('\n').filter((line) => !warningOrLogLine.test(line));
       const reason = lines.join(' ').trim() || end.description;
       throw new UsageError(`${renderer.join(' ')} ${directory} failed: ${reason}`);
     }
     // The line numbers of the rendered text would not help the user.
     const manifests = readManifests(Buffer.from(end.stdout), directory);
-    return inApplyOrder(manifests.map(({ object }) => ({ object, source: directory })));
+    const sourceOf = ({ kind, metadata }: KubeObject): string =>
+      `${directory} (${kind} ${metadata.name ?? ''})`;
+    return inApplyOrder(manifests.map(({ object }) => ({ object, source: sourceOf(object) })));
   }
   throw new UsageError(
     `rendering ${directory} needs kubectl or kustomize on PATH; see https://kubernetes.io/docs/tasks/tools/`,

@@ -16,6 +16,7 @@ import { didYouMean } from '../../runtime/suggest.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import { formatOf } from './steps/sources.js';
 import type { TryOptions, TryPhase } from './types.js';
+import { parseRelease } from './versions/features.js';
 
 export const allPhases: readonly TryPhase[] = [
   'install',
@@ -24,7 +25,6 @@ export const allPhases: readonly TryPhase[] = [
   'drain',
   'uninstall',
 ];
-import { parseRelease } from './versions/features.js';
 
 export interface TrySettings extends TryOptions {
   /** The value of `-f`, in which commas separate the paths. */
@@ -137,7 +137,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   };
 }
 
-/** Rejects the options that would have no effect. */
+/** Rejects the options that would have no effect, and paths that do not exist. */
 function checkCombinations(
   options: TryOptions,
   phases: readonly TryPhase[],
@@ -160,8 +160,11 @@ function checkCombinations(
       given('upgradeFrom', 'upgradeValues', 'upgradeSet', 'before'),
       'needs the phase upgrade',
     );
-  // A path that does not exist gets an error of its own.
-  if ([path, upgradeFrom].some((it) => it !== undefined && !existsSync(it))) return;
+  const requireExisting = (files: readonly string[]): void => {
+    const missing = files.find((file) => !existsSync(file));
+    if (missing !== undefined) throw new UsageError(`${missing} does not exist`);
+  };
+  requireExisting([path ?? [], upgradeFrom ?? []].flat());
   const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
   if (!isChart)
     reject(
@@ -170,6 +173,9 @@ function checkCombinations(
     );
   if (upgradeFrom !== undefined && isChart !== (formatOf(upgradeFrom) === 'chart'))
     reject(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
+  // Helm splits these values at commas, and downloads a URL.
+  const values = [options.values ?? [], options.upgradeValues ?? []].flat();
+  requireExisting(values.flatMap((it) => it.split(',')).filter((it) => !it.includes('://')));
 }
 
 function checkTypes(options: unknown): void {

@@ -77,7 +77,8 @@ export class Phases {
     const isComplete = outcome !== undefined && trial.errors.length === 0;
     const isOk = isComplete && trial.judge(trial.problems.filter((it) => it.phase === name)).ok;
     this.results.push({ name, result: isOk ? 'passed' : 'failed' });
-    if (hasPhases && !isComplete) trial.notChecked.push(`the rest of ${name}, after its failure`);
+    if (hasPhases && !isComplete)
+      trial.notChecked.push(`the state after ${name}, because that phase failed`);
     return isComplete ? outcome : undefined;
   }
 
@@ -92,8 +93,8 @@ export class Phases {
     trial.projectStartMs = performance.now();
     if (isOk && installOld !== undefined) return this.#installOld(installOld);
     isOk &&= await this.#perform(project.install);
-    // A release that Helm has only half installed would give untrue findings.
-    if (!isOk && project.releaseName !== undefined) return undefined;
+    // A project that is only half installed would give untrue findings.
+    if (!isOk && trial.settings.hasPath) return undefined;
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     trial.report(await this.#checkInstalled(outcome, 0));

@@ -11,7 +11,7 @@ import { startCheckedCluster } from '../checked-cluster.js';
 import { describeObject } from '../report.js';
 import { describeCoverage } from './coverage.js';
 import { nameOf } from './history.js';
-import { resolveOptions, type TrySettings } from './options.js';
+import { allPhases, resolveOptions, type TrySettings } from './options.js';
 import { Phases } from './phases.js';
 import { providePlaceholders } from './placeholders.js';
 import { loadPlan, type Plan } from './steps/plan.js';
@@ -19,7 +19,9 @@ import { Trial } from './trial.js';
 import type { TryOptions, TryReport } from './types.js';
 import { reportedRelease } from './versions/version-check.js';
 
-/** What the command line adds to a run. */
+const note = 'No container ran: the Pods were simulated.';
+
+/** The steps that the command line adds to a run. */
 export interface TryHooks {
   /** Leaves out the uninstallation of a run that has failed, so that its cluster can be inspected. */
   readonly keepsFailure?: boolean;
@@ -97,7 +99,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   });
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),
-    note: 'No container ran: the Pods were simulated.',
+    note,
     phases: phases.results,
     upgrade: phases.changes,
     command,
@@ -111,6 +113,22 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };
 }
+
+/** Returns the report of a run whose input was refused before its cluster started. */
+export const reportOfRefusal = (error: string): TryReport => ({
+  ok: false,
+  note,
+  phases: [],
+  upgrade: undefined,
+  command: undefined,
+  lowestRelease: undefined,
+  errors: [error],
+  objects: [],
+  workloads: [],
+  findings: [],
+  notes: [],
+  coverage: { checked: [], notChecked: [...allPhases] },
+});
 
 async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> {
   try {

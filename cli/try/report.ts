@@ -46,19 +46,20 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
 /** The table of workloads shows these findings, though not their phase. */
 const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-ready';
 
-function formatWorkloads({ workloads, findings }: TryReport): string[] {
+function formatWorkloads({ workloads, findings, phases }: TryReport): string[] {
   if (workloads.length === 0) return [];
   const width = widthOf(workloads.map(describeObject));
   const errors = new Map(findings.filter(isReadiness).map((it) => [describeObject(it.object), it]));
   const lines = workloads.flatMap((workload) => {
-    const { ready, status, reasons } = workload;
+    const { ready, status, reasons, warnings } = workload;
     const label = describeObject(workload);
-    // A rollout that is stuck has a warning instead of an error.
-    let failed = colorize('update', 'warn');
-    if (errors.has(label))
-      failed = errors.get(label)?.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
+    // A simulated Pod starts without its ConfigMap, and a rollout that is stuck has only a warning.
+    const isDoubtful = ready && phases.length > 1 && warnings.length > 0;
+    let mark = ready && !isDoubtful ? colorize('create', 'ok  ') : colorize('update', 'warn');
+    if (!ready && errors.has(label))
+      mark = errors.get(label)?.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
     return [
-      `  ${ready ? colorize('create', 'ok  ') : failed}  ${label.padEnd(width)}  ${status}`,
+      `  ${mark}  ${label.padEnd(width)}  ${status}${isDoubtful ? `, with ${pluralize(warnings.length, 'warning')}` : ''}`,
       ...reasons.map((reason) => `          ${printable(reason)}`),
     ];
   });
@@ -96,7 +97,7 @@ function formatAwaited(command: TryCommand | undefined): string[] {
 /** Objects that were rejected or never sent may need a later release. */
 function formatLowestRelease({ lowestRelease, errors, command }: TryReport): string[] {
   if (lowestRelease === undefined || errors.length > 0 || (command?.exitCode ?? 0) !== 0) return [];
-  const { release, reason = 'older ones are not checked' } = lowestRelease;
+  const { release, reason = 'the oldest that frontdesk checks' } = lowestRelease;
   return [printable(`Lowest Kubernetes release: ${release} (${reason}).`)];
 }
 

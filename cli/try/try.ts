@@ -1,7 +1,8 @@
 // `frontdesk try` turns its flags into the options of the engine, and prints the report.
 import { existsSync } from 'node:fs';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
 import { resolveOptions, type OptionNamer } from '../../checkers/try/options.js';
-import { runTry } from '../../checkers/try/run.js';
+import { reportOfRefusal, runTry } from '../../checkers/try/run.js';
 import type { TryOptions } from '../../checkers/try/types.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { debuggingConsole } from '../../cluster/server/serving/console.js';
@@ -37,7 +38,9 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
       { ...settings, terminal },
       {
         keepsFailure: keepMs > 0,
-        onStart: async ({ cluster }) => {
+        onStart: async (trial) => {
+          const { cluster } = trial;
+          trial.logsRequests = flags.report !== undefined || keepMs > 0;
           if (flags.report !== undefined) await cluster.startRequestLog();
           if (keepMs > 0) await cluster.openConsole(debuggingConsole);
         },
@@ -58,7 +61,13 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
           );
         },
       },
-    );
+    ).catch((error: unknown) => {
+      // A script that asks for JSON or JUnit gets a report for every invalid manifest.
+      if (!(error instanceof ManifestError) || output === 'text') throw error;
+      const report = reportOfRefusal(error.message);
+      process.stdout.write(formatters[output](report, settings));
+      return report;
+    });
     return ok ? 0 : 1;
   });
 

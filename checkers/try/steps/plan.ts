@@ -1,5 +1,4 @@
 // Reads the inputs of a run before its cluster starts, and chooses the step of each phase.
-import { existsSync } from 'node:fs';
 import { loadManifests } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { renderKustomization } from '../../kustomize.js';
@@ -7,7 +6,7 @@ import type { TrySettings } from '../options.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
 import { manifestProject } from './manifests.js';
-import { formatOf, rejectRawSources } from './sources.js';
+import { formatOf, rejectProjectRoot, rejectRawSources } from './sources.js';
 import type { Project, Step } from './step.js';
 
 export interface Plan {
@@ -30,13 +29,13 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
   const load = async (source: string): Promise<Project> => {
     const format = source === kustomize ? 'kustomization' : formatOf(source);
     if (format === 'chart') return loadChart(source, settings, directory);
-    if (format === 'manifests')
+    if (format === 'manifests') {
+      await rejectProjectRoot(source);
       return manifestProject(await loadManifests({ ...settings, filename: source }), source);
+    }
     const manifests = await renderKustomization(source, settings.signal);
     return manifestProject({ manifests, errors: [] });
   };
-  for (const source of [path, upgradeFrom])
-    if (source !== undefined && !existsSync(source)) throw new Error(`${source} does not exist`);
 
   let project = files;
   if (path !== undefined) project = await load(path);

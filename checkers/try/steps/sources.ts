@@ -1,8 +1,10 @@
 // Tells charts, kustomizations and plain manifests apart.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../kustomize.js';
 
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
@@ -31,6 +33,23 @@ export async function rejectRawSources(filename: string, recursive = false): Pro
     const format = formatOf(path);
     if (format === 'manifests') continue;
     const source = shellQuote(findKustomization(path) ?? chartPathOf(path));
-    throw new Error(`${source} is a ${format}, not plain manifests; run: frontdesk try ${source}`);
+    throw new ManifestError(
+      `${source} is a ${format}, not plain manifests; run: frontdesk try ${source}`,
+    );
   }
+}
+
+/** A directory without manifests of its own may be the root of several charts or overlays. */
+export async function rejectProjectRoot(path: string): Promise<void> {
+  if (!statSync(path).isDirectory()) return;
+  if ((await findManifestFiles([path], { recursive: false })).length > 0) return;
+  const files = await findManifestFiles([path], { recursive: true }).catch(() => []);
+  const projects = [...new Set(files.map((file) => dirname(file)))].filter(
+    (directory) => formatOf(directory) !== 'manifests',
+  );
+  if (projects.length === 0) return;
+  const commands = projects.slice(0, 10).map((it) => `\n  frontdesk try ${shellQuote(it)}`);
+  throw new UsageError(
+    `${path} is not a chart or a kustomization; run one of:${commands.join('')}`,
+  );
 }

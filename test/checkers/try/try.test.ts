@@ -10,7 +10,7 @@ import { pod } from '../../support/reconcile.js';
 import { until } from '../../support/until.js';
 import { deployment, podTemplate, service } from '../../support/workloads.js';
 import { input, runCli } from '../../cli/in-process.js';
-import { fixture } from './run-try.js';
+import { fixture, runTry } from './run-try.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-try-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -209,12 +209,65 @@ describe('frontdesk try', () => {
     [['-f', fixture('charts/job')], 1, 'is a chart, not plain manifests; run: frontdesk try '],
     [['-f', fixture('inputs/kustomization/one')], 1, 'is a kustomization, not plain manifests'],
     [[fixture('charts/job'), '-f', fixture('charts/job/templates/all.yaml')], 2, 'and --values a'],
-    [['missing'], 1, 'missing does not exist'],
+    [['missing'], 2, 'missing does not exist'],
+    [[fixture('charts/job'), '--values', 'missing.yaml'], 2, 'missing.yaml does not exist'],
+    [[fixture('inputs/kustomization')], 2, `frontdesk try ${fixture('inputs/kustomization/one')}`],
     [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
     [['--', 'helm install'], 1, 'cannot run "helm install": command not found; for a shell'],
   ])('rejects %j', async (args, code, message) => {
     const result = await runCli(['try', ...args]);
     expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
+  });
+
+  it('reports a refused kustomization as JSON', async () => {
+    expect(await runTry('-f', fixture('inputs/kustomization/one'))).toMatchObject({
+      code: 1,
+      ok: false,
+      errors: [expect.stringContaining('is a kustomization')],
+    });
+  });
+
+  it('gives the same report in process as over HTTP, which --report uses', async () => {
+    const settings = (data) => ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'a' },
+      data,
+    });
+    const file = write(
+      settings({ a: '1' }),
+      settings({ b: '2' }),
+      settings({ b: 2 }),
+      { ...settings({ a: 'x'.repeat(300_000) }), metadata: { name: 'large' } },
+      { ...settings({}), metadata: { name: 'a', namespace: 'missing' } },
+      { ...pod('typo'), specc: {} },
+      pod('old', { nodeSelector: { 'beta.kubernetes.io/os': 'linux' } }),
+    );
+    const inProcess = await runTry('-f', file);
+    const overHttp = await runTry('-f', file, '--report', join(directory, 'report.html'));
+    expect(inProcess.errors).toHaveLength(3);
+    expect(inProcess.stderr).toMatch(/^Warning: spec.nodeSelector/);
+    expect(inProcess.notes).toMatchObject([{ message: expect.stringContaining('server warned') }]);
+    expect(overHttp).toEqual({ ...inProcess, stderr: expect.stringContaining(inProcess.stderr) });
+  });
+
+  it('with PATH, marks a ready workload that has a warning', async () => {
+    const template = container({ envFrom: [{ configMapRef: { name: 'settings' } }] });
+    const { stdout } = await runCli([
+      'try',
+      write(withTemplate('web', template)),
+      '--phases=drain',
+    ]);
+    expect(stdout).toContain('  warn  Deployment default/web  1/1 ready, with 1 warning\n');
+  });
+
+  it('with PATH, does not blame a Service for its rejected Deployment', async () => {
+    const report = await runTry(write({ ...deployment('web'), specc: {} }, service('web')));
+    expect(report).toMatchObject({
+      code: 1,
+      errors: [expect.stringContaining('specc')],
+      lines: [],
+    });
   });
 });
 
