@@ -16,6 +16,7 @@ export default {
     }),
   })),
   testTimeout: 30_000,
+  testSequencer: '<rootDir>/test/support/jest/sequencer.mjs',
   reporters: ['default', '<rootDir>/test/support/jest/plain-summary.mjs'],
   // The extra worker uses the time that the others spend waiting for timers and the disk.
   maxWorkers: Math.min(availableParallelism() + 1, 8),

@@ -1,0 +1,15 @@
+// Starts the slowest files first, so that the run does not end with one busy worker. In a fresh
+// clone, Jest has no recorded durations and would go by the size of the files.
+import Sequencer from '@jest/test-sequencer';
+
+/** These take minutes, mostly in other processes. */
+const slowest =
+  /\/(install|all-faults|test-controller|phases|inputs|guides|controllers|kopf|learn|command-help|public-surface)\.long\./;
+
+const rankOf = ({ path }) => Number(slowest.test(path)) + Number(path.includes('.long.'));
+
+export default class SlowestFirst extends Sequencer {
+  sort(tests) {
+    return super.sort(tests).toSorted((a, b) => rankOf(b) - rankOf(a));
+  }
+}
