@@ -22,9 +22,9 @@ export function localEndpoint(
           error instanceof ApiError && error.code === 404 ? undefined : throwAsOverHttp(error),
         ),
     create: (body) => client.create(body as KubeObject, write).catch(throwAsOverHttp),
-    patch: (type, body, { force = false } = {}) =>
+    patch: (type, body, applyOptions) =>
       (type === 'apply'
-        ? client.apply(body as KubeObject, { ...write, force })
+        ? client.apply(body as KubeObject, { ...write, ...applyOptions })
         : client.patch(object, body as object, { ...write, type })
       ).catch(throwAsOverHttp),
   };
