@@ -50,7 +50,6 @@ interface Waiter extends QueueItem {
   readonly fail: (error: Error) => void;
 }
 
-/** Counts active calls by fairness key. */
 class ActiveCalls {
   readonly #countByKey = new Map<string, number>();
   count = 0;

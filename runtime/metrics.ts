@@ -28,7 +28,6 @@ export function metric(
   return { name, type, help, lines: typeof value === 'number' ? [{ labels, value }] : value };
 }
 
-/** The counts of one histogram series. */
 export class BucketCounts {
   count = 0;
   #sum = 0;

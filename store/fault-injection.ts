@@ -16,7 +16,6 @@ export interface HeldWrite {
   readonly breakpoint: Breakpoint;
 }
 
-/** A summary of a message to a peer. */
 export interface SentMessage {
   /** `commit` is an append without entries, and `forward` passes writes on to the leader. */
   readonly type:
@@ -75,7 +74,6 @@ export class FaultInjector {
   /** The total duration of past holds. `#heldSinceMs` is the start of the current hold. */
   #heldMs = 0;
   #heldSinceMs: number | undefined;
-  /** The delay added to each WAL sync. */
   syncDelayMs = 0;
 
   constructor(clock: Clock) {

@@ -316,3 +316,9 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
 /** Reports whether `id` is a signed 64-bit integer, as etcd's lease IDs are. */
 export const isLeaseId = (id: unknown): boolean =>
   typeof id === 'bigint' && BigInt.asIntN(64, id) === id;
+
+/** Returns true if all operations are ranges. As in etcd, a nested transaction counts as a write. */
+export const isReadOnly = (txn: Txn): boolean =>
+  txn.success.every(isRange) && txn.failure.every(isRange);
+
+const isRange = ({ type }: Op): boolean => type === 'range';

@@ -31,7 +31,6 @@ export async function openPeers(options: PeersOptions): Promise<Transport> {
   return new Peers(options);
 }
 
-/** Connects to an external etcd. */
 export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueStore> {
   return (await import('./etcd-client/connect.js')).connectEtcd(options);
 }

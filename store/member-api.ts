@@ -245,7 +245,6 @@ export interface MemberRaftStatus {
   /** 0n if no leader is known. */
   readonly leader: bigint;
   readonly term: number;
-  /** The index of the last log entry. */
   readonly lastIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -277,7 +276,6 @@ export interface MemberApi {
   readonly maxTxnOps: number;
   /** The voters that this member cannot currently reach. */
   readonly unreachable: readonly MemberInfo[];
-  /** Returns this member's current metrics. */
   metrics(): readonly MetricFamily[];
   /**
    * Calls `listener` when the leader (0n for none) or this member's role changes. Returns a

@@ -89,7 +89,6 @@ export interface MarkDetails {
   delivered: {
     readonly revision: number;
     readonly key: string;
-    /** The number of watchers. */
     readonly watchers: number;
     /** The request IDs of the watchers. */
     readonly ids: readonly string[];
@@ -126,7 +125,6 @@ export type TraceMark = {
 /** Reports a step. Returns false if no listener needs further marks of this request. */
 type MarkFunction = <Name extends MarkName>(name: Name, details: MarkDetails[Name]) => boolean;
 
-/** The part of a Trace that the traced code uses. */
 export interface Tracer {
   /** Undefined while there are no listeners. */
   readonly mark?: MarkFunction | undefined;

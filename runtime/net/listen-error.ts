@@ -1,6 +1,5 @@
 // Records which flags chose an address that cannot be bound, so that the message can name them.
 
-/** A system error from `server.listen`. */
 export interface ListenError extends NodeJS.ErrnoException {
   /** An IP address, or the path of a Unix socket. */
   readonly address?: string;

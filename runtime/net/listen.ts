@@ -16,6 +16,7 @@ import { HandshakeQueue } from './handshake-queue.js';
 import { limitKeyUpdates } from './tls-key-update-limit.js';
 import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
 import { closeIfReserved } from '../file-descriptors.js';
+import { hostAndPort } from './host-and-port.js';
 
 /** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */
 export interface TlsRules {
@@ -136,7 +137,6 @@ function acceptor(
   return isPlain ? byFirstByte(encrypted, plain) : encrypted;
 }
 
-/** The first byte of a TLS handshake record. */
 const tlsHandshakeByte = 0x16;
 
 const byFirstByte =
@@ -224,11 +224,10 @@ function parseListenAddress(url: string): Pick<Target, 'path' | 'host' | 'port'>
       throw new TypeError(`${url}: the path of a socket has at most ${maxSocketPathBytes} bytes`);
     return { path };
   }
-  const { protocol, hostname, port, pathname } = new URL(url);
+  const { protocol, pathname } = new URL(url);
   if ((protocol !== 'http:' && protocol !== 'https:') || pathname !== '/')
     throw new TypeError(`${url}: not a URL to listen on (http, https, unix, unixs; no path)`);
-  const host = hostname.replace(/^\[(.*)\]$/, '$1');
-  return { host, port: port === '' ? (protocol === 'https:' ? 443 : 80) : Number(port) };
+  return hostAndPort(url);
 }
 
 async function bind(server: Server, { path, host, port }: Target): Promise<void> {

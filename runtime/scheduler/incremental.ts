@@ -4,7 +4,6 @@
 /** A step that cannot continue yet may yield a `Pending` promise to wait for. */
 export type Incremental<T, Pending = never> = Generator<Pending | undefined, T, undefined>;
 
-/** Runs an operation to completion without yielding. */
 export function runToCompletion<T>(steps: Incremental<T>): T {
   for (;;) {
     const step = steps.next();

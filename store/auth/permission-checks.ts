@@ -4,7 +4,7 @@
 //
 // Every function throws StoreError ('user-empty', 'auth-old-revision' or 'permission-denied') on
 // failure. An operation without a caller is trusted.
-import type { DeleteOp, Op, PutOp, RangeQuery, Txn } from '../kv.js';
+import type { DeleteOp, Op, PutOp, Txn } from '../kv.js';
 import type { Caller } from '../member-api.js';
 import { stringToKey } from '../backend/sorted-map.js';
 import type { AuthStore } from './auth-store.js';
@@ -15,14 +15,6 @@ export type LeaseKeys = (lease: bigint) => readonly string[];
 export interface PermissionCheckDeps {
   readonly auth: AuthStore;
   readonly keysOfLease: LeaseKeys;
-}
-
-export function checkRange(
-  { auth }: PermissionCheckDeps,
-  caller: Caller | undefined,
-  query: RangeQuery,
-) {
-  auth.checkAccess(caller, 'read', query);
 }
 
 /** Checks both branches, regardless of which one would run, including nested transactions. */
@@ -42,7 +34,7 @@ export function checkTxnAccess(
 function checkOp(deps: PermissionCheckDeps, caller: Caller, op: Op): void {
   switch (op.type) {
     case 'range':
-      checkRange(deps, caller, op);
+      deps.auth.checkAccess(caller, 'read', op);
       return;
     case 'put':
       checkPut(deps, caller, op);
@@ -57,7 +49,7 @@ function checkOp(deps: PermissionCheckDeps, caller: Caller, op: Op): void {
 
 function checkPut(deps: PermissionCheckDeps, caller: Caller, { key, lease, prevKv }: PutOp): void {
   deps.auth.checkAccess(caller, 'write', { key });
-  if (lease !== undefined && lease !== 0n) checkLeaseWrite(deps, caller, lease);
+  if (lease !== undefined && lease !== 0n) checkLeaseKeys(deps, caller, lease, 'write');
   if (prevKv) deps.auth.checkAccess(caller, 'read', { key });
 }
 
@@ -68,26 +60,9 @@ function checkDelete({ auth }: PermissionCheckDeps, caller: Caller, op: DeleteOp
 
 /**
  * Revoking a lease, renewing it or attaching a key to it requires write permission on all of its
- * keys, because they are deleted with the lease.
+ * keys, because they are deleted with the lease. Listing its keys requires read permission.
  */
-export function checkLeaseWrite(
-  deps: PermissionCheckDeps,
-  caller: Caller | undefined,
-  lease: bigint,
-): void {
-  checkLeaseKeys(deps, caller, lease, 'write');
-}
-
-/** Listing a lease's keys requires read permission on all of them. */
-export function checkLeaseRead(
-  deps: PermissionCheckDeps,
-  caller: Caller | undefined,
-  lease: bigint,
-): void {
-  checkLeaseKeys(deps, caller, lease, 'read');
-}
-
-function checkLeaseKeys(
+export function checkLeaseKeys(
   { auth, keysOfLease }: PermissionCheckDeps,
   caller: Caller | undefined,
   lease: bigint,

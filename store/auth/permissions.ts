@@ -2,7 +2,7 @@
 // overlap nor touch, so a request is allowed exactly when a single range contains all of it.
 import type { KeyRange } from '../kv.js';
 import type { KeyPermission } from '../member-api.js';
-import { compareKeys, toStringRange, type StringRange } from '../backend/sorted-map.js';
+import { compareKeys, toStringRange, laterEnd, type StringRange } from '../backend/sorted-map.js';
 
 export type Access = 'read' | 'write';
 
@@ -56,9 +56,4 @@ function mergeRanges(ranges: readonly StringRange[]): readonly StringRange[] {
     }
   }
   return merged;
-}
-
-function laterEnd(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return undefined;
-  return a > b ? a : b;
 }

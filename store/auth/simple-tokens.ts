@@ -26,21 +26,12 @@ export class SimpleTokens {
     this.#ttlMs = ttlMs;
   }
 
-  get size(): number {
-    this.#dropExpired();
-    return this.#sessions.size;
-  }
-
   assign(user: string, tokenLetters: string, index: number): string {
     this.#dropExpired();
     const token = `${tokenLetters}.${index}`;
     this.#sessions.set(token, { user, expiresAtMs: this.#clock.monotonic() + this.#ttlMs });
-    if (this.#sessions.size > maxTokens) {
-      for (const oldest of this.#sessions.keys()) {
-        this.#sessions.delete(oldest);
-        break;
-      }
-    }
+    const [oldest = token] = this.#sessions.keys();
+    if (this.#sessions.size > maxTokens) this.#sessions.delete(oldest);
     return token;
   }
 

@@ -122,7 +122,6 @@ class MemoryBackend implements Backend {
   }
 }
 
-/** Returns a view of buckets that are held in sorted maps. */
 export function createMapView(getMap: (name: BucketName) => SortedMap<Uint8Array>): BackendView {
   // Clones are copy-on-write.
   const maps = byName((name) => getMap(name).clone());

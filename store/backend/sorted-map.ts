@@ -46,3 +46,9 @@ export function isSingleKey({ start, end }: StringRange): boolean {
 export function inRange(range: StringRange, key: string): boolean {
   return key >= range.start && (range.end === undefined || key < range.end);
 }
+
+/** Returns the later of two range ends. Undefined means that a range has no end. */
+export function laterEnd(a: string | undefined, b: string | undefined): string | undefined {
+  if (a === undefined || b === undefined) return undefined;
+  return a > b ? a : b;
+}

@@ -79,11 +79,6 @@ export class WriteBuffer {
     return this.#committed;
   }
 
-  /** The number of writes not yet passed to the backend. */
-  get pendingOps(): number {
-    return this.#writes.length;
-  }
-
   /** The size of the writes that are not yet on disk, including those being committed. */
   get pendingBytes(): number {
     return this.#waitingBytes + this.#inFlightBytes;

@@ -24,7 +24,6 @@ export interface Meta {
   readonly pageBytes: number;
   readonly rootPage: number;
   readonly freelistPage: number;
-  /** The number of pages in the file. */
   readonly pageCount: number;
   readonly transaction: number;
 }

@@ -10,7 +10,6 @@ import { decodeRole, decodeUser } from '../auth/codec.js';
 import { decodeAlarm, decodeKeyValue, decodeLease } from '../state/codec.js';
 import { BackupDamagedError } from './errors.js';
 
-/** The keys of etcd's `meta` bucket. */
 export const metaKey = {
   index: indexKey,
   term: termKey,

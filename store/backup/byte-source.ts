@@ -42,20 +42,6 @@ export function openFile(path: string, file = fs.openSync(path, 'r')): ByteSourc
   };
 }
 
-export function bufferSource(bytes: Uint8Array, path = 'backup'): ByteSource {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return {
-    path,
-    sizeBytes: buffer.length,
-    read(offset, length) {
-      checkRange(path, buffer.length, offset, length);
-      return buffer.subarray(offset, offset + length);
-    },
-    close: () => undefined,
-  };
-}
-
-/** Returns a view of the first `sizeBytes` bytes of `source`. */
 export function truncateSource(source: ByteSource, sizeBytes: number): ByteSource {
   return {
     path: source.path,

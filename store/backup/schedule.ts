@@ -18,15 +18,7 @@ export interface SnapshotSchedule {
 export interface SnapshotScheduleDeps {
   readonly clock: Clock;
   readonly snapshot: () => Promise<NodeSnapshot>;
-  readonly onSaved?: (saved: SavedSnapshot) => void;
   readonly onFailed?: (error: unknown) => void;
-}
-
-export interface SavedSnapshot {
-  readonly path: string;
-  readonly revision: number;
-  readonly sizeBytes: number;
-  readonly durationMs: number;
 }
 
 export interface ScheduleStatus {
@@ -38,26 +30,10 @@ export interface ScheduleStatus {
   readonly failures: number;
 }
 
-export interface ScheduledSnapshots {
-  status(): ScheduleStatus;
-  /** Takes a snapshot now, or waits for the one in progress. Failures are counted, not thrown. */
-  run(): Promise<void>;
-  /** Resolves once no snapshot is being written. */
-  stop(): Promise<void>;
-}
-
 const maxRetryDelayMs = 60_000;
 
-export function startSnapshotSchedule(
-  schedule: SnapshotSchedule,
-  deps: SnapshotScheduleDeps,
-): ScheduledSnapshots {
-  const scheduler = new SnapshotScheduler(schedule, deps);
-  scheduler.start();
-  return scheduler;
-}
-
-class SnapshotScheduler implements ScheduledSnapshots {
+/** Takes snapshots from its creation until `stop`. */
+export class SnapshotScheduler {
   readonly #schedule: SnapshotSchedule;
   readonly #deps: SnapshotScheduleDeps;
   #status: ScheduleStatus = {
@@ -73,10 +49,7 @@ class SnapshotScheduler implements ScheduledSnapshots {
   constructor(schedule: SnapshotSchedule, deps: SnapshotScheduleDeps) {
     this.#schedule = schedule;
     this.#deps = deps;
-  }
-
-  start(): void {
-    const { directory, intervalMs } = this.#schedule;
+    const { directory, intervalMs } = schedule;
     const newest = listSnapshots(directory).at(-1);
     if (newest) {
       const { timeMs, revision } = newest;
@@ -91,6 +64,7 @@ class SnapshotScheduler implements ScheduledSnapshots {
     return this.#status;
   }
 
+  /** Takes a snapshot now, or waits for the one in progress. Failures are counted, not thrown. */
   run(): Promise<void> {
     this.#cancel();
     this.#running ??= this.#takeSnapshot().finally(() => {
@@ -99,6 +73,7 @@ class SnapshotScheduler implements ScheduledSnapshots {
     return this.#running;
   }
 
+  /** Resolves once no snapshot is being written. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel();
@@ -111,16 +86,19 @@ class SnapshotScheduler implements ScheduledSnapshots {
   }
 
   async #takeSnapshot(): Promise<void> {
-    const { intervalMs } = this.#schedule;
+    const { directory, intervalMs } = this.#schedule;
+    const { clock } = this.#deps;
     try {
-      const saved = await this.#save();
+      ensureDirectory(directory);
+      const snapshot = await this.#deps.snapshot();
+      const path = join(directory, formatName(clock.now(), snapshot.revision));
+      const { sizeBytes } = await saveSnapshot(path, snapshot);
       this.#status = {
         ...this.#status,
-        lastSuccessMs: this.#deps.clock.now(),
-        lastRevision: saved.revision,
-        lastSizeBytes: saved.sizeBytes,
+        lastSuccessMs: clock.now(),
+        lastRevision: snapshot.revision,
+        lastSizeBytes: sizeBytes,
       };
-      this.#deps.onSaved?.(saved);
       this.#prune();
       this.#scheduleNext(intervalMs);
     } catch (error) {
@@ -128,18 +106,6 @@ class SnapshotScheduler implements ScheduledSnapshots {
       this.#deps.onFailed?.(error);
       this.#scheduleNext(Math.min(intervalMs, maxRetryDelayMs));
     }
-  }
-
-  async #save(): Promise<SavedSnapshot> {
-    const { directory } = this.#schedule;
-    const { clock } = this.#deps;
-    const startMs = clock.monotonic();
-    ensureDirectory(directory);
-    const snapshot = await this.#deps.snapshot();
-    const { revision } = snapshot;
-    const path = join(directory, formatName(clock.now(), revision));
-    const { sizeBytes } = await saveSnapshot(path, snapshot);
-    return { path, revision, sizeBytes, durationMs: clock.monotonic() - startMs };
   }
 
   /** Deletes old snapshots and partial files left by a crash. Other files are not touched. */

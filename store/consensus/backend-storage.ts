@@ -18,7 +18,6 @@ export interface BackendStorage {
   discard(): Promise<void>;
 }
 
-/** Returns in-memory storage whose current backend is `initial`. */
 export function memoryBackendStorage(initial: Backend = memoryBackend()): BackendStorage {
   let current = initial;
   let staged: Backend | undefined;

@@ -103,10 +103,6 @@ export class Proposals {
     this.#defer = defer;
   }
 
-  get pending(): number {
-    return this.#pending;
-  }
-
   /**
    * Queues a command and resolves with its apply result.
    * @throws StoreError 'request-too-large', 'too-many-requests' or 'stopped'; 'not-leader', only if

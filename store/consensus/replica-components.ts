@@ -34,7 +34,6 @@ export interface ReplicaComponents extends OpenedState {
   readonly entryTracer: EntryTracer;
 }
 
-/** Callbacks into the running Replica. */
 export interface ReplicaCallbacks {
   readonly driver: () => {
     onApplied(): void;

@@ -2,19 +2,20 @@
 // and retries are in retrying-client.ts, and watch resumption is in watches.ts.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type {
-  GrantedLease,
-  AlarmType,
-  KeyValueStore,
-  Lease,
-  RangeQuery,
-  RangeResult,
-  Revision,
-  StoreStatus,
-  Txn,
-  TxnResult,
-  WatchBatch,
-  WatchQuery,
+import {
+  isReadOnly,
+  type GrantedLease,
+  type AlarmType,
+  type KeyValueStore,
+  type Lease,
+  type RangeQuery,
+  type RangeResult,
+  type Revision,
+  type StoreStatus,
+  type Txn,
+  type TxnResult,
+  type WatchBatch,
+  type WatchQuery,
 } from '../kv.js';
 import { methodType } from '../etcd-server/codec.js';
 import type { HeaderOnly, StatusResponse } from '../etcd-server/messages.js';
@@ -23,7 +24,7 @@ import type { UnaryResult } from './unary-call.js';
 import type { RetryingClient } from './retrying-client.js';
 import { CompactRevisionFinder } from './compact-revision.js';
 import type { Endpoint } from './endpoint.js';
-import { isReadOnly, rangeRequest, txnRequest } from './requests.js';
+import { rangeRequest, txnRequest } from './requests.js';
 import { Watches } from './watches.js';
 
 const methods = {

@@ -63,11 +63,6 @@ export function txnRequest({ compare, success, failure }: Txn): wire.TxnRequest 
   };
 }
 
-/** Reports whether a txn is safe to retry. As in etcd, a nested txn counts as a write. */
-export function isReadOnly({ success, failure }: Txn): boolean {
-  return [...success, ...failure].every((op) => op.type === 'range');
-}
-
 function requestOp(op: Op): wire.RequestOp {
   switch (op.type) {
     case 'range':

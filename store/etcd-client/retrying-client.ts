@@ -3,7 +3,7 @@
 // means that the outcome is unknown.
 import { setMaxListeners } from 'node:events';
 import { Metadata } from '@grpc/grpc-js';
-import type { Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
 import { callUnary, type UnaryResult } from './unary-call.js';
@@ -112,16 +112,7 @@ export class RetryingClient {
 
   /** Sleeps for `ms`, or until the client is closed. */
   pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const done = (): void => {
-        cancel();
-        this.closed.removeEventListener('abort', done);
-        resolve();
-      };
-      const cancel = this.#clock.after(ms, done);
-      this.closed.addEventListener('abort', done);
-      if (this.closed.aborted) done();
-    });
+    return sleep(this.#clock, ms, this.closed);
   }
 
   close(): void {

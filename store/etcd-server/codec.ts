@@ -19,7 +19,6 @@ import {
 type Scalar = Uint8Array | string | number | bigint | boolean | undefined;
 type PartialValue<T> = T extends Scalar ? T : PartialMessage<T>;
 
-/** A deeply partial message. */
 export type PartialMessage<T> = {
   readonly [K in keyof T]?: T[K] extends readonly (infer U)[]
     ? readonly PartialValue<U>[]

@@ -198,7 +198,7 @@ export class GrpcServer {
       }, fail);
     });
     raw.on('end', () => {
-      incoming.halfClosed();
+      incoming.halfClosed?.();
     });
   }
 
@@ -216,7 +216,7 @@ export class GrpcServer {
     }
     count();
     incoming.message(request)?.catch(fail);
-    incoming.halfClosed();
+    incoming.halfClosed?.();
   }
 
   /** Connects a stream to its handler. Returns undefined if the call was rejected. */
@@ -243,7 +243,7 @@ export class GrpcServer {
     }
     let pendingLargeWrites = 0;
     const drained = (): void => {
-      if (pendingLargeWrites === 0 && !isEnded) incoming.drained();
+      if (pendingLargeWrites === 0 && !isEnded) incoming.drained?.();
     };
     const out: ResponseStream<unknown> = {
       send(message) {
@@ -265,13 +265,16 @@ export class GrpcServer {
     const unregister = call.needsLeader ? this.#guard.add(end) : () => undefined;
     this.#open.add(end);
     raw.on('drain', drained);
-    const close = onlyOnce(() => {
+    let isClosed = false;
+    const close = (): void => {
+      if (isClosed) return;
+      isClosed = true;
       if (!isEnded) countHandled(counts, statusCode.cancelled);
       isEnded = true;
       unregister();
       this.#open.delete(end);
-      incoming.closed();
-    });
+      incoming.closed?.();
+    };
     for (const event of ['cancelled', 'finish', 'close']) raw.once(event, close);
     return { incoming, fail: end, count: () => counts.received++ };
   }
@@ -282,13 +285,4 @@ interface OpenStream {
   readonly fail: (error: unknown) => void;
   /** Counts a received message. */
   readonly count: () => void;
-}
-
-function onlyOnce(task: () => void): () => void {
-  let isDone = false;
-  return () => {
-    if (isDone) return;
-    isDone = true;
-    task();
-  };
 }

@@ -40,7 +40,6 @@ export interface Call {
   readonly needsLeader: boolean;
 }
 
-/** The response side of a stream. */
 export interface ResponseStream<Response> {
   /**
    * Sends a message or its encoding. If it returns false, wait for `drained`. It does nothing after
@@ -51,7 +50,6 @@ export interface ResponseStream<Response> {
   end(error?: unknown): void;
 }
 
-/** The callbacks that the transport invokes on a stream handler. */
 export interface StreamListener<Request> {
   /**
    * Handles a message. The next is delivered when the promise resolves. A rejection ends the
@@ -59,11 +57,11 @@ export interface StreamListener<Request> {
    */
   message(request: Request): void | Promise<void>;
   /** Called when the client has finished sending. */
-  halfClosed(): void;
+  halfClosed?(): void;
   /** Called when sending can resume after `send` returned false. */
-  drained(): void;
+  drained?(): void;
   /** Called once when either side ends the stream. The handler must release its resources. */
-  closed(): void;
+  closed?(): void;
 }
 
 /**

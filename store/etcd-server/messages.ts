@@ -43,7 +43,6 @@ type Message<Fields> = { readonly [Name in Present<Fields>]: ValueOf<Fields[Name
   readonly [Name in Exclude<keyof Fields, Present<Fields>>]?: ValueOf<Fields[Name]>;
 };
 
-/** Message types by fully qualified name. */
 export type Messages = { readonly [Name in keyof Table]: Message<Table[Name]> };
 
 type MethodTable = typeof methods;

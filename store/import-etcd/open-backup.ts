@@ -9,7 +9,6 @@ import { BackupDamagedError, BackupRejectedError } from '../backup/errors.js';
 import { checkDigest, hasDigest } from '../backup/digest.js';
 import { systemClock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../kv.js';
-import { LocalStore } from '../state/local-store.js';
 import { StateMachine } from '../state/state-machine.js';
 import { hasBboltHeader, requireUnused } from './migrate-data-dir.js';
 import { copyOwnBackend } from './copy-own-backend.js';
@@ -17,6 +16,7 @@ import { decompress } from './decompress.js';
 import { readUnappliedRequests } from './etcd-member.js';
 import { loadEtcdState } from './load-etcd-state.js';
 import { isReplayable, replayRequests, type WalRequest } from './replay-wal.js';
+import { StoreError } from '../errors.js';
 
 export interface OpenBackupOptions {
   /**
@@ -43,8 +43,32 @@ export async function openBackup(options: OpenBackupOptions): Promise<KeyValueSt
     member !== undefined && hasMagic(header, 24, lmdbMagic)
       ? await loadOwnState(member, path, options)
       : await openEtcdDatabase(await openDecompressed(path, header), member, options);
-  // The store's only timer expires leases, which would delete keys of the backup.
-  return new LocalStore(machine, { ...systemClock, after: () => () => undefined });
+  return readOnlyStore(machine);
+}
+
+/** Nothing expires leases here, because that would delete keys of the backup. */
+function readOnlyStore(machine: StateMachine): KeyValueStore {
+  let isClosed = false;
+  const read = <T>(getResult: () => T | Promise<T>): Promise<T> =>
+    new Promise((resolve) => {
+      if (isClosed) throw new StoreError('stopped');
+      resolve(getResult());
+    });
+  const rejectWrite = () => Promise.reject(new StoreError('permission-denied'));
+  return {
+    range: (query) => read(() => machine.reader.range(query)),
+    status: () => read(() => ({ ...machine.status(), hasLeader: true, isLeader: true })),
+    watch: (query, signal) => machine.watch(query, signal),
+    txn: rejectWrite,
+    compact: rejectWrite,
+    grantLease: rejectWrite,
+    keepLeaseAlive: rejectWrite,
+    revokeLease: rejectWrite,
+    close() {
+      isClosed = true;
+      return machine.close();
+    },
+  };
 }
 
 async function loadOwnState(

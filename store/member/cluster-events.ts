@@ -1,7 +1,6 @@
 // Cluster events as observed by one member, for the operator's log.
 import type { MemberInfo } from '../member-api.js';
 
-/** Identifies the member that reports an event. */
 export interface ClusterIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;

@@ -152,7 +152,6 @@ export class ClusterMonitor implements TransportObserver {
   }
 }
 
-/** Returns the voters that are currently unreachable. */
 export function findUnreachableVoters(replica: Replica, transport: Transport): readonly MemberId[] {
   return replica.membership.voters.filter(
     (id) => id !== replica.identity.memberId && transport.activeSince(id) === undefined,

@@ -81,6 +81,7 @@ function faultInjectingHandlers(
     if (faults.isPartitioned) throw new StoreError('timeout');
   };
   return {
+    ...handlers,
     messages(messages) {
       if (faults.isPartitioned) return;
       if (!faults.holdsReplies) {
@@ -101,16 +102,6 @@ function faultInjectingHandlers(
     async handleRequest(request, from) {
       throwIfPartitioned();
       return handlers.handleRequest(request, from);
-    },
-    unreachable(member) {
-      handlers.unreachable(member);
-    },
-    removed() {
-      handlers.removed();
-    },
-    isEmpty: () => handlers.isEmpty(),
-    lostData() {
-      handlers.lostData();
     },
   };
 }

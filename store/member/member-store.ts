@@ -3,9 +3,10 @@
 // applied, and in the same event-loop iteration as a read, so that no role change can come in
 // between.
 import assert from 'node:assert/strict';
-import { checkLeaseRead, checkLeaseWrite, checkTxnAccess } from '../auth/permission-checks.js';
+import { checkLeaseKeys, checkTxnAccess } from '../auth/permission-checks.js';
 import {
   leaderTermKey,
+  isReadOnly,
   type GrantedLease,
   type KeyValue,
   type Lease,
@@ -17,7 +18,7 @@ import {
   type TxnResult,
   type WatchQuery,
 } from '../kv.js';
-import { checkRangeQuery, checkTxn, isReadOnly } from '../state/mvcc/txn-validation.js';
+import { checkRangeQuery, checkTxn } from '../state/mvcc/txn-validation.js';
 import type { Caller, MemberKeyValueStore, PollableWatch } from '../member-api.js';
 import { rejectIfLearner, type MemberDeps } from './member-deps.js';
 import type { Command } from '../state/command.js';
@@ -126,7 +127,7 @@ export class MemberStore implements MemberKeyValueStore {
   async keepLeaseAlive(id: bigint): Promise<Lease> {
     const { machine, forwardToLeader } = this.#deps;
     await this.#prepareCheck();
-    checkLeaseWrite(machine.access, this.#caller, id);
+    checkLeaseKeys(machine.access, this.#caller, id, 'write');
     const reply = await forwardToLeader({ type: 'lease-renew', id });
     assert(reply.type === 'lease', 'expected a lease in the renewal reply');
     const { ttlSeconds, grantedTtlSeconds } = reply;
@@ -145,7 +146,7 @@ export class MemberStore implements MemberKeyValueStore {
   ): Promise<(Lease & { readonly keys: readonly Uint8Array[] }) | undefined> {
     const { machine, forwardToLeader } = this.#deps;
     await this.#prepareCheck();
-    if (withKeys) checkLeaseRead(machine.access, this.#caller, id);
+    if (withKeys) checkLeaseKeys(machine.access, this.#caller, id, 'read');
     else machine.auth.checkLogin(this.#caller);
     const reply = await forwardToLeader({ type: 'lease-time-to-live', id, withKeys });
     if (reply.type === 'none') return undefined;
@@ -161,7 +162,7 @@ export class MemberStore implements MemberKeyValueStore {
     machine.auth.checkLogin(this.#caller);
     const reply = await forwardToLeader({ type: 'lease-ids' });
     assert(reply.type === 'lease-ids', 'expected lease IDs in the reply');
-    for (const id of reply.ids) checkLeaseRead(machine.access, this.#caller, id);
+    for (const id of reply.ids) checkLeaseKeys(machine.access, this.#caller, id, 'read');
     return reply.ids;
   }
 

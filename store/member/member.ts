@@ -3,7 +3,7 @@
 // durability guarantees.
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
-import { startSnapshotSchedule, type ScheduledSnapshots } from '../backup/schedule.js';
+import { SnapshotScheduler } from '../backup/schedule.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
 import type { MetricFamily } from '../../runtime/metrics.js';
@@ -42,7 +42,7 @@ export class Member implements MemberApi {
   readonly #leader: Leader;
   readonly #monitor: ClusterMonitor | undefined;
   readonly #release: () => void;
-  #snapshots: ScheduledSnapshots | undefined;
+  #snapshots: SnapshotScheduler | undefined;
   #closed: Promise<void> | undefined;
 
   /**
@@ -192,7 +192,7 @@ export class Member implements MemberApi {
     const { options, clock } = this.#deps;
     const { snapshots, onSnapshotFailed } = options;
     if (!snapshots || this.#closed) return;
-    this.#snapshots = startSnapshotSchedule(snapshots, {
+    this.#snapshots = new SnapshotScheduler(snapshots, {
       clock,
       snapshot: () => this.maintenance.snapshot(),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),

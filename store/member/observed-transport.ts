@@ -50,22 +50,19 @@ export function observedTransport(
           } finally {
             observer()?.onReceiving(false);
           }
-          const { index } = message.snapshot;
-          const { bytes } = counted;
-          observer()?.onSnapshot({
-            type: 'snapshot-received',
+          const transfer = {
             other: message.from,
-            index,
-            bytes,
-          });
+            index: message.snapshot.index,
+            bytes: counted.bytes,
+          };
+          observer()?.onSnapshot({ type: 'snapshot-received', ...transfer });
         },
       }),
     async sendSnapshot(message, chunks) {
       const counted = new CountedChunks(chunks);
       await transport.sendSnapshot(message, counted);
-      const { index } = message.snapshot;
-      const { bytes } = counted;
-      observer()?.onSnapshot({ type: 'snapshot-sent', other: message.to, index, bytes });
+      const transfer = { other: message.to, index: message.snapshot.index, bytes: counted.bytes };
+      observer()?.onSnapshot({ type: 'snapshot-sent', ...transfer });
     },
     setPeers(peers, removed) {
       transport.setPeers(peers, removed);

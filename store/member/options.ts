@@ -83,7 +83,6 @@ export interface MemberOptions {
   readonly clock?: Clock;
   /** Receives trace events as entries are replicated and applied. */
   readonly trace?: Tracer;
-  /** Enables fault injection. */
   readonly faultInjector?: FaultInjector;
   /** Returns a uniformly distributed number in [0, 1). */
   readonly random?: () => number;

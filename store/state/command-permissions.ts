@@ -1,7 +1,7 @@
 // Checks a command's permissions at apply time, against the replicated state rather than the
 // proposer's possibly stale view.
 import {
-  checkLeaseWrite,
+  checkLeaseKeys,
   checkTxnAccess,
   type PermissionCheckDeps,
 } from '../auth/permission-checks.js';
@@ -16,7 +16,7 @@ export function checkCommandAccess(access: PermissionCheckDeps, command: Command
       checkTxnAccess(access, command.caller, command.txn);
       return;
     case 'lease-revoke':
-      checkLeaseWrite(access, command.caller, command.id);
+      checkLeaseKeys(access, command.caller, command.id, 'write');
       return;
     case 'lease-grant':
       auth.checkLogin(command.caller);

@@ -41,14 +41,6 @@ export class StateMachine {
   #state: State;
   #isClosed = false;
 
-  /** Loads the state synchronously. Use it only for small backends. */
-  static open(backend: Backend, options: StateMachineOptions): StateMachine {
-    const stored = runToCompletion(
-      restoreIndex(committedEntries(backend), getSliceBudget(options)),
-    );
-    return new StateMachine(backend, options, stored);
-  }
-
   /**
    * Loads the state incrementally.
    * @throws StoreError 'stopped' if `options.signal` aborts first.
@@ -58,7 +50,7 @@ export class StateMachine {
     return new StateMachine(backend, options, stored);
   }
 
-  private constructor(backend: Backend, options: StateMachineOptions, stored: RestoredIndex) {
+  constructor(backend: Backend, options: StateMachineOptions, stored: RestoredIndex) {
     this.#options = options;
     this.#state = loadState(backend, options, stored);
     this.reader = new StateReader(() => this.#state, options.scheduler ?? scheduler);

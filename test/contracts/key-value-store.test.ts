@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
-import { LocalStore } from '../../store/state/local-store.js';
-import { StateMachine } from '../../store/state/state-machine.js';
+import { LocalStore } from '../support/local-store.js';
 import { openLmdbBackend } from '../../store/backend/lmdb-backend.js';
 import { keyValueStoreContract } from './key-value-store.js';
 import { ModelStore } from './model-store.js';
+import { openStateMachine } from '../support/open-state-machine.js';
 
 keyValueStoreContract('ModelStore', () => Promise.resolve(new ModelStore()));
 
@@ -19,7 +19,7 @@ keyValueStoreContract('the state machine in memory', () => Promise.resolve(openI
 async function openOnLmdb(): Promise<KeyValueStore> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
   const backend = await openLmdbBackend(dir);
-  const machine = StateMachine.open(backend, {
+  const machine = openStateMachine(backend, {
     clock: systemClock,
     quotaBytes: 2 ** 30,
     flush: { intervalMs: 1, maxOps: 4, maxChunkOps: 3 },

@@ -1,10 +1,9 @@
 // One incarnation of a member: the production replica (WAL, backend, state machine, Raft and
 // leases) on simulated dependencies, with a client API on top.
 import { StoreError } from '../../store/errors.js';
-import type { KeyValue, KeyValueStore } from '../../store/kv.js';
+import { isReadOnly, type KeyValue, type KeyValueStore } from '../../store/kv.js';
 import type { Command, CommandResult } from '../../store/state/command.js';
 import type { StateMachine } from '../../store/state/state-machine.js';
-import { isReadOnly } from '../../store/state/mvcc/txn-validation.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type {
   ReplicaOptions,

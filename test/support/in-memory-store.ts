@@ -1,9 +1,9 @@
 // Exposes the bare state machine as a store, for tests of code that depends on one.
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/kv.js';
-import { LocalStore } from '../../store/state/local-store.js';
-import { StateMachine } from '../../store/state/state-machine.js';
+import { LocalStore } from './local-store.js';
 import { memoryBackend } from '../../store/backend/backend.js';
+import { openStateMachine } from './open-state-machine.js';
 
 const quotaBytesDefault = 2 * 2 ** 30;
 
@@ -12,5 +12,5 @@ export function openInMemoryStore(
   clock: Clock = systemClock,
   quotaBytes: number = quotaBytesDefault,
 ): KeyValueStore {
-  return new LocalStore(StateMachine.open(memoryBackend(), { clock, quotaBytes }), clock);
+  return new LocalStore(openStateMachine(memoryBackend(), { clock, quotaBytes }), clock);
 }

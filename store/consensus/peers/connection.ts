@@ -104,7 +104,6 @@ export class Connection {
     return { stream, response: readResponse(stream) };
   }
 
-  /** Makes a unary call. */
   async unaryCall(
     path: string,
     headers: Readonly<Record<string, string>>,

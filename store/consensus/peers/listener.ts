@@ -70,14 +70,7 @@ export function buildServer(deps: PeerListenerDeps): Server {
       receiveMessages(deps, call, done);
     },
     snapshot: (call: Incoming, done: Done) => {
-      receiveSnapshot(deps, call).then(
-        () => {
-          done(null, Buffer.alloc(0));
-        },
-        (error: unknown) => {
-          done(toStatus(error));
-        },
-      );
+      respond(() => receiveSnapshot(deps, call), done);
     },
     forward: (call: ServerUnaryCall<Buffer, Buffer>, done: Done) => {
       respond(() => Promise.resolve(handleForward(deps, call)), done);
@@ -165,7 +158,7 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
 
 const isCampaign = ({ type }: Message): boolean => type === 'pre-vote' || type === 'vote';
 
-async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<void> {
+async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<Buffer> {
   checkMember(deps, call.metadata);
   call.on('cancelled', () => {
     call.destroy(new Error('the sender canceled the snapshot'));
@@ -177,6 +170,7 @@ async function receiveSnapshot(deps: PeerListenerDeps, call: Incoming): Promise<
   if (message?.type !== 'snapshot')
     throw new RejectedCallError(rejectedStatus('a snapshot starts with its message'));
   await deps.handlers.snapshot(message, frames);
+  return Buffer.alloc(0);
 }
 
 function handleForward(deps: PeerListenerDeps, call: ServerUnaryCall<Buffer, Buffer>): Buffer {

@@ -110,7 +110,7 @@ export class Peers implements Transport {
     const [first] = messages;
     if (!first) return;
     if (messages.every(({ to }) => to === first.to)) {
-      this.#sendTo(first.to, messages);
+      this.#links.get(first.to)?.send(messages);
       return;
     }
     const byMember = new Map<MemberId, Message[]>();
@@ -119,7 +119,7 @@ export class Peers implements Transport {
       if (list) list.push(message);
       else byMember.set(message.to, [message]);
     }
-    for (const [to, list] of byMember) this.#sendTo(to, list);
+    for (const [to, list] of byMember) this.#links.get(to)?.send(list);
   }
 
   async forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome> {
@@ -208,11 +208,6 @@ export class Peers implements Transport {
     }
     for (const [id, urls] of desired)
       if (!this.#links.has(id) && urls.length > 0) this.#links.set(id, this.#createLink(id, urls));
-  }
-
-  #sendTo(to: MemberId, messages: readonly Message[]): void {
-    const link = this.#links.get(to);
-    if (link) link.send(messages);
   }
 
   #createLink(to: MemberId, urls: readonly string[]): PeerLink {

@@ -143,10 +143,10 @@ export class Gateway {
     }
     const incoming = handle(call, out);
     response.on('drain', () => {
-      incoming.drained();
+      incoming.drained?.();
     });
     response.once('close', () => {
-      incoming.closed();
+      incoming.closed?.();
     });
     const deliver = (value: unknown) =>
       incoming.message(messageFromJson(method.request.name, value));
@@ -156,7 +156,7 @@ export class Gateway {
         if (method.requestStream || requestCount++ === 0) await deliver(value);
       // An empty body is an empty message.
       if (!method.requestStream && requestCount === 0) await deliver(undefined);
-      incoming.halfClosed();
+      incoming.halfClosed?.();
     };
     readRequests().catch((error: unknown) => {
       out.end(error);

@@ -4,7 +4,6 @@ import { Http2ServerResponse } from 'node:http2';
 import { toGrpcStatus as grpcStatusOf } from '../grpc-call.js';
 
 export interface CallStatus {
-  /** The gRPC status code. */
   readonly code: number;
   readonly http: number;
   readonly message: string;

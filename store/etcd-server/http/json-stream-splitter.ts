@@ -1,6 +1,7 @@
 // Splits a chunked request body into consecutive JSON values, for the streaming methods. Integers
 // too large for a double become strings, so that 64-bit values stay exact.
 import { CallError, statusCode } from '../handler-types.js';
+import { errorMessage } from '../../../runtime/error-message.js';
 
 const character = {
   quote: 0x22,
@@ -96,11 +97,6 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(exact);
   } catch (error) {
-    throw new CallError(statusCode.invalidArgument, `invalid JSON: ${messageOf(error)}`);
+    throw new CallError(statusCode.invalidArgument, `invalid JSON: ${errorMessage(error)}`);
   }
-}
-
-function messageOf(error: unknown): string {
-  const hasMessage = typeof error === 'object' && error !== null && 'message' in error;
-  return hasMessage ? String(error.message) : String(error);
 }

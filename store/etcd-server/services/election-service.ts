@@ -89,7 +89,6 @@ function observe(
       });
     },
     // The client sends only one message, so the stream continues.
-    halfClosed: () => undefined,
     drained() {
       resume();
     },

@@ -18,9 +18,6 @@ export function healthService(): readonly MethodHandler[] {
         const { SERVING, SERVICE_UNKNOWN } = enums.ServingStatus;
         out.send({ status: known.has(service) ? SERVING : SERVICE_UNKNOWN });
       },
-      halfClosed: () => undefined,
-      drained: () => undefined,
-      closed: () => undefined,
     })),
   ];
 }

@@ -1,6 +1,6 @@
 // Runs KV requests under two budgets. Large responses count against a memory budget until the
 // client has read them, and against the scheduler's budget while they are encoded.
-import type { KeyValue, OpResult, Txn, TxnResult } from '../../kv.js';
+import { isReadOnly, type KeyValue, type OpResult, type Txn, type TxnResult } from '../../kv.js';
 import type { MemberKeyValueStore } from '../../member-api.js';
 import type { Call } from '../handler-types.js';
 import { encodeChunked } from '../chunked-encoder.js';
@@ -44,11 +44,11 @@ export class KvCalls {
     toResponse: (result: TxnResult) => Response,
   ): Promise<Response | Buffer> {
     return this.respond(call, async (reservation) => {
-      const result = hasWrites(txn)
-        ? await this.#write(store, txn, reservation)
-        : await store.txn(txn, (kvs) => {
+      const result = isReadOnly(txn)
+        ? await store.txn(txn, (kvs) => {
             reservation.add(kvs);
-          });
+          })
+        : await this.#write(store, txn, reservation);
       const bytes = resultBytes(result.responses);
       if (bytes <= maxSyncEncodeBytes) return toResponse(result);
       await yieldBeforeItem(bytes);
@@ -67,9 +67,6 @@ export class KvCalls {
     return result;
   }
 }
-
-const hasWrites = ({ success, failure }: Txn): boolean =>
-  [...success, ...failure].some(({ type }) => type !== 'range');
 
 function resultBytes(results: readonly OpResult[]): number {
   let bytes = 0;

@@ -31,8 +31,6 @@ export function leaseService(node: MemberApi): readonly MethodHandler[] {
       halfClosed() {
         out.end();
       },
-      drained: () => undefined,
-      closed: () => undefined,
     })),
     unary('etcdserverpb.Lease/LeaseTimeToLive', async ({ ID, keys }, call) => {
       const lease = await (await storeOf(call)).leaseTimeToLive(ID, keys);

@@ -53,7 +53,6 @@ export function snapshotStream(
         out.end(error);
       });
     },
-    halfClosed: () => undefined,
     drained() {
       resume();
     },

@@ -9,7 +9,6 @@ import { toWireKeyValue } from './kv-responses.js';
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
 
-/** WatchResponse field numbers. */
 const fields = { header: 1, watchId: 2, fragment: 7, events: 11 } as const;
 /** The event cache is large enough to span slow and fast streams at the same time. */
 const maxCachedEvents = 1_000;

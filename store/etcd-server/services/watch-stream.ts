@@ -30,7 +30,6 @@ export interface WatchOptions {
   readonly maxRequestBytes: number;
 }
 
-/** The state that all watch streams share. */
 export interface WatchContext extends WatchOptions {
   readonly node: MemberApi;
   readonly messages: WatchMessages;

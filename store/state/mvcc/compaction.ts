@@ -59,7 +59,7 @@ export class Compaction {
   #scheduled: number;
   #finished: number;
   #cancelPause: (() => void) | undefined;
-  #idleWaiters: (() => void)[] = [];
+  readonly #idleWaiters: (() => void)[] = [];
   readonly #hash: CompactionDeps['hash'];
   #hashing: { readonly revision: number; readonly done: Promise<void> } | undefined;
   #hashes: readonly KeyHash[] = [];
@@ -126,7 +126,7 @@ export class Compaction {
     this.#isStopped = true;
     this.#cancelPause?.();
     this.#cancelPause = undefined;
-    this.#releaseWaiters();
+    for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
   #start(): void {
@@ -192,13 +192,7 @@ export class Compaction {
       return;
     }
     this.#isRunning = false;
-    this.#releaseWaiters();
-  }
-
-  #releaseWaiters(): void {
-    const waiters = this.#idleWaiters;
-    this.#idleWaiters = [];
-    for (const resolve of waiters) resolve();
+    for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 }
 

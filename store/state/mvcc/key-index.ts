@@ -8,7 +8,6 @@ import {
   type StringRange,
 } from '../../backend/sorted-map.js';
 
-/** One revision of one key. */
 export interface KeyRecord {
   readonly main: number;
   readonly sub: number;

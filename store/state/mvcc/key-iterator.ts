@@ -8,7 +8,6 @@ import type { WorkMeter } from '../work-meter.js';
 
 export interface IndexedKeys {
   readonly index: KeyIndex;
-  /** The work budget of one slice. */
   readonly sliceBudget: number;
 }
 

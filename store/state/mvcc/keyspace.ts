@@ -105,7 +105,6 @@ export class Keyspace {
     return entry === undefined || entry.version === 0 ? undefined : entry;
   }
 
-  /** Reads the key-value of a live record. */
   read(record: KeyRecord): KeyValue {
     const recent =
       this.recent.find(record.main, record.sub) ?? this.#findOpenKeyValue(record.main, record.sub);

@@ -49,10 +49,6 @@ export class RecentRevisions {
     return this.#first;
   }
 
-  get bytes(): number {
-    return this.#bytes;
-  }
-
   /**
    * Adds the next revision.
    * @param bytes the sum of recentChangeBytes(). The caller accumulates it, because a revision can

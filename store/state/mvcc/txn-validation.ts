@@ -14,15 +14,6 @@ export function checkTxn(txn: Txn, maxOps = Infinity): void {
   checkDuplicateKeys(txn.failure);
 }
 
-/**
- * Returns true if all operations are ranges. As in etcd, a nested transaction counts as a write.
- */
-export function isReadOnly(txn: Txn): boolean {
-  return txn.success.every(isRange) && txn.failure.every(isRange);
-}
-
-const isRange = ({ type }: Op): boolean => type === 'range';
-
 function checkOps(txn: Txn, maxOps: number): void {
   const size = Math.max(txn.compare.length, txn.success.length, txn.failure.length);
   if (size > maxOps) throw new StoreError('too-many-ops');

@@ -2,7 +2,7 @@
 // range start, in which the midpoint of each subarray records that subarray's greatest end. Equal
 // ranges share a node, so a thousand watchers of one prefix cost one comparison. The tree is
 // rebuilt lazily, because changes are rarer than lookups.
-import { compareKeys, type StringRange } from '../../backend/sorted-map.js';
+import { compareKeys, laterEnd, type StringRange } from '../../backend/sorted-map.js';
 
 interface Group<T> {
   readonly range: StringRange;
@@ -75,11 +75,6 @@ export class IntervalTree<T> {
     if (group.range.end === undefined || key < group.range.end) group.items.forEach(visit);
     this.#search(sorted, { low: middle + 1, high }, key, visit);
   }
-}
-
-function laterEnd(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return undefined;
-  return a > b ? a : b;
 }
 
 /** The length prefix makes the result unique for any key bytes. */

@@ -24,7 +24,6 @@ const maxReplayBytes = 4 * 2 ** 20;
 const offerWork = 6;
 const revisionWork = 20;
 
-/** The state that watches are served from. */
 export interface WatchedState {
   readonly keyspace: Keyspace;
   readonly backend: Backend;

@@ -20,7 +20,6 @@ export const defaultWatcherLimits: WatcherLimits = {
   maxQueueBytes: 8 * 2 ** 20,
 };
 
-/** The part of the WatchHub that a watcher uses. */
 export interface StoreWatcherSource {
   /** The current revision. Synced watchers have been offered everything up to it. */
   readonly revision: number;
@@ -184,7 +183,11 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   end(error: StoreError | undefined): void {
     if (this.#end) return;
     this.#end = { error };
-    if (!error) this.#clear();
+    if (!error) {
+      this.#queue = [];
+      this.#queueBytes = 0;
+      this.#events = [];
+    }
     this.#source.remove(this);
     const pull = this.#pull;
     this.#pull = undefined;
@@ -231,12 +234,6 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, Po
   #takeError(error: StoreError): StoreError {
     this.#end = { error: undefined }; // The error is thrown once, and then the iteration ends.
     return error;
-  }
-
-  #clear(): void {
-    this.#queue = [];
-    this.#queueBytes = 0;
-    this.#events = [];
   }
 }
 

@@ -223,7 +223,8 @@ describe('openBackup', () => {
       const before = Buffer.concat(files());
       const store = await open(dataDir);
       const { count } = await store.range({ key });
-      await store.txn({ compare: [], success: [{ type: 'delete', key }], failure: [] });
+      const write = store.txn({ compare: [], success: [{ type: 'delete', key }], failure: [] });
+      await expect(write).rejects.toMatchObject({ code: 'permission-denied' });
       await store.close();
       expect(count).toBe(1);
       expect(Buffer.concat(files()).equals(before)).toBe(true);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
-import { bufferSource } from '../../../store/backup/byte-source.js';
+import { bufferSource } from '../backup/buffer-source.js';
 import { openMember, restoreBackup, saveSnapshot } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl } from '../../support/etcd-process.js';

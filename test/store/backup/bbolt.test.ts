@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { encodeMetaPage } from '../../../store/backup/bbolt-format.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
-import { bufferSource } from '../../../store/backup/byte-source.js';
+import { bufferSource } from './buffer-source.js';
 import { BackupDamagedError } from '../../../store/backup/errors.js';
 import type { BucketEntry } from '../../../store/backend/backend.js';
 import { itSlow } from '../../support/slow.js';

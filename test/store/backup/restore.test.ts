@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { migrateEtcdDataDir } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile, type BucketSource } from '../../../store/backup/bbolt-writer.js';
-import { bufferSource } from '../../../store/backup/byte-source.js';
+import { bufferSource } from './buffer-source.js';
 import { restoreBackup, type RestoreResult } from '../../../store/backup/restore.js';
 import { saveSnapshot } from '../../../store/backup/save.js';
 import { openMember, type Member } from '../../../store/index.js';

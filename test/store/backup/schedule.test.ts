@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { startSnapshotSchedule, type ScheduledSnapshots } from '../../../store/backup/schedule.js';
+import { SnapshotScheduler } from '../../../store/backup/schedule.js';
 import { readBackupStatus } from '../../../store/backup/status.js';
 import { writeBackup } from '../../../store/backup/write-backup.js';
 import { encodeRevisionKey } from '../../../store/state/mvcc/revision.js';
@@ -38,14 +38,14 @@ async function takeSnapshot(): Promise<NodeSnapshot> {
   return writeBackup(backend.view());
 }
 
-const schedule = (retention = 2): ScheduledSnapshots =>
-  startSnapshotSchedule(
+const schedule = (retention = 2): SnapshotScheduler =>
+  new SnapshotScheduler(
     { intervalMs: 10 * minuteMs, directory: snapshots, retention },
     { clock, snapshot: takeSnapshot, onFailed: (error) => failures.push(error) },
   );
 
 /** Advances the clock and resolves once the snapshot that became due has been attempted. */
-async function advance(running: ScheduledSnapshots, minutes: number): Promise<void> {
+async function advance(running: SnapshotScheduler, minutes: number): Promise<void> {
   const taken = new Promise<void>((resolve) => {
     const before = running.status();
     const poll = (): void => {

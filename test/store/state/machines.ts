@@ -3,12 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command, CommandResult } from '../../../store/state/command.js';
-import { StateMachine, type StateMachineOptions } from '../../../store/state/state-machine.js';
+import type { StateMachine, StateMachineOptions } from '../../../store/state/state-machine.js';
 import { openLmdbBackend } from '../../../store/backend/lmdb-backend.js';
 import type { Backend, BackendWrite } from '../../../store/backend/backend.js';
 import type { Op, RangeResult } from '../../../store/index.js';
 import { all, txnOf } from '../../contracts/operations.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
+import { openStateMachine } from '../../support/open-state-machine.js';
 
 export const command = (...ops: Op[]): Command => ({ type: 'txn', txn: txnOf(ops) });
 
@@ -16,7 +17,7 @@ export function openMachine(
   backend: Backend,
   options: Partial<StateMachineOptions> = {},
 ): StateMachine {
-  return StateMachine.open(backend, { clock: new SteppedClock(), quotaBytes: 2 ** 30, ...options });
+  return openStateMachine(backend, { clock: new SteppedClock(), quotaBytes: 2 ** 30, ...options });
 }
 
 /** Applies the commands as the log's next entry. */

@@ -51,7 +51,7 @@ const stateOf = (machine: ReturnType<typeof openMachine>) => ({
   ...plainRange(contents(machine)),
   applied: [machine.appliedIndex, machine.appliedTerm],
   compactRevision: machine.status().compactRevision,
-  alarms: machine.status().memberAlarms,
+  alarms: machine.memberAlarms,
   leases: machine.leases.list(),
 });
 

@@ -1,7 +1,6 @@
-// A KeyValueStore that applies commands directly to a state machine, without a Raft log. It is for
-// tests and for reading a data directory offline. Use store/member for durability.
+// A KeyValueStore that applies commands directly to a state machine, without a Raft log.
 import type { Clock } from '../../runtime/clock.js';
-import { StoreError } from '../errors.js';
+import { StoreError } from '../../store/errors.js';
 import type {
   GrantedLease,
   KeyValueStore,
@@ -14,10 +13,10 @@ import type {
   TxnResult,
   WatchBatch,
   WatchQuery,
-} from '../kv.js';
-import { quotaCost } from './quota.js';
-import type { Command, CommandResult, StateMachine } from './state-machine.js';
-import { checkTxn } from './mvcc/txn-validation.js';
+} from '../../store/kv.js';
+import { quotaCost } from '../../store/state/quota.js';
+import type { Command, CommandResult, StateMachine } from '../../store/state/state-machine.js';
+import { checkTxn } from '../../store/state/mvcc/txn-validation.js';
 
 const expiryTickMs = 500;
 const maxTxnOps = 128;
@@ -40,13 +39,11 @@ export class LocalStore implements KeyValueStore {
   }
 
   // This is async so that a StoreError becomes a rejection, as the interface requires.
-  // eslint-disable-next-line @typescript-eslint/require-await -- see above
   async range(query: RangeQuery): Promise<RangeResult> {
     this.#checkOpen();
     return this.machine.reader.range(query);
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async txn(txn: Txn): Promise<TxnResult> {
     checkTxn(txn, maxTxnOps);
     return this.#apply({ type: 'txn', txn }, 'txn').result;
@@ -56,12 +53,10 @@ export class LocalStore implements KeyValueStore {
     return this.machine.watch(query, signal);
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async compact(revision: number): Promise<Revision> {
     return this.#apply({ type: 'compact', revision }, 'compact').revision;
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
     const ttl = Math.max(ttlSeconds, minLeaseTtlSeconds);
     const command = {
@@ -74,18 +69,15 @@ export class LocalStore implements KeyValueStore {
     return { ...lease, revision };
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async keepLeaseAlive(id: bigint): Promise<Lease> {
     this.#checkOpen();
     return this.machine.leases.renew(id);
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async revokeLease(id: bigint): Promise<Revision> {
     return this.#apply({ type: 'lease-revoke', id }, 'revoked').revision;
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async status(): Promise<StoreStatus> {
     this.#checkOpen();
     const { revision, compactRevision, sizeBytes, quotaBytes, alarms } = this.machine.status();
