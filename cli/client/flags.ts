@@ -5,9 +5,10 @@ import {
   type FlagTable,
   type Parsed,
 } from '../../runtime/flag-parser.js';
-import { boolean, integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flagNameOf, includesFlag, kubectlFlags } from '../kubectl-names.js';
 import { useKubectlError } from './kubectl-advice.js';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 /** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
 const modeOrBoolean =
@@ -27,24 +28,11 @@ function outputFormat(text: string): string {
 }
 
 export const clientFlags = {
-  kubeconfig: {
-    value: 'FILE',
-    default: undefined,
-    help: 'Kubeconfig file. Defaults to $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config.',
-    parse: nonEmpty,
-  },
-  context: {
-    value: 'NAME',
-    default: undefined,
-    help: 'Context of the kubeconfig to use instead of its current context.',
-    parse: nonEmpty,
-  },
-  as: {
-    value: 'USER',
-    default: undefined,
-    help: 'User to impersonate, such as system:serviceaccount:NAMESPACE:NAME.',
-    parse: nonEmpty,
-  },
+  kubeconfig: fileFlag(
+    'Kubeconfig file. Defaults to $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config.',
+  ),
+  context: textFlag('NAME', 'Context of the kubeconfig to use instead of its current context.'),
+  as: textFlag('USER', 'User to impersonate, such as system:serviceaccount:NAMESPACE:NAME.'),
   namespace: {
     shorthand: 'n',
     value: 'NAME',
@@ -52,50 +40,22 @@ export const clientFlags = {
     help: 'Namespace of the objects. Defaults to the kubeconfig\'s namespace, or "default".',
     parse: (value: string) => (value === '' ? undefined : value),
   },
-  'all-namespaces': {
-    shorthand: 'A',
-    value: '',
-    default: 'false',
-    help: 'List objects in all namespaces.',
-    parse: boolean,
-  },
+  'all-namespaces': { ...switchFlag('List objects in all namespaces.'), shorthand: 'A' },
   selector: {
+    ...textFlag('LABELS', 'Label selector to filter by, such as app=web.'),
     shorthand: 'l',
-    value: 'LABELS',
-    default: undefined,
-    help: 'Label selector to filter by, such as app=web.',
-    parse: nonEmpty,
   },
-  'field-selector': {
-    value: 'FIELDS',
-    default: undefined,
-    help: 'Field selector to filter by, such as status.phase=Running.',
-    parse: nonEmpty,
-  },
-  'sort-by': {
-    value: 'PATH',
-    default: undefined,
-    help: 'Sort a list by the field at this JSONPath, such as .metadata.creationTimestamp.',
-    parse: nonEmpty,
-  },
-  'no-headers': {
-    value: '',
-    default: 'false',
-    help: 'Print a table without its header.',
-    parse: boolean,
-  },
-  'show-labels': {
-    value: '',
-    default: 'false',
-    help: 'Add the labels as the last column of a table.',
-    parse: boolean,
-  },
-  'show-resource-version': {
-    value: '',
-    default: 'false',
-    help: "Add each object's resourceVersion as a column of a table.",
-    parse: boolean,
-  },
+  'field-selector': textFlag(
+    'FIELDS',
+    'Field selector to filter by, such as status.phase=Running.',
+  ),
+  'sort-by': textFlag(
+    'PATH',
+    'Sort a list by the field at this JSONPath, such as .metadata.creationTimestamp.',
+  ),
+  'no-headers': switchFlag('Print a table without its header.'),
+  'show-labels': switchFlag('Add the labels as the last column of a table.'),
+  'show-resource-version': switchFlag("Add each object's resourceVersion as a column of a table."),
   'resource-version': {
     value: 'VERSION',
     default: undefined,
@@ -118,11 +78,8 @@ export const clientFlags = {
     parse: nonEmpty,
   },
   recursive: {
+    ...switchFlag('Also read the subdirectories of a directory given with -f.'),
     shorthand: 'R',
-    value: '',
-    default: 'false',
-    help: 'Also read the subdirectories of a directory given with -f.',
-    parse: boolean,
   },
   'dry-run': {
     value: 'MODE',
@@ -136,74 +93,37 @@ export const clientFlags = {
     help: 'How to delete dependents, such as the Pods of a Job: background, foreground or orphan.',
     parse: modeOrBoolean(['background', 'foreground', 'orphan'], 'background', 'orphan'),
   },
-  'ignore-not-found': {
-    value: '',
-    default: 'false',
-    help: 'Treat an object that does not exist as successfully deleted.',
-    parse: boolean,
-  },
-  wait: {
-    value: '',
-    default: 'false',
-    help: 'Wait until the objects are gone, which includes waiting for their finalizers.',
-    parse: boolean,
-  },
+  'ignore-not-found': switchFlag('Treat an object that does not exist as successfully deleted.'),
+  wait: switchFlag('Wait until the objects are gone, which includes waiting for their finalizers.'),
   'server-side': {
-    value: '',
+    ...switchFlag('Use server-side apply. Implied by --field-manager and --force-conflicts.'),
     default: undefined,
-    help: 'Use server-side apply. Implied by --field-manager and --force-conflicts.',
-    parse: boolean,
   },
   'force-conflicts': {
-    value: '',
+    ...switchFlag('In a server-side apply, take over fields that another manager owns.'),
     default: undefined,
-    help: 'In a server-side apply, take over fields that another manager owns.',
-    parse: boolean,
   },
-  'field-manager': {
-    value: 'NAME',
-    default: undefined,
-    help: 'Name of the manager that owns the applied fields. Defaults to frontdesk.',
-    parse: nonEmpty,
-  },
+  'field-manager': textFlag(
+    'NAME',
+    'Name of the manager that owns the applied fields. Defaults to frontdesk.',
+  ),
   validate: {
     value: 'MODE',
     default: 'strict',
     help: 'How to treat unknown fields: strict, warn or ignore.',
     parse: modeOrBoolean(['strict', 'warn', 'ignore'], 'strict', 'ignore'),
   },
-  watch: {
-    shorthand: 'w',
-    value: '',
-    default: 'false',
-    help: 'Watch for changes and print them as they happen.',
-    parse: boolean,
-  },
-  history: {
-    value: 'KEY',
-    default: undefined,
-    help: 'Show the revisions of this key that have not been compacted.',
-    parse: nonEmpty,
-  },
-  'keys-only': {
-    value: '',
-    default: 'false',
-    help: 'Print keys without their values.',
-    parse: boolean,
-  },
-  'show-managed-fields': {
-    value: '',
-    default: 'false',
-    help: 'Include metadata.managedFields in the output.',
-    parse: boolean,
-  },
+  watch: { ...switchFlag('Watch for changes and print them as they happen.'), shorthand: 'w' },
+  history: textFlag('KEY', 'Show the revisions of this key that have not been compacted.'),
+  'keys-only': switchFlag('Print keys without their values.'),
+  'show-managed-fields': switchFlag('Include metadata.managedFields in the output.'),
   limit: {
     value: 'COUNT',
     default: '1000',
     help: 'Maximum number of most recent changes to print.',
     parse: integerIn(1, 10_000),
   },
-  reverse: { value: '', default: 'false', help: 'Print the oldest change first.', parse: boolean },
+  reverse: switchFlag('Print the oldest change first.'),
 };
 
 type FlagName = keyof typeof clientFlags;

@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../cluster/flags/config.js';
 import { parseArguments, type FlagValues } from '../../runtime/flag-parser.js';
-import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
 import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
 import {
   readClientConfig,
@@ -12,23 +11,17 @@ import {
   type User,
 } from '../../cluster/client/kubeconfig-loader.js';
 import { formatKubeconfig } from '../client/kubeconfig-writer.js';
-
-const stringFlag = (value: string, help: string) =>
-  ({ value, help, default: undefined, parse: nonEmpty }) as const;
+import { fileFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 export const kubeconfigFlags = {
-  'data-dir': stringFlag('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
-  kubeconfig: stringFlag(
-    'FILE',
-    "The administrator's kubeconfig, if it is not in the data directory.",
-  ),
-  token: stringFlag('TOKEN', 'Build a kubeconfig for the user with this token.'),
-  'client-certificate': stringFlag(
-    'FILE',
+  'data-dir': textFlag('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
+  kubeconfig: fileFlag("The administrator's kubeconfig, if it is not in the data directory."),
+  token: textFlag('TOKEN', 'Build a kubeconfig for the user with this token.'),
+  'client-certificate': fileFlag(
     'Build a kubeconfig for the user with this certificate. The user adds the key.',
   ),
-  namespace: { ...stringFlag('NAME', 'Default namespace of the new kubeconfig.'), shorthand: 'n' },
-  server: stringFlag(
+  namespace: { ...textFlag('NAME', 'Default namespace of the new kubeconfig.'), shorthand: 'n' },
+  server: textFlag(
     'URL',
     'Server URL of the new kubeconfig. Defaults to that of --kubeconfig, --data-dir or $KUBECONFIG.',
   ),

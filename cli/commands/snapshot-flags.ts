@@ -1,14 +1,9 @@
 // Flags of `frontdesk snapshot`. The names match etcdctl (save) and etcdutl (status, restore), and
 // `save` also reads ETCDCTL_* variables.
-import { parseArguments, type FlagValues, type Parsed } from '../../runtime/flag-parser.js';
-import {
-  boolean,
-  integerIn,
-  list,
-  nonEmpty,
-  oneOf,
-} from '../../cluster/flags/parser/value-parsers.js';
+import type { FlagValues } from '../../runtime/flag-parser.js';
+import { integerIn, list, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { initialCluster, nonEmptyUrls } from '../../cluster/flags/parser/url-parsers.js';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 const saveFlags = {
   endpoints: {
@@ -18,26 +13,11 @@ const saveFlags = {
     help: 'Client URL of the server to take the snapshot from.',
     parse: list,
   },
-  cacert: {
-    value: 'FILE',
-    default: undefined,
-    help: "CA bundle that verifies the server's certificate.",
-    parse: nonEmpty,
-  },
-  cert: {
-    value: 'FILE',
-    default: undefined,
-    help: 'Client certificate for TLS authentication.',
-    parse: nonEmpty,
-  },
-  key: { value: 'FILE', default: undefined, help: 'Private key for --cert.', parse: nonEmpty },
-  user: {
-    value: 'NAME[:PASSWORD]',
-    default: undefined,
-    help: 'etcd username, optionally with :PASSWORD.',
-    parse: nonEmpty,
-  },
-  password: { value: 'TEXT', default: undefined, help: 'Password for --user.', parse: nonEmpty },
+  cacert: fileFlag("CA bundle that verifies the server's certificate."),
+  cert: fileFlag('Client certificate for TLS authentication.'),
+  key: fileFlag('Private key for --cert.'),
+  user: textFlag('NAME[:PASSWORD]', 'etcd username, optionally with :PASSWORD.'),
+  password: textFlag('TEXT', 'Password for --user.'),
 };
 
 const statusFlags = {
@@ -51,12 +31,10 @@ const statusFlags = {
 };
 
 const restoreFlags = {
-  'data-dir': {
-    value: 'DIR',
-    default: undefined,
-    help: 'Data directory to create. It must be empty or absent. Defaults to NAME.etcd.',
-    parse: nonEmpty,
-  },
+  'data-dir': textFlag(
+    'DIR',
+    'Data directory to create. It must be empty or absent. Defaults to NAME.etcd.',
+  ),
   name: {
     value: 'NAME',
     default: 'default',
@@ -81,39 +59,22 @@ const restoreFlags = {
     help: 'Peer URLs of this member. They must match its entry in --initial-cluster.',
     parse: nonEmptyUrls,
   },
-  'skip-hash-check': {
-    value: '',
-    default: 'false',
-    help: 'Skip the SHA-256 check. Required for a db file copied from a data directory.',
-    parse: boolean,
-  },
+  'skip-hash-check': switchFlag(
+    'Skip the SHA-256 check. Required for a db file copied from a data directory.',
+  ),
   'bump-revision': {
     value: 'COUNT',
     default: '0',
     help: 'Amount to add to the revision, so that clients never see it decrease. Requires --mark-compacted.',
     parse: integerIn(0, 1e12),
   },
-  'mark-compacted': {
-    value: '',
-    default: 'false',
-    help: 'Compact up to the bumped revision, so that watchers must relist. Requires --bump-revision.',
-    parse: boolean,
-  },
+  'mark-compacted': switchFlag(
+    'Compact up to the bumped revision, so that watchers must relist. Requires --bump-revision.',
+  ),
 };
 
 export type SaveFlags = FlagValues<typeof saveFlags>;
 export type RestoreFlags = FlagValues<typeof restoreFlags>;
-
-export const parseSaveArguments = (
-  argv: readonly string[],
-  env: Readonly<Record<string, string | undefined>>,
-): Parsed<typeof saveFlags> => parseArguments(saveFlags, argv, env, 'ETCDCTL_');
-
-export const parseStatusArguments = (argv: readonly string[]): Parsed<typeof statusFlags> =>
-  parseArguments(statusFlags, argv);
-
-export const parseRestoreArguments = (argv: readonly string[]): Parsed<typeof restoreFlags> =>
-  parseArguments(restoreFlags, argv);
 
 export const flagsBySubcommand = { save: saveFlags, status: statusFlags, restore: restoreFlags };
 

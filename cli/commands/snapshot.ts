@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../cluster/flags/config.js';
-import { requireFlag } from '../../runtime/flag-parser.js';
+import { requireFlag, parseArguments } from '../../runtime/flag-parser.js';
 import type { NamedPeer } from '../../cluster/flags/parser/url-parsers.js';
 import {
   fetchSnapshot,
@@ -12,13 +12,7 @@ import {
   statusOfBackup,
   EtcdUnreachableError,
 } from '../../store/index.js';
-import {
-  parseRestoreArguments,
-  parseSaveArguments,
-  parseStatusArguments,
-  type RestoreFlags,
-  type SaveFlags,
-} from './snapshot-flags.js';
+import { flagsBySubcommand, type RestoreFlags, type SaveFlags } from './snapshot-flags.js';
 import { describeBackup } from './snapshot-table.js';
 
 const usage = 'expected snapshot save FILE, snapshot status FILE or snapshot restore FILE';
@@ -33,7 +27,12 @@ export async function snapshot(argv: readonly string[]): Promise<number> {
 }
 
 async function save(argv: readonly string[]): Promise<void> {
-  const { flags, positionals } = parseSaveArguments(argv, process.env);
+  const { flags, positionals } = parseArguments(
+    flagsBySubcommand.save,
+    argv,
+    process.env,
+    'ETCDCTL_',
+  );
   const path = fileArgument(positionals, 'save');
   const [endpoint, ...others] = flags.endpoints ?? [];
   if (endpoint === undefined || others.length > 0)
@@ -53,13 +52,13 @@ async function save(argv: readonly string[]): Promise<void> {
 }
 
 async function status(argv: readonly string[]): Promise<void> {
-  const { flags, positionals } = parseStatusArguments(argv);
+  const { flags, positionals } = parseArguments(flagsBySubcommand.status, argv);
   const result = await statusOfBackup(fileArgument(positionals, 'status'));
   process.stdout.write(`${describeBackup(result, requireFlag(flags, 'write-out'))}\n`);
 }
 
 async function restore(argv: readonly string[]): Promise<void> {
-  const { flags, positionals } = parseRestoreArguments(argv);
+  const { flags, positionals } = parseArguments(flagsBySubcommand.restore, argv);
   const file = fileArgument(positionals, 'restore');
   const bumpRevision = requireFlag(flags, 'bump-revision');
   const isBumped = bumpRevision > 0;

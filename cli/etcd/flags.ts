@@ -3,7 +3,6 @@
 import { hourMs } from '../../runtime/time-units.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
 import {
-  boolean,
   durationIn,
   integerIn,
   list,
@@ -13,22 +12,18 @@ import {
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
 import { bindUrls, nonEmptyBindUrls } from '../../cluster/flags/parser/url-parsers.js';
 import { tlsFlags } from './tls-flags.js';
+import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 const yearMs = 8760 * hourMs;
 
 export const supportedFlags = {
-  'data-dir': {
-    value: 'DIR',
-    default: undefined,
-    help: 'Data directory. Defaults to NAME.etcd, where NAME is the value of --name.',
-    parse: nonEmpty,
-  },
-  'config-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'etcd configuration file in YAML. If set, other flags and environment variables are ignored.',
-    parse: nonEmpty,
-  },
+  'data-dir': textFlag(
+    'DIR',
+    'Data directory. Defaults to NAME.etcd, where NAME is the value of --name.',
+  ),
+  'config-file': fileFlag(
+    'etcd configuration file in YAML. If set, other flags and environment variables are ignored.',
+  ),
   ...clusterFlags,
   'listen-peer-urls': {
     ...clusterFlags['listen-peer-urls'],
@@ -81,29 +76,19 @@ export const supportedFlags = {
     help: 'Generate a certificate for https client URLs, stored in fixtures/client under --data-dir.',
   },
   ...tlsFlags,
-  'force-new-cluster': {
-    value: '',
-    default: 'false',
-    help: 'Remove all other members and continue alone with the local data. Use it for one start after a permanent loss of quorum.',
-    parse: boolean,
-  },
-  'unsafe-no-fsync': {
-    value: '',
-    default: 'false',
-    help: 'Acknowledge writes without fsync. For tests only: a machine failure can lose acknowledged data.',
-    parse: boolean,
-  },
+  'force-new-cluster': switchFlag(
+    'Remove all other members and continue alone with the local data. Use it for one start after a permanent loss of quorum.',
+  ),
+  'unsafe-no-fsync': switchFlag(
+    'Acknowledge writes without fsync. For tests only: a machine failure can lose acknowledged data.',
+  ),
   'initial-election-tick-advance': {
-    value: '',
+    ...switchFlag('Shorten the first election timeout, so that a cluster starts sooner.'),
     default: 'true',
-    help: 'Shorten the first election timeout, so that a cluster starts sooner.',
-    parse: boolean,
   },
   'strict-reconfig-check': {
-    value: '',
+    ...switchFlag('Reject membership changes that could cause a loss of quorum.'),
     default: 'true',
-    help: 'Reject membership changes that could cause a loss of quorum.',
-    parse: boolean,
   },
   'max-learners': {
     value: 'COUNT',
@@ -123,12 +108,7 @@ export const supportedFlags = {
     help: 'Maximum concurrent requests and watches per connection, and in total for the JSON gateway.',
     parse: integerIn(1, 2 ** 32 - 1),
   },
-  'enable-grpc-gateway': {
-    value: '',
-    default: 'true',
-    help: 'Serve the JSON gateway under /v3/.',
-    parse: boolean,
-  },
+  'enable-grpc-gateway': { ...switchFlag('Serve the JSON gateway under /v3/.'), default: 'true' },
   'host-whitelist': {
     value: 'HOSTS',
     default: '*',
@@ -177,5 +157,5 @@ export const supportedFlags = {
     help: 'Logger implementation. Only zap is supported.',
     parse: oneOf('zap'),
   },
-  version: { value: '', default: 'false', help: 'Print the version and exit.', parse: boolean },
+  version: switchFlag('Print the version and exit.'),
 } as const satisfies FlagTable;

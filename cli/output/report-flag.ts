@@ -1,9 +1,6 @@
 // The flag --report of `try` and `test-controller`.
-import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
+import { fileFlag } from '../../cluster/flags/parser/flag-builders.js';
 
-export const reportFlag = {
-  value: 'FILE',
-  default: undefined,
-  help: 'Also write the result, with the requests and their changes, as one HTML file without Secret values.',
-  parse: nonEmpty,
-};
+export const reportFlag = fileFlag(
+  'Also write the result, with the requests and their changes, as one HTML file without Secret values.',
+);

@@ -5,31 +5,23 @@ import {
   type FlagTable,
   type FlagValues,
 } from '../../runtime/flag-parser.js';
-import { admissionPlugins, integerIn, nonEmpty } from './parser/value-parsers.js';
+import { admissionPlugins, integerIn } from './parser/value-parsers.js';
+import { fileFlag, listFlag } from './parser/flag-builders.js';
 
 const maxSeconds = 2 ** 31 - 1;
 
 export const admissionFlags = {
-  'enable-admission-plugins': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Admission plugins to enable in addition to the defaults. See docs/reference/compatibility.md for the list.',
-    parse: admissionPlugins,
-  },
-  'disable-admission-plugins': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Admission plugins to disable even though they are enabled by default.',
-    parse: admissionPlugins,
-  },
-  'admission-control-config-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'AdmissionConfiguration file (apiserver.config.k8s.io/v1) that configures admission plugins such as PodSecurity.',
-    parse: nonEmpty,
-  },
+  'enable-admission-plugins': listFlag(
+    admissionPlugins,
+    'Admission plugins to enable in addition to the defaults. See docs/reference/compatibility.md for the list.',
+  ),
+  'disable-admission-plugins': listFlag(
+    admissionPlugins,
+    'Admission plugins to disable even though they are enabled by default.',
+  ),
+  'admission-control-config-file': fileFlag(
+    'AdmissionConfiguration file (apiserver.config.k8s.io/v1) that configures admission plugins such as PodSecurity.',
+  ),
   'default-not-ready-toleration-seconds': {
     value: 'SECONDS',
     default: '300',

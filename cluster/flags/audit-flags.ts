@@ -1,14 +1,12 @@
 // Flags for the audit log's destination, policy and rotation.
 import { requireFlag, type FlagTable, type FlagValues } from '../../runtime/flag-parser.js';
-import { boolean, integerIn, nonEmpty } from './parser/value-parsers.js';
+import { boolean, integerIn } from './parser/value-parsers.js';
+import { fileFlag } from './parser/flag-builders.js';
 
 export const auditFlags = {
-  'audit-log-path': {
-    value: 'FILE',
-    default: undefined,
-    help: 'File to append audit events to, as audit.k8s.io/v1 JSON lines. Use - for stdout.',
-    parse: nonEmpty,
-  },
+  'audit-log-path': fileFlag(
+    'File to append audit events to, as audit.k8s.io/v1 JSON lines. Use - for stdout.',
+  ),
   'audit-log-maxsize': {
     value: 'MEGABYTES',
     default: '100',
@@ -33,12 +31,9 @@ export const auditFlags = {
     help: 'Compress rotated audit logs with gzip.',
     parse: boolean,
   },
-  'audit-policy-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Audit Policy file (audit.k8s.io/v1). Default: log everything except tokens and the contents of Secrets and ConfigMaps.',
-    parse: nonEmpty,
-  },
+  'audit-policy-file': fileFlag(
+    'Audit Policy file (audit.k8s.io/v1). Default: log everything except tokens and the contents of Secrets and ConfigMaps.',
+  ),
 } as const satisfies FlagTable;
 
 export interface AuditConfig {

@@ -1,39 +1,19 @@
 // Flags for external authenticators: OIDC issuers and the TokenReview webhook.
 import { dayMs } from '../../runtime/time-units.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
-import {
-  claimValues,
-  durationIn,
-  nonEmpty,
-  oneOf,
-  signingAlgorithms,
-} from './parser/value-parsers.js';
+import { claimValues, durationIn, oneOf, signingAlgorithms } from './parser/value-parsers.js';
+import { fileFlag, textFlag, listFlag } from './parser/flag-builders.js';
 
 export const authenticationFlags = {
-  'authentication-config': {
-    value: 'FILE',
-    default: undefined,
-    help: 'AuthenticationConfiguration file (apiserver.config.k8s.io) that defines JWT issuers and anonymous access. Reloaded when it changes.',
-    parse: nonEmpty,
-  },
-  'oidc-issuer-url': {
-    value: 'URL',
-    default: undefined,
-    help: 'URL of the OpenID Connect (OIDC) issuer whose ID tokens are accepted. Requires --oidc-client-id.',
-    parse: nonEmpty,
-  },
-  'oidc-client-id': {
-    value: 'ID',
-    default: undefined,
-    help: 'Client ID that OIDC tokens must have as their audience.',
-    parse: nonEmpty,
-  },
-  'oidc-username-claim': {
-    value: 'CLAIM',
-    default: undefined,
-    help: 'OIDC claim to use as the username. Default: sub.',
-    parse: nonEmpty,
-  },
+  'authentication-config': fileFlag(
+    'AuthenticationConfiguration file (apiserver.config.k8s.io) that defines JWT issuers and anonymous access. Reloaded when it changes.',
+  ),
+  'oidc-issuer-url': textFlag(
+    'URL',
+    'URL of the OpenID Connect (OIDC) issuer whose ID tokens are accepted. Requires --oidc-client-id.',
+  ),
+  'oidc-client-id': textFlag('ID', 'Client ID that OIDC tokens must have as their audience.'),
+  'oidc-username-claim': textFlag('CLAIM', 'OIDC claim to use as the username. Default: sub.'),
   'oidc-username-prefix': {
     value: 'TEXT',
     default: undefined,
@@ -59,25 +39,16 @@ export const authenticationFlags = {
     isRepeated: true,
     parse: claimValues,
   },
-  'oidc-signing-algs': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Signing algorithms accepted for OIDC tokens: RS, ES or PS followed by 256, 384 or 512. Default: RS256.',
-    parse: signingAlgorithms,
-  },
-  'oidc-ca-file': {
-    value: 'FILE',
-    default: undefined,
-    help: "CA bundle that verifies the OIDC issuer's certificate. Default: the system's root CAs.",
-    parse: nonEmpty,
-  },
-  'authentication-token-webhook-config-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Kubeconfig of a TokenReview webhook. It is called for bearer tokens that no other authenticator accepts.',
-    parse: nonEmpty,
-  },
+  'oidc-signing-algs': listFlag(
+    signingAlgorithms,
+    'Signing algorithms accepted for OIDC tokens: RS, ES or PS followed by 256, 384 or 512. Default: RS256.',
+  ),
+  'oidc-ca-file': fileFlag(
+    "CA bundle that verifies the OIDC issuer's certificate. Default: the system's root CAs.",
+  ),
+  'authentication-token-webhook-config-file': fileFlag(
+    'Kubeconfig of a TokenReview webhook. It is called for bearer tokens that no other authenticator accepts.',
+  ),
   'authentication-token-webhook-version': {
     value: 'VERSION',
     default: 'v1beta1',

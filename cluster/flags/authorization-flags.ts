@@ -9,37 +9,23 @@ import {
 import {
   authorizationModes,
   durationIn,
-  nonEmpty,
   oneOf,
   type AuthorizationMode,
 } from './parser/value-parsers.js';
+import { fileFlag, listFlag } from './parser/flag-builders.js';
 
 export const authorizationFlags = {
-  'authorization-mode': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Ordered, comma-separated list of authorizers: RBAC, Node, Webhook, ABAC, AlwaysAllow or AlwaysDeny. One authorizer is enough to allow a request. AlwaysAllow gives every authenticated user full access. Default: RBAC.',
-    parse: authorizationModes,
-  },
-  'authorization-config': {
-    value: 'FILE',
-    default: undefined,
-    help: 'AuthorizationConfiguration file (apiserver.config.k8s.io/v1). Replaces --authorization-mode and supports multiple webhooks with match conditions. Reloaded when it changes.',
-    parse: nonEmpty,
-  },
-  'authorization-policy-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'ABAC policy file, with one JSON policy per line.',
-    parse: nonEmpty,
-  },
-  'authorization-webhook-config-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Kubeconfig of the SubjectAccessReview webhook that the Webhook authorizer calls.',
-    parse: nonEmpty,
-  },
+  'authorization-mode': listFlag(
+    authorizationModes,
+    'Ordered, comma-separated list of authorizers: RBAC, Node, Webhook, ABAC, AlwaysAllow or AlwaysDeny. One authorizer is enough to allow a request. AlwaysAllow gives every authenticated user full access. Default: RBAC.',
+  ),
+  'authorization-config': fileFlag(
+    'AuthorizationConfiguration file (apiserver.config.k8s.io/v1). Replaces --authorization-mode and supports multiple webhooks with match conditions. Reloaded when it changes.',
+  ),
+  'authorization-policy-file': fileFlag('ABAC policy file, with one JSON policy per line.'),
+  'authorization-webhook-config-file': fileFlag(
+    'Kubeconfig of the SubjectAccessReview webhook that the Webhook authorizer calls.',
+  ),
   'authorization-webhook-version': {
     value: 'NAME',
     default: 'v1beta1',
@@ -63,9 +49,7 @@ export const authorizationFlags = {
 export interface AuthorizationConfig {
   /** The modes in evaluation order. Empty if `configFile` defines the authorizers. */
   readonly modes: readonly AuthorizationMode[];
-  /** The path of an AuthorizationConfiguration. */
   readonly configFile: string | undefined;
-  /** The path of the ABAC policy file. */
   readonly policyFile: string | undefined;
   readonly webhook: {
     readonly configFile: string | undefined;

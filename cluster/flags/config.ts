@@ -50,13 +50,10 @@ export interface Config {
   readonly tokenFile: string | undefined;
   readonly authorization: AuthorizationConfig;
   readonly anonymous: 'public-paths' | 'all' | 'none';
-  /** The configuration of OIDC and webhook authentication. */
   readonly authentication: AuthenticationConfig;
   readonly accountTokens: ServiceAccountTokenConfig;
   readonly frontProxy: FrontProxyConfig;
-  /** Whether bootstrap token authentication is enabled. */
   readonly bootstrapTokens: boolean;
-  /** The configuration of encryption at rest. */
   readonly encryption: { readonly path: string | undefined; readonly automaticReload: boolean };
   readonly audit: AuditConfig;
   readonly inFlight: { readonly maxReadOnlyInFlight: number; readonly maxMutatingInFlight: number };
@@ -86,7 +83,6 @@ export interface Config {
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served and executed. */
   readonly storageMigration: boolean;
-  /** Whether containers may be privileged. */
   readonly allowPrivileged: boolean;
   /** The items of --controllers. */
   readonly controllers: readonly string[];
@@ -99,7 +95,6 @@ export interface Config {
   };
 }
 
-/** The configuration of simulated workloads. */
 export interface SimulationConfig {
   /** 0 disables the simulation. */
   readonly nodeCount: number;
@@ -108,7 +103,6 @@ export interface SimulationConfig {
   readonly behaviorFile: string | undefined;
 }
 
-/** The configuration of ServiceAccount tokens. */
 export interface ServiceAccountTokenConfig {
   readonly issuers: readonly string[];
   readonly audiences: readonly string[];

@@ -1,7 +1,8 @@
 // Flags for using an external etcd. Their names and meanings follow kube-apiserver.
 import { dayMs } from '../../runtime/time-units.js';
-import { etcdServers, durationIn, keyPrefix, nonEmpty } from './parser/value-parsers.js';
+import { etcdServers, durationIn, keyPrefix } from './parser/value-parsers.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
+import { fileFlag } from './parser/flag-builders.js';
 
 export const etcdFlags = {
   'etcd-servers': {
@@ -11,24 +12,11 @@ export const etcdFlags = {
     help: 'Client URLs of an external etcd cluster (3.4 to 3.6) to use instead of the embedded store.',
     parse: etcdServers,
   },
-  'etcd-cafile': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CA bundle that verifies the certificates of --etcd-servers. Default: the root CAs of Node.js.',
-    parse: nonEmpty,
-  },
-  'etcd-certfile': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Client certificate to present to --etcd-servers.',
-    parse: nonEmpty,
-  },
-  'etcd-keyfile': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --etcd-certfile.',
-    parse: nonEmpty,
-  },
+  'etcd-cafile': fileFlag(
+    'CA bundle that verifies the certificates of --etcd-servers. Default: the root CAs of Node.js.',
+  ),
+  'etcd-certfile': fileFlag('Client certificate to present to --etcd-servers.'),
+  'etcd-keyfile': fileFlag('Private key for --etcd-certfile.'),
   'etcd-prefix': {
     value: 'PREFIX',
     default: '/registry',

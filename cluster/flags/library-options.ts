@@ -67,7 +67,6 @@ const nonFlagOptions = [
   'podBehaviorRules',
 ];
 
-/** The flag definitions, indexed by option name. */
 export const optionRows: ReadonlyMap<string, OptionFlag> = new Map(
   Object.entries<Flag<unknown>>(flags)
     .filter(([name]) => !Object.hasOwn(processFlags, name))

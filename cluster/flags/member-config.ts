@@ -13,7 +13,6 @@ export interface TlsFiles {
   readonly key: string | undefined;
   /** The CA bundle that verifies the remote side's certificate. */
   readonly trusted: string | undefined;
-  /** Whether a client certificate is required. */
   readonly clientCertAuth: boolean;
   /** Whether to generate a certificate if none is provided. */
   readonly auto: boolean;

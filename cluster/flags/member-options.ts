@@ -5,31 +5,23 @@ import type { MemberConfig } from './member-config.js';
 import type { MemberOptions } from '../../store/index.js';
 
 export function memberOptions(
-  config: MemberConfig,
+  { peers, clients, snapshots, ...settings }: MemberConfig,
   dataDir: string | undefined,
 ): Omit<MemberOptions, 'onFatal'> {
-  const { peers, clients, autoCompaction } = config;
   return {
     ...(dataDir === undefined ? {} : { dataDir }),
-    name: config.name,
+    ...settings,
     peerUrls: peers.advertiseUrls,
     clientUrls: clients.advertiseUrls,
     initialCluster: new Map(peers.initialCluster.map((peer) => [peer.name, peer.peerUrls])),
     initialClusterState: peers.clusterState,
     clusterToken: peers.clusterToken,
-    snapshotEntries: config.snapshotEntries,
-    heartbeatMs: config.heartbeatMs,
-    electionMs: config.electionMs,
-    quotaBytes: config.quotaBytes,
-    maxRequestBytes: config.maxRequestBytes,
-    maxTxnOps: config.maxTxnOps,
-    ...(autoCompaction === undefined ? {} : { autoCompaction }),
-    ...snapshotOptions(config, dataDir),
+    ...snapshotOptions(snapshots, dataDir),
   };
 }
 
 function snapshotOptions(
-  { snapshots }: MemberConfig,
+  snapshots: MemberConfig['snapshots'],
   dataDir: string | undefined,
 ): Pick<MemberOptions, 'snapshots'> {
   if (snapshots === undefined) return {};

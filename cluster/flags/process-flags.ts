@@ -1,6 +1,7 @@
 // Flags that apply only when the server runs as its own process. They are not startCluster options.
 import type { FlagTable } from '../../runtime/flag-parser.js';
-import { boolean, consoleMode, integerIn, list, nonEmpty, oneOf } from './parser/value-parsers.js';
+import { consoleMode, integerIn, list, oneOf } from './parser/value-parsers.js';
+import { fileFlag, switchFlag, listFlag } from './parser/flag-builders.js';
 
 export const processFlags = {
   'ready-format': {
@@ -9,20 +10,14 @@ export const processFlags = {
     help: 'Format of the readiness message on stdout: text, or json for one line with url, kubeconfig and pid.',
     parse: oneOf('text', 'json'),
   },
-  crds: {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Files, directories or globs with CRDs to install before the server is ready. Other kinds are skipped.',
-    parse: list,
-  },
-  objects: {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Files, directories or globs with objects to create or update, with their status, before the server is ready.',
-    parse: list,
-  },
+  crds: listFlag(
+    list,
+    'Files, directories or globs with CRDs to install before the server is ready. Other kinds are skipped.',
+  ),
+  objects: listFlag(
+    list,
+    'Files, directories or globs with objects to create or update, with their status, before the server is ready.',
+  ),
   console: {
     value: '',
     default: undefined,
@@ -35,22 +30,13 @@ export const processFlags = {
     help: 'Port of the web console. 0 selects a free port.',
     parse: integerIn(0, 65535),
   },
-  'tracing-config-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'TracingConfiguration file for exporting request spans to an OpenTelemetry collector.',
-    parse: nonEmpty,
-  },
-  'exit-with-parent': {
-    value: '',
-    default: 'false',
-    help: 'Stop when the process that started the server exits, even if it was started through a shell, npm or npx.',
-    parse: boolean,
-  },
-  'exit-with-stdin': {
-    value: '',
-    default: 'false',
-    help: 'Stop when stdin closes, for example when the process that holds the pipe exits.',
-    parse: boolean,
-  },
+  'tracing-config-file': fileFlag(
+    'TracingConfiguration file for exporting request spans to an OpenTelemetry collector.',
+  ),
+  'exit-with-parent': switchFlag(
+    'Stop when the process that started the server exits, even if it was started through a shell, npm or npx.',
+  ),
+  'exit-with-stdin': switchFlag(
+    'Stop when stdin closes, for example when the process that holds the pipe exits.',
+  ),
 } as const satisfies FlagTable;

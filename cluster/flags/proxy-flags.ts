@@ -6,28 +6,18 @@ import {
   type FlagValues,
 } from '../../runtime/flag-parser.js';
 import { boolean, durationIn, list, nonEmpty, oneOf } from './parser/value-parsers.js';
+import { fileFlag } from './parser/flag-builders.js';
 
 const addressType = oneOf('Hostname', 'InternalDNS', 'InternalIP', 'ExternalDNS', 'ExternalIP');
 
 export const proxyFlags = {
-  'kubelet-client-certificate': {
-    value: 'FILE',
-    default: undefined,
-    help: "Client certificate to present to kubelets. Default: one that the server's CA issues.",
-    parse: nonEmpty,
-  },
-  'kubelet-client-key': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --kubelet-client-certificate.',
-    parse: nonEmpty,
-  },
-  'kubelet-certificate-authority': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CA bundle that verifies the serving certificates of kubelets. If unset, they are not verified.',
-    parse: nonEmpty,
-  },
+  'kubelet-client-certificate': fileFlag(
+    "Client certificate to present to kubelets. Default: one that the server's CA issues.",
+  ),
+  'kubelet-client-key': fileFlag('Private key for --kubelet-client-certificate.'),
+  'kubelet-certificate-authority': fileFlag(
+    'CA bundle that verifies the serving certificates of kubelets. If unset, they are not verified.',
+  ),
   'kubelet-preferred-address-types': {
     value: 'LIST',
     isRepeated: true,
@@ -47,18 +37,10 @@ export const proxyFlags = {
     help: 'Forward requests to the extension API servers that APIServices name. Default: true only with --proxy-client-cert-file.',
     parse: boolean,
   },
-  'proxy-client-cert-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Client certificate to present to extension API servers. Default: one that a generated front-proxy CA issues.',
-    parse: nonEmpty,
-  },
-  'proxy-client-key-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --proxy-client-cert-file.',
-    parse: nonEmpty,
-  },
+  'proxy-client-cert-file': fileFlag(
+    'Client certificate to present to extension API servers. Default: one that a generated front-proxy CA issues.',
+  ),
+  'proxy-client-key-file': fileFlag('Private key for --proxy-client-cert-file.'),
   'aggregator-reject-forwarding-redirect': {
     value: 'BOOL',
     default: 'true',

@@ -1,47 +1,34 @@
 // Flags for an authenticating proxy that passes the user's identity in request headers.
 import type { FlagTable } from '../../runtime/flag-parser.js';
-import { headers, list, nonEmpty } from './parser/value-parsers.js';
+import { headers, list } from './parser/value-parsers.js';
+import { fileFlag, listFlag } from './parser/flag-builders.js';
 
 export const frontProxyFlags = {
-  'requestheader-client-ca-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CA bundle that verifies authenticating proxies. If unset, identity headers are not trusted.',
-    parse: nonEmpty,
-  },
-  'requestheader-allowed-names': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: "Common names allowed in an authenticating proxy's client certificate. If unset, any name is allowed.",
-    parse: list,
-  },
-  'requestheader-username-headers': {
-    value: 'LIST',
-    isRepeated: true,
-    default: 'x-remote-user',
-    help: 'Headers in which an authenticating proxy sends the username. The first one present is used.',
-    parse: headers,
-  },
-  'requestheader-uid-headers': {
-    value: 'LIST',
-    isRepeated: true,
-    default: 'x-remote-uid',
-    help: "Headers in which an authenticating proxy sends the user's UID.",
-    parse: headers,
-  },
-  'requestheader-group-headers': {
-    value: 'LIST',
-    isRepeated: true,
-    default: 'x-remote-group',
-    help: "Headers in which an authenticating proxy sends the user's groups.",
-    parse: headers,
-  },
-  'requestheader-extra-headers-prefix': {
-    value: 'LIST',
-    isRepeated: true,
-    default: 'x-remote-extra-',
-    help: 'Prefixes of the headers in which an authenticating proxy sends extra user attributes.',
-    parse: headers,
-  },
+  'requestheader-client-ca-file': fileFlag(
+    'CA bundle that verifies authenticating proxies. If unset, identity headers are not trusted.',
+  ),
+  'requestheader-allowed-names': listFlag(
+    list,
+    "Common names allowed in an authenticating proxy's client certificate. If unset, any name is allowed.",
+  ),
+  'requestheader-username-headers': listFlag(
+    headers,
+    'Headers in which an authenticating proxy sends the username. The first one present is used.',
+    'x-remote-user',
+  ),
+  'requestheader-uid-headers': listFlag(
+    headers,
+    "Headers in which an authenticating proxy sends the user's UID.",
+    'x-remote-uid',
+  ),
+  'requestheader-group-headers': listFlag(
+    headers,
+    "Headers in which an authenticating proxy sends the user's groups.",
+    'x-remote-group',
+  ),
+  'requestheader-extra-headers-prefix': listFlag(
+    headers,
+    'Prefixes of the headers in which an authenticating proxy sends extra user attributes.',
+    'x-remote-extra-',
+  ),
 } as const satisfies FlagTable;

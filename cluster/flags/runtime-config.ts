@@ -4,6 +4,7 @@
 import { featureGates, isGateEnabled, lastBooleanSetting } from './feature-gates.js';
 import { UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
+import { listFlag } from './parser/flag-builders.js';
 
 const migrationVersion = 'storagemigration.k8s.io/v1beta1';
 const migrationGate = 'StorageVersionMigrator';
@@ -48,20 +49,14 @@ function checkVersion(name: string, isEnabled: boolean): void {
 }
 
 export const runtimeConfigFlags = {
-  'runtime-config': {
-    value: 'LIST',
-    default: undefined,
-    isRepeated: true,
-    help: `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
-    parse: parseRuntimeConfig,
-  },
-  'feature-gates': {
-    value: 'LIST',
-    default: undefined,
-    isRepeated: true,
-    help: `Feature gates as NAME=BOOL pairs. ${migrationGate}=true and ConstrainedImpersonation=false take effect. Other gates are accepted if they have their default value or do not affect the API.`,
-    parse: featureGates,
-  },
+  'runtime-config': listFlag(
+    parseRuntimeConfig,
+    `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
+  ),
+  'feature-gates': listFlag(
+    featureGates,
+    `Feature gates as NAME=BOOL pairs. ${migrationGate}=true and ConstrainedImpersonation=false take effect. Other gates are accepted if they have their default value or do not affect the API.`,
+  ),
 } as const satisfies FlagTable;
 
 /**

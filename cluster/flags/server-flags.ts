@@ -25,6 +25,7 @@ import { proxyFlags } from './proxy-flags.js';
 import { processFlags } from './process-flags.js';
 import { authenticationFlags } from './authentication-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
+import { fileFlag, switchFlag, textFlag, listFlag } from './parser/flag-builders.js';
 
 export const flags = {
   'bind-address': {
@@ -45,18 +46,10 @@ export const flags = {
     help: 'Directory for the store, the certificates and the admin kubeconfig.',
     parse: nonEmpty,
   },
-  'in-memory': {
-    value: '',
-    default: 'false',
-    help: 'Keep all data in memory. Only the kubeconfig is written to disk.',
-    parse: boolean,
-  },
-  kubeconfig: {
-    value: 'FILE',
-    default: undefined,
-    help: 'Path to write the admin kubeconfig to. Default: the file kubeconfig in --data-dir.',
-    parse: nonEmpty,
-  },
+  'in-memory': switchFlag('Keep all data in memory. Only the kubeconfig is written to disk.'),
+  kubeconfig: fileFlag(
+    'Path to write the admin kubeconfig to. Default: the file kubeconfig in --data-dir.',
+  ),
   'storage-layout': {
     value: 'NAME',
     default: 'frontdesk',
@@ -76,36 +69,20 @@ export const flags = {
     help: 'Port range for Service node ports.',
     parse: portRange,
   },
-  'client-ca-file': {
-    value: 'FILE',
-    default: undefined,
-    help: "CA bundle that verifies client certificates, in addition to the server's own CA.",
-    parse: nonEmpty,
-  },
-  'tls-cert-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Serving certificate, followed by any intermediate certificates. Default: a generated certificate.',
-    parse: nonEmpty,
-  },
-  'tls-private-key-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --tls-cert-file.',
-    parse: nonEmpty,
-  },
-  'cert-dir': {
-    value: 'DIR',
-    default: undefined,
-    help: 'Directory with the serving certificate (apiserver.crt) and key (apiserver.key). They are generated if neither exists. --tls-cert-file takes precedence.',
-    parse: nonEmpty,
-  },
-  'token-auth-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CSV file of static bearer tokens, with lines of the form token,user,uid,"group1,group2".',
-    parse: nonEmpty,
-  },
+  'client-ca-file': fileFlag(
+    "CA bundle that verifies client certificates, in addition to the server's own CA.",
+  ),
+  'tls-cert-file': fileFlag(
+    'Serving certificate, followed by any intermediate certificates. Default: a generated certificate.',
+  ),
+  'tls-private-key-file': fileFlag('Private key for --tls-cert-file.'),
+  'cert-dir': textFlag(
+    'DIR',
+    'Directory with the serving certificate (apiserver.crt) and key (apiserver.key). They are generated if neither exists. --tls-cert-file takes precedence.',
+  ),
+  'token-auth-file': fileFlag(
+    'CSV file of static bearer tokens, with lines of the form token,user,uid,"group1,group2".',
+  ),
   ...authorizationFlags,
   'anonymous-auth': {
     value: 'BOOL',
@@ -116,12 +93,9 @@ export const flags = {
   ...authenticationFlags,
   ...serviceAccountFlags,
   ...frontProxyFlags,
-  'encryption-provider-config': {
-    value: 'FILE',
-    default: undefined,
-    help: 'EncryptionConfiguration file (apiserver.config.k8s.io/v1) that selects the resources to encrypt at rest and their keys.',
-    parse: nonEmpty,
-  },
+  'encryption-provider-config': fileFlag(
+    'EncryptionConfiguration file (apiserver.config.k8s.io/v1) that selects the resources to encrypt at rest and their keys.',
+  ),
   'encryption-provider-config-automatic-reload': {
     value: 'BOOL',
     default: 'false',
@@ -184,64 +158,47 @@ export const flags = {
     parse: durationIn(0, 366 * dayMs),
   },
   ...admissionFlags,
-  'webhook-service-url': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'URLs to call for webhooks and APIServices that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a server under test, which has no endpoints.',
-    parse: serviceUrls,
-  },
+  'webhook-service-url': listFlag(
+    serviceUrls,
+    'URLs to call for webhooks and APIServices that reference a Service, as comma-separated NAMESPACE/NAME=https://HOST:PORT pairs. Use it for a server under test, which has no endpoints.',
+  ),
   ...proxyFlags,
   ...runtimeConfigFlags,
-  controllers: {
-    value: 'LIST',
-    isRepeated: true,
-    default: '*',
-    help: 'Controllers to run: * enables all, NAME enables one, and -NAME disables one.',
-    parse: list,
-  },
+  controllers: listFlag(
+    list,
+    'Controllers to run: * enables all, NAME enables one, and -NAME disables one.',
+    '*',
+  ),
   'simulated-nodes': {
     value: 'COUNT',
     default: '0',
     help: 'Number of simulated nodes. Above 0, the workload controllers, a scheduler and a simulated kubelet run, so that Pods become ready without containers.',
     parse: integerIn(0, 5000),
   },
-  'simulation-strict': {
-    value: '',
-    default: 'false',
-    help: 'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails. A ReadWriteOnce volume also attaches to only one Node.',
-    parse: boolean,
-  },
+  'simulation-strict': switchFlag(
+    'With --simulated-nodes, fail as a real cluster would where only a running container could help: a missing Secret or ConfigMap blocks its Pod, and a webhook in a simulated Pod fails. A ReadWriteOnce volume also attaches to only one Node.',
+  ),
   'simulation-timing': {
     value: 'MODE',
     default: 'instant',
     help: 'With --simulated-nodes, how long Pods take to start and stop: instant, or realistic, which adds 1.5 seconds of ContainerCreating and honors probe delays and sleeps in hooks.',
     parse: oneOf('instant', 'realistic'),
   },
-  'pod-behavior-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'YAML or JSON file with rules that choose the behavior of simulated Pods by namespace, labels, image or command.',
-    parse: nonEmpty,
-  },
-  'enable-test-controls': {
-    value: '',
-    default: 'false',
-    help: 'Let administrators reset the cluster, inject faults and read the request log under /test-controls/v1/. For tests only.',
-    parse: boolean,
-  },
+  'pod-behavior-file': fileFlag(
+    'YAML or JSON file with rules that choose the behavior of simulated Pods by namespace, labels, image or command.',
+  ),
+  'enable-test-controls': switchFlag(
+    'Let administrators reset the cluster, inject faults and read the request log under /test-controls/v1/. For tests only.',
+  ),
   'watch-lag': {
     value: 'DURATION',
     default: '0s',
     help: 'Deliver watch events this much later, so that the caches of controllers lag. Events and Leases are exempt. For tests only.',
     parse: durationIn(0, dayMs),
   },
-  'test-rules-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'YAML or JSON file with fault rules and scripted exec rules. For tests only.',
-    parse: nonEmpty,
-  },
+  'test-rules-file': fileFlag(
+    'YAML or JSON file with fault rules and scripted exec rules. For tests only.',
+  ),
   ...storeFlags,
   ...clusterFlags,
   ...etcdApiFlags,

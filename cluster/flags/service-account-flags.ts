@@ -1,6 +1,7 @@
 // Flags for ServiceAccount tokens and bootstrap tokens.
 import type { FlagTable } from '../../runtime/flag-parser.js';
-import { boolean, durationIn, httpsUrl, issuers, list, nonEmpty } from './parser/value-parsers.js';
+import { boolean, durationIn, httpsUrl, issuers, list } from './parser/value-parsers.js';
+import { fileFlag, listFlag } from './parser/flag-builders.js';
 
 const maxExpirationMs = 2 ** 32 * 1000;
 
@@ -12,13 +13,10 @@ export const serviceAccountFlags = {
     parse: issuers,
     isRepeated: true,
   },
-  'api-audiences': {
-    value: 'LIST',
-    isRepeated: true,
-    default: undefined,
-    help: 'Comma-separated audiences that the server accepts in tokens. Default: the values of --service-account-issuer.',
-    parse: list,
-  },
+  'api-audiences': listFlag(
+    list,
+    'Comma-separated audiences that the server accepts in tokens. Default: the values of --service-account-issuer.',
+  ),
   'service-account-key-file': {
     value: 'FILE',
     default: undefined,
@@ -26,12 +24,9 @@ export const serviceAccountFlags = {
     parse: list,
     isRepeated: true,
   },
-  'service-account-signing-key-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key that signs ServiceAccount tokens. Default: a generated key.',
-    parse: nonEmpty,
-  },
+  'service-account-signing-key-file': fileFlag(
+    'Private key that signs ServiceAccount tokens. Default: a generated key.',
+  ),
   'service-account-max-token-expiration': {
     value: 'DURATION',
     default: '0s',

@@ -1,8 +1,9 @@
 // The store's flags, with the defaults of `serve`. The `etcd` command reuses them with etcd's
 // defaults. Names and meanings follow etcd.
 import type { FlagTable } from '../../runtime/flag-parser.js';
-import { boolean, durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
+import { durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
 import { bindUrls, initialCluster, nonEmptyUrls } from './parser/url-parsers.js';
+import { fileFlag, switchFlag, textFlag } from './parser/flag-builders.js';
 
 /** Flags for limits, compaction, Raft timing and snapshots. */
 export const storeFlags = {
@@ -62,12 +63,10 @@ export const storeFlags = {
     help: 'Interval between scheduled snapshots of the store, which are written to --snapshot-dir. 0s disables them.',
     parse: durationIn(0, 30 * 86_400_000),
   },
-  'snapshot-dir': {
-    value: 'DIR',
-    default: undefined,
-    help: 'Directory for scheduled snapshots. Default: the directory snapshots in --data-dir.',
-    parse: nonEmpty,
-  },
+  'snapshot-dir': textFlag(
+    'DIR',
+    'Directory for scheduled snapshots. Default: the directory snapshots in --data-dir.',
+  ),
   'snapshot-retention': {
     value: 'COUNT',
     default: '7',
@@ -114,36 +113,19 @@ export const clusterFlags = {
     help: 'Token that distinguishes clusters that are bootstrapped with the same peer URLs.',
     parse: nonEmpty,
   },
-  'peer-cert-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Certificate for https peer URLs. It serves as both the server and the client certificate.',
-    parse: nonEmpty,
-  },
-  'peer-key-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --peer-cert-file.',
-    parse: nonEmpty,
-  },
-  'peer-trusted-ca-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CA bundle that verifies peer certificates. If set, peers must present a certificate.',
-    parse: nonEmpty,
-  },
-  'peer-client-cert-auth': {
-    value: '',
-    default: 'false',
-    help: 'Require peers to present a certificate signed by a CA in --peer-trusted-ca-file.',
-    parse: boolean,
-  },
-  'peer-auto-tls': {
-    value: '',
-    default: 'false',
-    help: 'Generate a self-signed certificate for https peer URLs. Traffic is encrypted, but peers are not authenticated.',
-    parse: boolean,
-  },
+  'peer-cert-file': fileFlag(
+    'Certificate for https peer URLs. It serves as both the server and the client certificate.',
+  ),
+  'peer-key-file': fileFlag('Private key for --peer-cert-file.'),
+  'peer-trusted-ca-file': fileFlag(
+    'CA bundle that verifies peer certificates. If set, peers must present a certificate.',
+  ),
+  'peer-client-cert-auth': switchFlag(
+    'Require peers to present a certificate signed by a CA in --peer-trusted-ca-file.',
+  ),
+  'peer-auto-tls': switchFlag(
+    'Generate a self-signed certificate for https peer URLs. Traffic is encrypted, but peers are not authenticated.',
+  ),
 } as const satisfies FlagTable;
 
 /** Flags for serving the etcd API to etcdctl and other clients. */
@@ -166,34 +148,15 @@ export const etcdApiFlags = {
     help: "URLs to serve the store's /metrics and /health on, without authentication.",
     parse: bindUrls,
   },
-  'cert-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Serving certificate for https client URLs of the etcd API.',
-    parse: nonEmpty,
-  },
-  'key-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'Private key for --cert-file.',
-    parse: nonEmpty,
-  },
-  'trusted-ca-file': {
-    value: 'FILE',
-    default: undefined,
-    help: 'CA bundle that verifies the certificates of etcd clients. If set, clients must present a certificate.',
-    parse: nonEmpty,
-  },
-  'client-cert-auth': {
-    value: '',
-    default: 'false',
-    help: 'Require etcd clients to present a certificate signed by a CA in --trusted-ca-file.',
-    parse: boolean,
-  },
-  'auto-tls': {
-    value: '',
-    default: 'false',
-    help: "Serve https client URLs with a certificate from the server's own CA, and accept only administrators' client certificates.",
-    parse: boolean,
-  },
+  'cert-file': fileFlag('Serving certificate for https client URLs of the etcd API.'),
+  'key-file': fileFlag('Private key for --cert-file.'),
+  'trusted-ca-file': fileFlag(
+    'CA bundle that verifies the certificates of etcd clients. If set, clients must present a certificate.',
+  ),
+  'client-cert-auth': switchFlag(
+    'Require etcd clients to present a certificate signed by a CA in --trusted-ca-file.',
+  ),
+  'auto-tls': switchFlag(
+    "Serve https client URLs with a certificate from the server's own CA, and accept only administrators' client certificates.",
+  ),
 } as const satisfies FlagTable;
