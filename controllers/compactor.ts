@@ -5,6 +5,7 @@
 import { encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError, type KeyValueStore, type Revision } from '../store/index.js';
 import type { Clock } from '../runtime/clock.js';
+import { stopOnAbort } from './framework/leader-election.js';
 
 export const defaultCompactionIntervalMs = 5 * 60_000;
 
@@ -43,13 +44,9 @@ export function startCompactor(
   const schedule = (): void => {
     cancel = clock.after(intervalMs, () => void round());
   };
-  signal.addEventListener(
-    'abort',
-    () => {
-      cancel();
-    },
-    { once: true },
-  );
+  stopOnAbort(signal, () => {
+    cancel();
+  });
   void round();
 }
 

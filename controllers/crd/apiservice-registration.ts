@@ -26,7 +26,6 @@ import type { ControllerApi } from '../framework/controller-api.js';
 import { listerFor } from '../framework/listed-kinds.js';
 
 interface CrdEntry {
-  /** The CRD's revision. */
   readonly revision: number;
   /** The names of the APIServices that the CRD needs. */
   readonly names: ReadonlySet<string>;

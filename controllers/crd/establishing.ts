@@ -118,20 +118,12 @@ export class CrdEstablisher {
       const namesChanged = !equalJson(crdNamesToJson(accepted), crdNamesToJson(crd.acceptedNames));
       if (namesChanged)
         getOrCreateObject(object, 'status')['acceptedNames'] = crdNamesToJson(accepted);
-      const namesConditionChanged = setCondition(object, now, condition);
-      const isAccepted = condition.status === 'True';
-      const established = establishedCondition(object, isAccepted);
-      const establishedChanged =
-        established !== undefined && setCondition(object, now, established);
-      const approvalChanged = updateApprovalCondition(object, now, crd.group);
-      const structuralChanged = updateStructuralCondition(object, now);
-      return (
-        namesChanged ||
-        namesConditionChanged ||
-        establishedChanged ||
-        approvalChanged ||
-        structuralChanged
-      );
+      const changes = [namesChanged, setCondition(object, now, condition)];
+      const established = establishedCondition(object, condition.status === 'True');
+      if (established !== undefined) changes.push(setCondition(object, now, established));
+      changes.push(updateApprovalCondition(object, now, crd.group));
+      changes.push(updateStructuralCondition(object, now));
+      return changes.includes(true);
     };
     const ref = objectRef(this.#observed.resource, undefined, name);
     await ignoreNotFoundOrConflict(this.#client.change(ref, change, { subresource: 'status' }));
@@ -177,19 +169,16 @@ function updateStructuralCondition(object: KubeObject, now: string): boolean {
 function updateApprovalCondition(object: KubeObject, now: string, group: string): boolean {
   if (!isProtectedGroup(group)) return false;
   const value = object.metadata.annotations?.[approvalAnnotation] ?? '';
-  const isBypassed = value.startsWith('unapproved');
-  return setCondition(object, now, {
-    type: 'KubernetesAPIApprovalPolicyConformant',
-    status: isBypassed || value === '' ? 'False' : 'True',
-    reason: isBypassed
-      ? 'UnapprovedAnnotation'
-      : value === ''
-        ? 'MissingAnnotation'
-        : 'ApprovedAnnotation',
-    message: isBypassed
-      ? `not approved: "${value}"`
-      : value === ''
-        ? `protected groups must have approval annotation "${approvalAnnotation}", see https://github.com/kubernetes/enhancements/pull/1111`
-        : `approved in ${value}`,
-  });
+  const set = (status: 'True' | 'False', reason: string, message: string): boolean =>
+    setCondition(object, now, {
+      type: 'KubernetesAPIApprovalPolicyConformant',
+      status,
+      reason,
+      message,
+    });
+  if (value.startsWith('unapproved'))
+    return set('False', 'UnapprovedAnnotation', `not approved: "${value}"`);
+  if (value !== '') return set('True', 'ApprovedAnnotation', `approved in ${value}`);
+  const message = `protected groups must have approval annotation "${approvalAnnotation}", see https://github.com/kubernetes/enhancements/pull/1111`;
+  return set('False', 'MissingAnnotation', message);
 }

@@ -2,7 +2,6 @@
 // deletion does not count as live.
 import type { OwnerReference } from '../../apiserver/apimachinery/kube-object.js';
 
-/** The current state of an owner. */
 export interface Owner {
   readonly uid: string | undefined;
   /** True if the owner is in foreground deletion. */

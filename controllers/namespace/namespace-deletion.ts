@@ -1,10 +1,6 @@
 // Deletes the contents of a terminating namespace, Pods first (KEP-5080), and then removes its
 // `kubernetes` finalizer. It reconciles again whenever an object in that namespace changes.
-import {
-  isJsonObject,
-  type JsonObject,
-  type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -34,7 +30,7 @@ import {
 import { WorkQueue } from '../framework/work-queue.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
-import { getStrings } from '../../apiserver/apimachinery/field-accessors.js';
+import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
 
 const finalizer = 'kubernetes';
 const user = 'namespace-controller';
@@ -160,20 +156,13 @@ class NamespaceDeletionController {
     unavailable: readonly string[],
   ): Promise<string | undefined> {
     const updateConditions = (object: KubeObject): boolean => {
-      const status = isJsonObject(object['status']) ? object['status'] : {};
-      const old = Array.isArray(status['conditions'])
-        ? status['conditions'].filter(isJsonObject)
-        : [];
+      const old = getObjects(object, 'status', 'conditions');
       // No conditions are needed if everything was deleted in the first pass.
       if (remaining.length + unavailable.length + old.length === 0) return false;
-      const conditions = deletionConditions(
-        remaining,
-        unavailable,
-        formatTime(this.#api.clock.now()),
-      );
-      const merged = mergeConditions(old, conditions);
+      const now = formatTime(this.#api.clock.now());
+      const merged = mergeConditions(old, deletionConditions(remaining, unavailable, now));
       if (merged === undefined) return false;
-      object['status'] = { ...status, conditions: merged };
+      object['status'] = { ...getObject(object, 'status'), conditions: merged };
       return true;
     };
     return this.#change(name, String(revision), updateConditions, 'status');
@@ -181,10 +170,9 @@ class NamespaceDeletionController {
 
   async #removeFinalizer(name: string, resourceVersion: string): Promise<void> {
     const removeFinalizer = (object: KubeObject): boolean => {
-      const spec = isJsonObject(object['spec']) ? object['spec'] : {};
       const otherFinalizers = namespaceFinalizers(object).filter((other) => other !== finalizer);
 
-      object['spec'] = { ...spec, finalizers: otherFinalizers };
+      object['spec'] = { ...getObject(object, 'spec'), finalizers: otherFinalizers };
       return true;
     };
     await this.#change(name, resourceVersion, removeFinalizer, 'finalize');

@@ -21,7 +21,6 @@ export async function listNamespacedResources(api: ControllerApi): Promise<Resou
   return [...byStoragePath.values()];
 }
 
-/** The condition reason when a deletion is rejected. */
 export const contentDeletionFailedReason = 'ContentDeletionFailed';
 
 /** Returns the five conditions of a terminating namespace. `unavailable` lists group versions. */
@@ -30,55 +29,45 @@ export function deletionConditions(
   unavailable: readonly string[],
   now: string,
 ): JsonObject[] {
-  const kinds = tally(remaining.map(({ resource }) => nameOf(resource)));
-  const finalizers = tally(remaining.flatMap((content) => content.finalizers));
-  const condition = (
-    type: string,
-    status: 'True' | 'False',
-    reason: string,
-    message: string,
-  ): JsonObject => ({ type, status, lastTransitionTime: now, reason, message });
+  const condition = (type: string, [status, reason, message]: Finding): JsonObject => ({
+    type,
+    status,
+    lastTransitionTime: now,
+    reason,
+    message,
+  });
   return [
-    condition('NamespaceDeletionDiscoveryFailure', ...discoveryFailure(unavailable)),
-    condition(
-      'NamespaceDeletionGroupVersionParsingFailure',
+    condition('NamespaceDeletionDiscoveryFailure', discoveryFailure(unavailable)),
+    condition('NamespaceDeletionGroupVersionParsingFailure', [
       'False',
       'ParsedGroupVersions',
       'All legacy kube types successfully parsed',
-    ),
-    condition('NamespaceDeletionContentFailure', ...contentFailure(remaining)),
-    kinds.length === 0
-      ? condition(
-          'NamespaceContentRemaining',
-          'False',
-          'ContentRemoved',
-          'All content successfully removed',
-        )
-      : condition(
-          'NamespaceContentRemaining',
-          'True',
-          'SomeResourcesRemain',
-          `Some resources are remaining: ${kinds.map(([kind, count]) => `${kind} has ${count} resource instances`).join(', ')}`,
-        ),
-    finalizers.length === 0
-      ? condition(
-          'NamespaceFinalizersRemaining',
-          'False',
-          'ContentHasNoFinalizers',
-          'All content-preserving finalizers finished',
-        )
-      : condition(
-          'NamespaceFinalizersRemaining',
-          'True',
-          'SomeFinalizersRemain',
-          `Some content in the namespace has finalizers remaining: ${finalizers.map(([name, count]) => `${name} in ${count} resource instances`).join(', ')}`,
-        ),
+    ]),
+    condition('NamespaceDeletionContentFailure', contentFailure(remaining)),
+    condition('NamespaceContentRemaining', remainingContent(remaining)),
+    condition('NamespaceFinalizersRemaining', remainingFinalizers(remaining)),
   ];
 }
 
-function discoveryFailure(
-  unavailable: readonly string[],
-): [status: 'True' | 'False', reason: string, message: string] {
+type Finding = [status: 'True' | 'False', reason: string, message: string];
+
+function remainingContent(remaining: readonly RemainingObject[]): Finding {
+  const kinds = tally(remaining.map(({ resource }) => `${resource.plural}.${resource.group}`));
+  if (kinds.length === 0) return ['False', 'ContentRemoved', 'All content successfully removed'];
+  const counts = kinds.map(([kind, count]) => `${kind} has ${count} resource instances`);
+  return ['True', 'SomeResourcesRemain', `Some resources are remaining: ${counts.join(', ')}`];
+}
+
+function remainingFinalizers(remaining: readonly RemainingObject[]): Finding {
+  const finalizers = tally(remaining.flatMap((content) => content.finalizers));
+  if (finalizers.length === 0)
+    return ['False', 'ContentHasNoFinalizers', 'All content-preserving finalizers finished'];
+  const counts = finalizers.map(([name, count]) => `${name} in ${count} resource instances`);
+  const message = `Some content in the namespace has finalizers remaining: ${counts.join(', ')}`;
+  return ['True', 'SomeFinalizersRemain', message];
+}
+
+function discoveryFailure(unavailable: readonly string[]): Finding {
   if (unavailable.length === 0)
     return ['False', 'ResourcesDiscovered', 'All resources successfully discovered'];
   const causes = unavailable.map((name) => `${name}: stale GroupVersion discovery: ${name}`);
@@ -90,9 +79,7 @@ const maxReportedErrors = 5;
 const maxErrorLength = 1_000;
 
 /** Builds kube-controller-manager's failure message, which counts resource types. */
-function contentFailure(
-  remaining: readonly RemainingObject[],
-): [status: 'True' | 'False', reason: string, message: string] {
+function contentFailure(remaining: readonly RemainingObject[]): Finding {
   const kinds = new Set<QualifiedResource>();
   const messages: string[] = [];
   for (const { resource, deletionError } of remaining) {
@@ -109,8 +96,6 @@ function contentFailure(
   const message = `Failed to delete all resource types, ${kinds.size} remaining: ${summary}`;
   return ['True', contentDeletionFailedReason, message];
 }
-
-const nameOf = ({ plural, group }: QualifiedResource): string => `${plural}.${group}`;
 
 function tally(names: readonly string[]): [string, number][] {
   const counts = new Map<string, number>();

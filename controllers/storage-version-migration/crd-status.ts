@@ -2,7 +2,6 @@
 // reduced to the storage version, which allows older versions to be removed from the CRD.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 import { findCrdCondition } from '../../apiserver/crd/crd.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -13,7 +12,7 @@ import {
   getString,
 } from '../../apiserver/apimachinery/field-accessors.js';
 import type { ControllerContext } from '../framework/types.js';
-import { loopbackClient } from '../framework/client.js';
+import { loopbackClient, ignoreNotFoundOrConflict } from '../framework/client.js';
 import type { MetaCondition } from './conditions.js';
 
 const managerName = 'migration-runner-controller';
@@ -88,10 +87,10 @@ async function applyStatus(
     name: resource,
   };
   for (let tries = 1; ; tries++) {
-    const crd = await getCrd(client, ref);
+    const crd = await ignoreNotFoundOrConflict(client.get(ref));
     if (crd === undefined) return;
     const { condition, ...versions } = buildUpdate(crd);
-    const { generation = 0, resourceVersion = '' } = crd.metadata;
+    const { generation = 0, resourceVersion } = crd.metadata;
     const appliedCondition: JsonObject = {
       ...condition,
       observedGeneration: generation,
@@ -110,17 +109,5 @@ async function applyStatus(
       const isConflict = error instanceof ApiError && error.code === 409;
       if (!isConflict || tries >= maxAttempts) throw error;
     }
-  }
-}
-
-async function getCrd(
-  client: LocalClient,
-  ref: Parameters<LocalClient['get']>[0],
-): Promise<KubeObject | undefined> {
-  try {
-    return await client.get(ref);
-  } catch (error) {
-    if (error instanceof ApiError && error.code === 404) return undefined;
-    throw error;
   }
 }

@@ -59,10 +59,7 @@ export function computeStatus(
   return { ...counts, conditions };
 }
 
-function countReplicas(
-  { deployment, sets, current }: Rollout,
-  step: Step,
-): Status & { terminatingReplicas: number } {
+function countReplicas({ deployment, sets, current }: Rollout, step: Step): Status {
   const total = (field: string): number => sumOf(sets, ({ status }) => getInt(status, field));
   const planned =
     sumOf(sets, (set) => step.sizes.get(set) ?? sizeOf(set)) + (step.initialSize ?? 0);
