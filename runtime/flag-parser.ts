@@ -33,6 +33,21 @@ export class UsageError extends Error {
   }
 }
 
+/** Returns a `catch` handler that blames an error on `source`, such as a flag and its value. */
+export const rethrowAsUsageError =
+  (source: string) =>
+  (error: unknown): never => {
+    throw new UsageError(`${source}: ${errorMessage(error)}`);
+  };
+
+export function withUsageError<T>(source: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    return rethrowAsUsageError(source)(error);
+  }
+}
+
 export interface Parsed<Table extends FlagTable> {
   readonly flags: FlagValues<Table>;
   /** The positional arguments, in order. */
@@ -130,15 +145,8 @@ function splitFlag(argument: string, table: FlagTable): { name: string; text: st
   return { name, text: attachedValue === '' ? undefined : attachedValue.replace(/^=/, '') };
 }
 
-function parseValue(name: string, flag: Flag<unknown>, text: string): unknown {
-  try {
-    return flag.parse(text);
-  } catch (error) {
-    throw new UsageError(
-      `invalid value ${JSON.stringify(text)} for --${name}: ${errorMessage(error)}`,
-    );
-  }
-}
+const parseValue = (name: string, flag: Flag<unknown>, text: string): unknown =>
+  withUsageError(`invalid value ${JSON.stringify(text)} for --${name}`, () => flag.parse(text));
 
 /** Returns the value of a flag that has a default and is therefore always set. */
 export function requireFlag<Values extends object, Name extends keyof Values & string>(

@@ -1,13 +1,7 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { UsageError } from '../../cluster/flags/config.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
-
-/** The part of a `Command` that completion needs. */
-interface CompletableCommand {
-  readonly summary: string;
-  readonly flags: () => Promise<FlagTable>;
-  readonly subcommands?: () => Promise<Readonly<Record<string, FlagTable>>>;
-}
+import type { Command } from '../command.js';
 
 interface CommandCompletions {
   readonly name: string;
@@ -24,7 +18,7 @@ const generators: Readonly<Record<string, (entries: readonly CommandCompletions[
 };
 
 export async function completion(
-  commands: Readonly<Record<string, CompletableCommand>>,
+  commands: Readonly<Record<string, Command>>,
   argv: readonly string[],
 ): Promise<number> {
   const [shell = '', extra] = argv;

@@ -243,14 +243,10 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
     .join(results[0]?.target.flags['no-headers'] === true ? '' : '\n');
 }
 
-/** The settings of a watch. `events` adds the type of each event. */
-interface WatchPrintOptions {
-  readonly events: boolean;
-}
-
+/** `events` is set only for a watch. If it is true, the table shows the type of each event. */
 const tablePrinter = (
   { resource, namespace, flags }: ResourceArgs,
-  watchOptions?: WatchPrintOptions,
+  events?: boolean,
 ): TablePrinter =>
   new TablePrinter({
     wide: flags.output === 'wide',
@@ -258,17 +254,17 @@ const tablePrinter = (
     labels: flags['show-labels'] === true,
     resourceVersions: flags['show-resource-version'] === true,
     heading: flags['no-headers'] === true ? 'none' : 'upper-case',
-    events: watchOptions?.events === true,
-    expectsMoreRows: watchOptions !== undefined,
+    events: events === true,
+    expectsMoreRows: events !== undefined,
   });
 
-const customColumnsPrinter = (flags: Flags, watchOptions?: WatchPrintOptions): TablePrinter =>
+const customColumnsPrinter = (flags: Flags, events?: boolean): TablePrinter =>
   new TablePrinter({
     wide: false,
     namespaces: false,
     heading: flags['no-headers'] === true ? 'none' : 'verbatim',
-    events: watchOptions?.events === true,
-    expectsMoreRows: watchOptions !== undefined,
+    events: events === true,
+    expectsMoreRows: events !== undefined,
   });
 
 /** Prints the existing objects, unless it resumes, and then each change. `events` adds its type. */
@@ -282,9 +278,7 @@ async function listAndWatch(args: ResourceArgs, output: Output, events: boolean)
     path: `${resourcePath(resource, namespace)}?${query.toString()}`,
     ...(isTable(format) ? { accept: tableMediaType } : {}),
   });
-  const printer = columns
-    ? customColumnsPrinter(flags, { events })
-    : tablePrinter(args, { events });
+  const printer = columns ? customColumnsPrinter(flags, events) : tablePrinter(args, events);
   const formatEvent = (type: string, object: unknown): string => {
     // Safe because the Accept header determines the type of the object.
     if (isTable(format)) return printer.print(object as Table, type);

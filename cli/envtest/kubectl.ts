@@ -40,11 +40,8 @@ async function findPackageDir(from: string): Promise<string | undefined> {
   return dirname(from) === from ? undefined : findPackageDir(dirname(from));
 }
 
-async function isExecutable(path: string): Promise<boolean> {
-  try {
-    await access(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isExecutable = (path: string): Promise<boolean> =>
+  access(path, constants.X_OK).then(
+    () => true,
+    () => false,
+  );

@@ -1,8 +1,7 @@
 // Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
 // that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
-import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError, envVariableName } from '../../runtime/flag-parser.js';
+import { UsageError, envVariableName, withUsageError } from '../../runtime/flag-parser.js';
 import {
   isJsonObject,
   type Json,
@@ -97,18 +96,10 @@ function formatFlagValue(name: string, value: Json, isDuration: boolean): string
 }
 
 function readYaml(path: string): JsonObject {
-  let text: string;
-  try {
-    text = decodeText(readFileSync(path));
-  } catch (error) {
-    throw new UsageError(`--config-file: ${errorMessage(error)}`);
-  }
-  try {
-    const document = parseYamlDocument(text);
-    if (document === null) return {};
+  const text = withUsageError('--config-file', () => decodeText(readFileSync(path)));
+  return withUsageError(`--config-file ${path}`, () => {
+    const document = parseYamlDocument(text) ?? {};
     if (!isJsonObject(document)) throw new Error('expected a mapping');
     return document;
-  } catch (error) {
-    throw new UsageError(`--config-file ${path}: ${errorMessage(error)}`);
-  }
+  });
 }

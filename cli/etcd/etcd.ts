@@ -14,12 +14,10 @@ import { describeFailure } from '../../cluster/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
 import { clusterLogLine } from './cluster-log.js';
-import { EtcdLog } from './log.js';
+import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
 
-/** The value of the `caller` field in each log line. */
-const caller = 'cli/etcd.ts';
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
 export async function etcd(argv: readonly string[]): Promise<number> {
@@ -37,7 +35,7 @@ export async function etcd(argv: readonly string[]): Promise<number> {
   try {
     return await run(settings, log);
   } catch (error) {
-    log.write('fatal', caller, 'failed to start etcd', { error: formatError(error) });
+    log.write('fatal', 'failed to start etcd', { error: formatError(error) });
     return 1;
   } finally {
     log.close();
@@ -50,7 +48,7 @@ export async function etcd(argv: readonly string[]): Promise<number> {
 function reportFlagError(error: unknown): number {
   if (!(error instanceof UsageError)) throw error;
   const log = new EtcdLog(defaultLogSettings, () => systemClock.now());
-  log.write('warn', caller, 'failed to verify flags', { error: error.message });
+  log.write('warn', 'failed to verify flags', { error: error.message });
   return error instanceof FlagError ? 2 : 1;
 }
 
@@ -58,16 +56,16 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   exitOnUncaughtError(
     (error, origin) => exitFatally(log, 'unexpected failure', error, { origin }),
     (warning) => {
-      log.write('warn', caller, 'Node.js runtime warning', { error: formatError(warning) });
+      log.write('warn', 'Node.js runtime warning', { error: formatError(warning) });
     },
   );
-  for (const { message, fields } of settings.warnings) log.write('warn', caller, message, fields);
+  for (const { message, fields } of settings.warnings) log.write('warn', message, fields);
   logStart(settings, log);
   const shutdown = new AbortController();
   const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false }).then(
     (signal) => {
       const name = signal === 'SIGINT' ? 'interrupt' : 'terminated';
-      log.write('info', caller, 'received signal; shutting down', { signal: name });
+      log.write('info', 'received signal; shutting down', { signal: name });
       shutdown.abort();
     },
   );
@@ -87,31 +85,23 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   }
   monitorEventLoopStalls(systemClock, ({ heldMs, cpuMs }) => {
     const timings = { took: `${heldMs.toFixed()}ms`, cpu: `${cpuMs.toFixed()}ms` };
-    log.write('warn', caller, 'event loop blocked', timings);
+    log.write('warn', 'event loop blocked', timings);
   });
   const removed = node.removed.then(() => {
-    log.write('warn', caller, 'the member has been permanently removed from the cluster');
+    log.write('warn', 'the member has been permanently removed from the cluster');
   });
   await Promise.race([shutdownRequested, removed]);
   await stopWithTimeout(async () => {
-    log.write('info', caller, 'closing etcd server', memberLogFields(settings));
+    log.write('info', 'closing etcd server', memberLogFields(settings));
     await api.close();
     await node.close();
-    log.write('info', caller, 'closed etcd server', memberLogFields(settings));
+    log.write('info', 'closed etcd server', memberLogFields(settings));
   });
   return 0;
 }
 
 async function openEtcdMember(
-  {
-    member,
-    dataDir,
-    auth,
-    strictReconfigCheck,
-    initialTickAdvance,
-    waitsForDisk,
-    forceNewCluster,
-  }: EtcdSettings,
+  { member, dataDir, store }: EtcdSettings,
   log: EtcdLog,
   signal: AbortSignal,
 ): Promise<Member> {
@@ -124,23 +114,17 @@ async function openEtcdMember(
   return openMember({
     ...memberOptions(member, dataDir),
     ...(transport && { transport }),
-    strictReconfigCheck,
-    initialTickAdvance,
-    waitsForDisk,
-    forceNewCluster,
+    ...store,
     // As in etcd, the NOSPACE alarm stays until an operator defragments and disarms it.
     autoDisarmNoSpace: false,
-    authToken: auth.token,
-    authTokenTtlMs: auth.ttlSeconds * 1000,
-    bcryptCost: auth.bcryptCost,
     signal,
     onClusterEvent: (event, self) => {
       const { level, msg, fields } = clusterLogLine(event, self);
-      log.write(level, caller, msg, fields);
+      log.write(level, msg, fields);
     },
     onFatal: (error) => exitFatally(log, 'the store failed', error),
     onSnapshotFailed: (error) => {
-      log.write('error', caller, 'scheduled snapshot failed', { error: formatError(error) });
+      log.write('error', 'scheduled snapshot failed', { error: formatError(error) });
     },
   });
 }
@@ -150,32 +134,29 @@ async function serveClients(
   node: Member,
   log: EtcdLog,
 ): Promise<{ close(): Promise<void> }> {
-  const { member, api } = settings;
+  const { member, api, httpUrls } = settings;
   const tls = await readListenerTls({
     listenerType: 'client',
     files: member.clients.tls,
-    listenUrls: [...member.clients.listenUrls, ...member.clients.metricsUrls, ...api.httpUrls],
+    listenUrls: [...member.clients.listenUrls, ...member.clients.metricsUrls, ...httpUrls],
     directory: join(settings.dataDir, 'fixtures', 'client'),
   });
   const server = await startEtcdApi(node, {
     listenClientUrls: member.clients.listenUrls,
     listenMetricsUrls: member.clients.metricsUrls,
-    listenHttpUrls: api.httpUrls,
+    listenHttpUrls: httpUrls,
     rejected: rejectionLogger(log, 'rejected connection on client endpoint'),
     ...(tls && { tls: tlsMaterial(tls) }),
     electionMs: member.electionMs,
     maxRequestBytes: member.maxRequestBytes,
-    maxConcurrentStreams: api.maxStreams,
-    watchProgressIntervalMs: api.watchProgressMs,
-    hasGateway: api.hasGateway,
-    hostWhitelist: api.hostWhitelist,
+    ...api,
     random: Math.random,
     report: (error) => {
-      log.write('error', caller, 'request failed unexpectedly', { error: formatError(error) });
+      log.write('error', 'request failed unexpectedly', { error: formatError(error) });
     },
   });
   logReady(settings, node, log);
-  const traffic = api.httpUrls.length === 0 ? 'grpc+http' : 'grpc';
+  const traffic = httpUrls.length === 0 ? 'grpc+http' : 'grpc';
   for (const url of server.urls) logServing(url, traffic, log);
   for (const url of server.httpUrls) logServing(url, 'http', log);
   markStartupComplete();
@@ -185,24 +166,24 @@ async function serveClients(
 const rejectionLogger =
   (log: EtcdLog, message: string) =>
   (remoteAddress: string, reason: string): void => {
-    log.write('warn', caller, message, { 'remote-addr': remoteAddress, error: reason });
+    log.write('warn', message, { 'remote-addr': remoteAddress, error: reason });
   };
 
 /** Logs the readiness lines that harnesses for the various etcd releases wait for. */
 function logReady({ member }: EtcdSettings, node: Member, log: EtcdLog): void {
   const { memberId, clusterId } = node.header();
-  log.write('info', caller, 'published local member to cluster through raft', {
+  log.write('info', 'published local member to cluster through raft', {
     'local-member-id': memberId.toString(16),
     'local-member-attributes': `{Name:${member.name} ClientURLs:[${member.clients.advertiseUrls.join(' ')}]}`,
     'cluster-id': clusterId.toString(16),
   });
-  log.write('info', caller, 'enabled capabilities for version', { 'cluster-version': '3.6' });
-  log.write('info', caller, 'ready to serve client requests');
+  log.write('info', 'enabled capabilities for version', { 'cluster-version': '3.6' });
+  log.write('info', 'ready to serve client requests');
 }
 
 function logStart(settings: EtcdSettings, log: EtcdLog): void {
   const { member } = settings;
-  log.write('info', caller, 'starting an etcd server', {
+  log.write('info', 'starting an etcd server', {
     ...memberLogFields(settings),
     'heartbeat-interval': `${member.heartbeatMs}ms`,
     'election-timeout': `${member.electionMs}ms`,
@@ -222,17 +203,14 @@ function logStart(settings: EtcdSettings, log: EtcdLog): void {
 function logServing(url: string, traffic: string, log: EtcdLog): void {
   const [, address = ''] = url.split('://', 2);
   const fields = { traffic, address };
-  if (isSecure(url)) log.write('info', caller, 'serving client traffic securely', fields);
+  if (isSecure(url)) log.write('info', 'serving client traffic securely', fields);
   else {
     const text = 'serving client traffic insecurely; this is strongly discouraged!';
-    log.write('info', caller, text, fields);
+    log.write('info', text, fields);
   }
 }
 
-const memberLogFields = ({
-  member,
-  dataDir,
-}: EtcdSettings): Record<string, string | readonly string[]> => ({
+const memberLogFields = ({ member, dataDir }: EtcdSettings): LogFields => ({
   name: member.name,
   'data-dir': dataDir,
   'advertise-peer-urls': member.peers.advertiseUrls,
@@ -247,7 +225,7 @@ function exitFatally(
   fields: Record<string, string> = {},
 ): never {
   const stack = error instanceof Error ? error.stack : undefined;
-  log.write('fatal', caller, message, { ...fields, error: formatError(error), stack });
+  log.write('fatal', message, { ...fields, error: formatError(error), stack });
   process.exit(1);
 }
 

@@ -4,6 +4,9 @@ import type { LogLevel, LogSettings } from './settings.js';
 
 const levels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error', 'panic', 'fatal'];
 
+/** Fills the field in which zap reports file:line. */
+const caller = 'cli/etcd.ts';
+
 export type LogFields = Readonly<
   Record<string, string | number | boolean | readonly string[] | undefined>
 >;
@@ -23,8 +26,7 @@ export class EtcdLog {
     });
   }
 
-  /** `caller` fills the field in which zap reports file:line. */
-  write(level: LogLevel, caller: string, msg: string, fields: LogFields = {}): void {
+  write(level: LogLevel, msg: string, fields: LogFields = {}): void {
     if (levels.indexOf(level) < levels.indexOf(this.#settings.level)) return;
     const ts = formatTimestamp(this.#now());
     const line =

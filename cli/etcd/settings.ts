@@ -19,34 +19,20 @@ import {
 import { supportedFlags } from './flags.js';
 import { isIgnoredFlag, unsupportedFlags } from './unsupported-flags.js';
 import { withTlsLimits } from './tls-flags.js';
+import type { MemberOptions, EtcdApiOptions } from '../../store/index.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal';
 
 export interface EtcdSettings {
   readonly dataDir: string;
   readonly member: MemberConfig;
-  readonly strictReconfigCheck: boolean;
-  readonly initialTickAdvance: boolean;
-  readonly waitsForDisk: boolean;
-  readonly forceNewCluster: boolean;
-  readonly api: ApiSettings;
-  readonly auth: {
-    readonly token: string;
-    readonly bcryptCost: number;
-    readonly ttlSeconds: number;
-  };
+  readonly store: Partial<MemberOptions>;
+  readonly api: Partial<EtcdApiOptions>;
+  /** URLs that serve everything except gRPC. If empty, the client URLs serve both. */
+  readonly httpUrls: readonly string[];
   readonly log: LogSettings;
   /** Warnings to log at startup, such as unknown variables and ignored flags. */
   readonly warnings: readonly Warning[];
-}
-
-export interface ApiSettings {
-  readonly watchProgressMs: number;
-  readonly maxStreams: number;
-  readonly hasGateway: boolean;
-  readonly hostWhitelist: readonly string[];
-  /** URLs that serve everything except gRPC. If empty, the client URLs serve both. */
-  readonly httpUrls: readonly string[];
 }
 
 export interface LogSettings {
@@ -159,9 +145,9 @@ function buildSettings(
     );
   }
   const member = withTlsLimits(memberConfig(values), values);
-  const api = apiSettings(values);
-  checkTls('client', api.httpUrls, member.clients.tls);
-  const duplicateUrl = member.clients.listenUrls.find((url) => api.httpUrls.includes(url));
+  const httpUrls = values['listen-client-http-urls'] ?? [];
+  checkTls('client', httpUrls, member.clients.tls);
+  const duplicateUrl = member.clients.listenUrls.find((url) => httpUrls.includes(url));
   if (duplicateUrl !== undefined)
     throw new UsageError(
       `cannot bind both --listen-client-urls and --listen-client-http-urls on the same url ${duplicateUrl}`,
@@ -169,16 +155,22 @@ function buildSettings(
   return {
     dataDir: values['data-dir'] ?? `${name}.etcd`,
     member,
-    strictReconfigCheck: requireFlag(values, 'strict-reconfig-check'),
-    initialTickAdvance: requireFlag(values, 'initial-election-tick-advance'),
-    waitsForDisk: !requireFlag(values, 'unsafe-no-fsync'),
-    forceNewCluster: requireFlag(values, 'force-new-cluster'),
-    api,
-    auth: {
-      token: requireFlag(values, 'auth-token'),
+    store: {
+      strictReconfigCheck: requireFlag(values, 'strict-reconfig-check'),
+      initialTickAdvance: requireFlag(values, 'initial-election-tick-advance'),
+      waitsForDisk: !requireFlag(values, 'unsafe-no-fsync'),
+      forceNewCluster: requireFlag(values, 'force-new-cluster'),
+      authToken: requireFlag(values, 'auth-token'),
       bcryptCost: requireFlag(values, 'bcrypt-cost'),
-      ttlSeconds: requireFlag(values, 'auth-token-ttl'),
+      authTokenTtlMs: requireFlag(values, 'auth-token-ttl') * 1000,
     },
+    api: {
+      watchProgressIntervalMs: requireFlag(values, 'watch-progress-notify-interval'),
+      maxConcurrentStreams: requireFlag(values, 'max-concurrent-streams'),
+      hasGateway: requireFlag(values, 'enable-grpc-gateway'),
+      hostWhitelist: requireFlag(values, 'host-whitelist'),
+    },
+    httpUrls,
     log: {
       level: requireFlag(values, 'log-level'),
       outputs: requireFlag(values, 'log-outputs').map((output) =>
@@ -189,11 +181,3 @@ function buildSettings(
     warnings,
   };
 }
-
-const apiSettings = (values: Values): ApiSettings => ({
-  watchProgressMs: requireFlag(values, 'watch-progress-notify-interval'),
-  maxStreams: requireFlag(values, 'max-concurrent-streams'),
-  hasGateway: requireFlag(values, 'enable-grpc-gateway'),
-  hostWhitelist: requireFlag(values, 'host-whitelist'),
-  httpUrls: values['listen-client-http-urls'] ?? [],
-});

@@ -11,7 +11,6 @@ export interface Change {
   readonly verb: 'created' | 'updated' | 'marked for deletion' | 'deleted';
   /** RFC 3339, or undefined if the time is no longer known. */
   readonly time: string | undefined;
-  /** The field managers that made the change. */
   readonly managers: readonly string[];
   /** The user who made the change, if the server still has that record. */
   readonly user: string | undefined;

@@ -20,15 +20,12 @@ export interface Table {
 export interface TableOptions {
   /** Includes the columns with a priority above 0. */
   readonly wide: boolean;
-  /** Adds a NAMESPACE column. */
   readonly namespaces: boolean;
   /** Adds an EVENT column with the type of the watch event. */
   readonly events: boolean;
   /** More rows will follow, so the columns start with spare width. */
   readonly expectsMoreRows: boolean;
-  /** Adds a RESOURCEVERSION column. */
   readonly resourceVersions?: boolean;
-  /** Adds a LABELS column. */
   readonly labels?: boolean;
   /** The column names are in upper case by default. */
   readonly heading?: 'upper-case' | 'verbatim' | 'none';

@@ -1,10 +1,6 @@
 // Applies a set of manifests as `kubectl apply` does.
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  isJsonObject,
-  parseApiVersion,
-  type KubeObject,
-} from '../../apiserver/apimachinery/kube-object.js';
+import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { UsageError } from '../flags/config.js';
 import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/apply-order.js';
 import { ServerError, type ApiClient } from './api-client.js';
@@ -12,6 +8,7 @@ import { applyClientSide, applyServerSide } from './apply-object.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from './manifests.js';
 import { HttpEndpoint, type ObjectEndpoint, type WriteOptions } from './object-endpoint.js';
 import { formatObjectName, resourcePath, RestMapper, type ServedResource } from './rest-mapper.js';
+import { getObjects, getOptionalString } from '../../apiserver/apimachinery/field-accessors.js';
 
 const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
 const crdTimeoutMs = 30_000;
@@ -128,17 +125,13 @@ export class Applier {
 }
 
 /** Whether a CRD serves the object's kind in the object's version. */
-function servesKindOf({ spec }: KubeObject, { apiVersion, kind }: KubeObject): boolean {
-  if (!isJsonObject(spec)) return false;
+function servesKindOf(crd: KubeObject, { apiVersion, kind }: KubeObject): boolean {
   const { group, version } = parseApiVersion(apiVersion);
-  const { names, versions } = spec;
   return (
-    spec['group'] === group &&
-    isJsonObject(names) &&
-    names['kind'] === kind &&
-    Array.isArray(versions) &&
-    versions.some(
-      (entry) => isJsonObject(entry) && entry['name'] === version && entry['served'] === true,
+    getOptionalString(crd, 'spec', 'group') === group &&
+    getOptionalString(crd, 'spec', 'names', 'kind') === kind &&
+    getObjects(crd, 'spec', 'versions').some(
+      ({ name, served }) => name === version && served === true,
     )
   );
 }

@@ -5,12 +5,9 @@ import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
 import type { Credentials } from '../../apiserver/kubeconfig/connection.js';
 import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.js';
-import {
-  isJsonObject,
-  stringOrEmpty,
-  type Json,
-} from '../../apiserver/apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 
 const group = 'client.authentication.k8s.io';
 
@@ -83,11 +80,7 @@ function parseExecCredential(output: string, apiVersion: string): ExpiringCreden
     throw new Error('exec plugin: the output is not an ExecCredential');
   if ((credential['apiVersion'] ?? apiVersion) !== apiVersion)
     throw new Error(`exec plugin: the output does not have the apiVersion ${apiVersion}`);
-  const { status } = credential;
-  const field = (name: string): string => {
-    const value = isJsonObject(status) ? status[name] : undefined;
-    return stringOrEmpty(value);
-  };
+  const field = (name: string): string => getString(credential, 'status', name);
   const token = field('token');
   const certificate = field('clientCertificateData');
   const key = field('clientKeyData');

@@ -116,13 +116,7 @@ const conversionDeps = (
 });
 
 function createResourceRegistry(config: Config): ResourceRegistry {
-  const kinds = builtInKinds({
-    serviceIpRanges: config.serviceIpRanges,
-    nodePortRange: config.nodePortRange,
-    customResourceDefinition,
-    storageMigration: config.storageMigration,
-    allowPrivileged: config.allowPrivileged,
-  });
+  const kinds = builtInKinds({ ...config, customResourceDefinition });
   return new ResourceRegistry(builtInResources(kinds));
 }
 

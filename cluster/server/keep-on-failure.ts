@@ -1,9 +1,8 @@
 // FRONTDESK_KEEP_ON_FAILURE, which keeps the cluster of a failed run open for inspection.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../runtime/error-message.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
-import { UsageError } from '../../runtime/flag-parser.js';
+import { withUsageError } from '../../runtime/flag-parser.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
 
 const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
@@ -16,11 +15,8 @@ const maxMs = 24 * 3600_000;
  */
 export function readKeepOnFailureMs(env = process.env): number {
   const text = env[variableName] ?? '';
-  try {
-    return text === '' ? 0 : durationIn(0, maxMs)(text);
-  } catch (error) {
-    throw new UsageError(`invalid ${variableName} ${JSON.stringify(text)}: ${errorMessage(error)}`);
-  }
+  const source = `invalid ${variableName} ${JSON.stringify(text)}`;
+  return text === '' ? 0 : withUsageError(source, () => durationIn(0, maxMs)(text));
 }
 
 export interface KeptCluster {

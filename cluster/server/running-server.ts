@@ -33,7 +33,6 @@ export interface RunningServer extends TestSupport, ConsoleHost {
   /** The path of the admin kubeconfig, or undefined if none was written. */
   readonly kubeconfigPath: string | undefined;
   readonly kubeconfigs: Kubeconfigs;
-  /** Returns an in-process client that acts as the user. */
   client(user: UserInfo): LocalClient;
   /** Undefined unless the cluster has simulated nodes. */
   readonly simulation: Simulation | undefined;

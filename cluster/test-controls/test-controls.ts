@@ -9,7 +9,7 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient, ObjectRef } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import { ClusterError, WaitTimeoutError } from '../cluster-error.js';
-import type { ResetPoint } from './reset.js';
+import type { RestoreResetPoint } from './reset.js';
 import { settle, waitUntilIdle } from './settle.js';
 import type { PodBehavior, PodFailure } from '../../simulation/behaviors/types.js';
 import type { Controls } from '../../simulation/controls.js';
@@ -49,11 +49,10 @@ export interface TestControlsDeps {
   readonly api: SettleDeps & { readonly clock: Clock };
   readonly createClient: (user: UserInfo, options: ClientOptions) => LocalClient;
   readonly requestLog: RequestLog;
-  /** The administrator's client. */
   readonly client: LocalClient;
   readonly simulation: Simulation | undefined;
   /** Undefined unless the store is in memory. */
-  readonly resetPoint: ResetPoint | undefined;
+  readonly restore: RestoreResetPoint | undefined;
   /** The rules that flags define. They are part of the initial state, which a reset restores. */
   readonly initialRules: Rules;
   readonly onWarning: (text: string) => void;
@@ -257,8 +256,8 @@ export class TestControls {
 
   /** Resolves to the rules that it removed and that had affected nothing. */
   async reset(): Promise<UnmatchedRule[]> {
-    const { resetPoint, simulation, requestLog, onUnmatched } = this.#deps;
-    if (resetPoint === undefined) {
+    const { restore, simulation, requestLog, onUnmatched } = this.#deps;
+    if (restore === undefined) {
       throw new ClusterError(
         'reset() requires an in-memory cluster, but dataDir or etcdServers is set',
       );
@@ -271,7 +270,6 @@ export class TestControls {
     this.#faults.clear();
     this.#execScripts.clear();
     try {
-      const restore = resetPoint.restore.bind(resetPoint);
       await (simulation?.reset(restore) ?? restore());
     } catch (error) {
       this.checkRunning(error);

@@ -11,7 +11,6 @@ import type {
 import { toMs } from './durations.js';
 import type { Waits } from './wait-types.js';
 
-/** The part of a cluster that the waits use. */
 interface Cluster {
   client(): LocalClient;
   diagnose(): Promise<string[]>;

@@ -101,7 +101,7 @@ describe('frontdesk etcd', () => {
       warnings: [],
     });
     const old = { ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: '5s' };
-    expect(readSettings([], old)?.api.watchProgressMs).toBe(5000);
+    expect(readSettings([], old)?.api.watchProgressIntervalMs).toBe(5000);
     expect(() => readSettings(['--experimental-max-learners=3'], {})).toThrow('--max-learners');
   });
 

@@ -9,6 +9,7 @@ import { checkFields, struct, stringFields } from '../../../apiserver/apimachine
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
+import { rethrowAsUsageError } from '../../../runtime/flag-parser.js';
 
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 
@@ -43,17 +44,9 @@ const legacyFields: Readonly<Record<string, string>> = {
 };
 
 /** @throws UsageError if the file is unreadable or invalid. */
-export async function readPluginConfigurations(
-  path: string,
-): Promise<ReadonlyMap<string, JsonObject>> {
-  try {
-    return await readConfigurationFile(path);
-  } catch (error) {
-    throw new UsageError(`--admission-control-config-file ${path}: ${errorMessage(error)}`);
-  }
-}
+export const readPluginConfigurations = (path: string): Promise<ReadonlyMap<string, JsonObject>> =>
+  readConfigurationFile(path).catch(rethrowAsUsageError(`--admission-control-config-file ${path}`));
 
-/** Creates the error for an invalid plugin configuration. */
 export function invalidPluginConfiguration(plugin: string, error: unknown): UsageError {
   return new UsageError(`--admission-control-config-file: ${plugin}: ${errorMessage(error)}`);
 }

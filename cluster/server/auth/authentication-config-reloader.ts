@@ -29,6 +29,7 @@ import { watchFiles, RetryableReloadError } from '../file-watcher.js';
 import { readFlagFileText } from '../flag-files.js';
 import { ReloadMetrics } from './reload-metrics.js';
 import type { Log } from '../logger.js';
+import { withUsageError } from '../../../runtime/flag-parser.js';
 
 export interface AuthenticatorsDeps {
   readonly clock: Clock;
@@ -77,14 +78,6 @@ export async function watchAuthenticationConfig(
     );
   void authenticator.watch(path);
   return authenticator;
-}
-
-function withUsageError<T>(source: string, create: () => T): T {
-  try {
-    return create();
-  } catch (error) {
-    throw new UsageError(`${source}: ${errorMessage(error)}`);
-  }
 }
 
 const optionsOf = (

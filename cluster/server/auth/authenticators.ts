@@ -22,16 +22,11 @@ export async function createAuthenticators(
   config: Config,
   deps: AuthenticatorsDeps,
 ): Promise<Authenticators> {
-  const jwtAuthenticators = await createJwtAuthenticators(config, deps);
+  const jwt = await createJwtAuthenticators(config, deps);
   const { webhook } = config.authentication;
-  if (webhook === undefined) return jwtAuthenticators;
-  return {
-    ...jwtAuthenticators,
-    tokenAuthenticators: [
-      ...jwtAuthenticators.tokenAuthenticators,
-      await openWebhook(config, webhook, deps),
-    ],
-  };
+  if (webhook === undefined) return jwt;
+  const reviewer = await openWebhook(config, webhook, deps);
+  return { ...jwt, tokenAuthenticators: [...jwt.tokenAuthenticators, reviewer] };
 }
 
 async function createJwtAuthenticators(

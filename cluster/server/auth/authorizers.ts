@@ -1,7 +1,6 @@
 // Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
 // authorizers are loaded on demand.
 import { readFile } from 'node:fs/promises';
-import { errorMessage } from '../../../runtime/error-message.js';
 import {
   UnionAuthorizer,
   type NamedAuthorizer,
@@ -18,7 +17,7 @@ import {
 } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
 import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { rethrowAsUsageError } from '../../../runtime/flag-parser.js';
 import type { AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import type { MetricSource } from '../../../runtime/prometheus.js';
 import type { FileWatchOptions } from '../file-watcher.js';
@@ -53,14 +52,13 @@ export async function openAuthorizers(
       type,
       name: type === 'Webhook' ? 'default' : type.toLowerCase(),
     }));
-    authorizer.replace(await withUsageError(modes.join(), () => factory.createAll(specs)));
+    authorizer.replace(await factory.createAll(specs).catch(rethrowAsUsageError(modes.join())));
   } else {
     const { watchAuthorizationConfig } = await import('./authorization-config-reloader.js');
     const open = (specs: readonly AuthorizerSpec[]) => factory.createAll(specs);
+    const watching = watchAuthorizationConfig(configFile, open, authorizer, deps);
     families.push(
-      await withUsageError(`--authorization-config ${configFile}`, () =>
-        watchAuthorizationConfig(configFile, open, authorizer, deps),
-      ),
+      await watching.catch(rethrowAsUsageError(`--authorization-config ${configFile}`)),
     );
   }
   return {
@@ -71,14 +69,6 @@ export async function openAuthorizers(
     },
     metrics: () => [...families.flatMap((collect) => collect()), ...factory.metrics()],
   };
-}
-
-async function withUsageError<T>(source: string, open: () => Promise<T>): Promise<T> {
-  try {
-    return await open();
-  } catch (error) {
-    throw new UsageError(`${source}: ${errorMessage(error)}`);
-  }
 }
 
 /** Creates authorizers on demand. Each type is a singleton, except Webhook. */

@@ -9,9 +9,7 @@ export interface PublishOptions {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** The storage key. */
   readonly key: string;
-  /** The PEM data to publish. */
   readonly pem: string;
   /** True if the private key is stored in a data directory. */
   readonly isPersistent: boolean;

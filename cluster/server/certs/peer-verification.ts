@@ -3,13 +3,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { errorMessage } from '../../../runtime/error-message.js';
 import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
 import { normalizeSerial, revokedSerials } from '../../../apiserver/pki/crl.js';
 import { subjectNames, type SubjectNames } from '../../../apiserver/pki/subject-names.js';
-import { UsageError } from '../../flags/config.js';
 import type { TlsLimits } from '../../flags/member-config.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
+import { withUsageError } from '../../../runtime/flag-parser.js';
 
 type CertificateCheck = NonNullable<TlsRules['checkCertificate']>;
 
@@ -73,11 +72,7 @@ function createCrlCheck(path: string, flag: string): CertificateCheck {
     serials = revokedSerials(readFileSync(path));
     loadedFingerprint = fingerprint;
   };
-  try {
-    reloadIfChanged();
-  } catch (error) {
-    throw new UsageError(`--${flag}: ${errorMessage(error)}`);
-  }
+  withUsageError(`--${flag}`, reloadIfChanged);
   return (certificate) => {
     try {
       reloadIfChanged();

@@ -13,7 +13,6 @@ import type { Log } from '../logger.js';
 import { publishPem } from './ca-publisher.js';
 import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';
 
-/** Describes one type of PEM data that servers share. */
 export interface SharedPemType {
   /** The key prefix below the root. No resource path starts with a dot, so it cannot collide. */
   readonly keyPrefix: string;
@@ -36,7 +35,6 @@ export interface SharedPemOptions {
   readonly signal: AbortSignal;
   /** The prefix of all storage keys, such as `/registry`. */
   readonly root: string;
-  /** Returns this server's current PEM data. */
   readonly getOwnPem: () => string;
   /** If undefined, the published entry expires after the process exits. */
   readonly dataDir: string | undefined;

@@ -1,10 +1,7 @@
 // The order in which the CLI and the library apply a set of manifests, and when a CRD is usable.
-import {
-  isJsonObject,
-  type JsonObject,
-  type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 
 export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
   kind === 'CustomResourceDefinition' && apiVersion.startsWith('apiextensions.k8s.io/');
@@ -29,8 +26,5 @@ export function namesConflictOf(crd: KubeObject): string | undefined {
   return `${crd.kind} ${crd.metadata.name ?? ''}: ${message}`;
 }
 
-function conditionOf({ status }: KubeObject, type: string): JsonObject | undefined {
-  const conditions = isJsonObject(status) ? status['conditions'] : undefined;
-  if (!Array.isArray(conditions)) return undefined;
-  return conditions.filter(isJsonObject).find((condition) => condition['type'] === type);
-}
+const conditionOf = (crd: KubeObject, type: string): JsonObject | undefined =>
+  getObjects(crd, 'status', 'conditions').find((condition) => condition['type'] === type);

@@ -14,7 +14,7 @@ import { indentBytes, prefersPretty } from '../../../apiserver/http/response/jso
 import type { ProtobufRenderer } from '../../../apiserver/http/response/protobuf-response.js';
 import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.js';
 import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
-import { OpenApiDocuments } from './openapi-documents.js';
+import { openApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
 import type { ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
 import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
@@ -84,23 +84,11 @@ export function createHandler(
   handlerDeps: HandlerDeps,
   historicalApis: HistoricalApiCache,
 ): Handler {
-  const { config, metrics } = handlerDeps;
+  const { constrainedImpersonation, requestTimeoutMs } = handlerDeps.config;
+  const { anonymous } = handlerDeps.authenticators;
   const routes = createRoutes(handlerDeps);
   return createFilterChain(
-    {
-      authenticator: handlerDeps.authenticator,
-      anonymous: handlerDeps.authenticators.anonymous,
-      authorizer: handlerDeps.authorizer,
-      constrainedImpersonation: config.constrainedImpersonation,
-      auditLog: handlerDeps.auditLog,
-      metrics,
-      flowControl: handlerDeps.flowControl,
-      requestTimeoutMs: config.requestTimeoutMs,
-      failures: handlerDeps.failures,
-      trace: handlerDeps.trace,
-      faultInjector: handlerDeps.faultInjector,
-      testHooks: handlerDeps.testHooks,
-    },
+    { ...handlerDeps, anonymous, constrainedImpersonation, requestTimeoutMs },
     (context) => {
       if (handlerDeps.isBackup) rejectWriteToBackup(context.info);
       return context.revision === undefined || isRevisionIndependent(context.info)
@@ -147,7 +135,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   const { reportedRelease } = handlerDeps;
   let discovery: Discovery | undefined;
   const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
-  const openapi = new OpenApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
+  const loadOpenApi = openApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
   return new CoreRoutes({
     health,
     reportedMinor: reportedRelease?.minor,
@@ -159,9 +147,11 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       return prettyPrintIfRequested(context, discovery.serve(context.info.path, discoveryRequest));
     },
     app: {
-      openapiV2: async (context) => openapi.v2(documentRequest(context)),
-      openapiV3: async (context) =>
-        openapi.v3(context.info.path, context.query.get('hash'), documentRequest(context)),
+      openapiV2: async (context) => (await loadOpenApi()).v2.answer(documentRequest(context)),
+      openapiV3: async (context) => {
+        const { v3 } = await loadOpenApi();
+        return v3.answer(context.info.path, context.query.get('hash'), documentRequest(context));
+      },
       openid: {
         issuer: () => apiDeps.accountTokens.rules.issuers[0] ?? '',
         jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,

@@ -102,15 +102,8 @@ function withTimeout(promise: Promise<unknown>, timeoutMs: number, clock: Clock)
     const cancel = clock.after(timeoutMs, () => {
       reject(new Error(`timed out after ${timeoutMs} ms`));
     });
-    promise.then(
-      () => {
-        cancel();
-        resolve();
-      },
-      (error: unknown) => {
-        cancel();
-        reject(error instanceof Error ? error : new Error(String(error)));
-      },
-    );
+    promise.finally(cancel).then(() => {
+      resolve();
+    }, reject);
   });
 }

@@ -14,7 +14,7 @@ import type { RequestLog } from '../../test-controls/request-log.js';
 import type { Rules } from '../../test-controls/rules-file.js';
 import type { TestControls } from '../../test-controls/test-controls.js';
 import { readFlagFile } from '../flag-files.js';
-import { ResetPoint } from '../../test-controls/reset.js';
+import { takeResetPoint } from '../../test-controls/reset.js';
 import type { ServerContext } from '../server-context.js';
 
 /** Returns a function that starts the log at its first call, and always returns the same log. */
@@ -86,7 +86,6 @@ interface StartTestControlsDeps {
   readonly deps: ApiDeps;
   readonly hooks: TestHooks;
   readonly startRequestLog: () => Promise<RequestLog>;
-  /** The administrator's client. */
   readonly client: LocalClient;
 }
 
@@ -105,7 +104,7 @@ async function startTestControls(
     requestLog,
     client,
     simulation,
-    resetPoint: inMemory && (await ResetPoint.take(inMemory, deps.caches)),
+    restore: inMemory && (await takeResetPoint(inMemory, deps.caches)),
     initialRules: testRules ?? noRules,
     onWarning,
     onUnmatched: (rule) => {

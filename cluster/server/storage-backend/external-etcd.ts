@@ -13,7 +13,7 @@ import {
   EtcdUnreachableError,
   type EtcdClientOptions,
 } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { sleep } from '../../../runtime/clock.js';
 
 /** The time that kube-apiserver waits for etcd at startup. */
 const connectTimeoutMs = 60_000;
@@ -56,7 +56,7 @@ export async function openEtcdStore(
   store.close = async () => {
     campaigning.abort();
     // Do not wait long for an unresponsive etcd, because the lease expires on its own.
-    await Promise.race([leadership.resign(), pause(clock, resignTimeoutMs)]);
+    await Promise.race([leadership.resign(), sleep(clock, resignTimeoutMs)]);
     await close();
   };
   return {
@@ -72,11 +72,6 @@ export async function openEtcdStore(
 
 const isUnreachable = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'stopped';
-
-const pause = (clock: Clock, ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    clock.after(ms, resolve);
-  });
 
 async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
   const { endpoints, caFile, clientFiles } = etcd;

@@ -5,6 +5,7 @@ import { StoreDecorator } from '../../../apiserver/storage/store-decorator.js';
 import type { NoLeaderTimeout } from './no-leader-timeout.js';
 import {
   StoreError,
+  isReadOnly,
   type KeyValueStore,
   type RangeQuery,
   type RangeResult,
@@ -12,7 +13,7 @@ import {
   type Txn,
   type TxnResult,
 } from '../../../store/index.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
 
 const maxAttempts = 5;
 const retryDelayMs = 200;
@@ -38,10 +39,8 @@ export class ReadRetryStore extends StoreDecorator {
   }
 
   override txn(txn: Txn): Promise<TxnResult> {
-    const ops = [...txn.success, ...txn.failure];
-    const isWrite = ops.some(({ type }) => type !== 'range');
     const run = (): Promise<TxnResult> => this.store.txn(txn);
-    return this.#noLeaderTimeout.run(isWrite ? run : () => retryRead(run));
+    return this.#noLeaderTimeout.run(isReadOnly(txn) ? () => retryRead(run) : run);
   }
 }
 
@@ -70,9 +69,7 @@ export async function retryUntilStoreAvailable<T>(
       return await step();
     } catch (error) {
       if (signal.aborted || !isTransientStoreError(error)) throw error;
-      await new Promise<void>((resolve) => {
-        clock.after(retryDelayMs, resolve);
-      });
+      await sleep(clock, retryDelayMs);
       signal.throwIfAborted();
     }
   }

@@ -1,15 +1,13 @@
 // A read-only view of a store at one revision. Watches replay events up to that revision and then
 // stay idle.
+import { once } from 'node:events';
 import {
   StoreError,
-  type GrantedLease,
   type KeyValueStore,
-  type Lease,
   type RangeQuery,
   type RangeResult,
   type Revision,
   type StoreStatus,
-  type TxnResult,
   type WatchBatch,
   type WatchQuery,
 } from '../../../store/index.js';
@@ -18,6 +16,11 @@ export class FixedRevisionStore implements KeyValueStore {
   readonly currentRevision: Revision;
   readonly isHistorical = true;
   readonly standsStill = true;
+  readonly txn = rejectWrite;
+  readonly compact = rejectWrite;
+  readonly grantLease = rejectWrite;
+  readonly keepLeaseAlive = rejectWrite;
+  readonly revokeLease = rejectWrite;
   readonly #store: KeyValueStore;
 
   constructor(store: KeyValueStore, revision: Revision) {
@@ -39,31 +42,11 @@ export class FixedRevisionStore implements KeyValueStore {
     if (startRevision > 0 && startRevision <= this.currentRevision)
       yield* this.#replay(query, signal);
     if (query.progress === true) yield { revision: this.currentRevision, events: [] };
-    await waitForAbort(signal);
+    if (!signal.aborted) await once(signal, 'abort');
   }
 
   async status(): Promise<StoreStatus> {
     return { ...(await this.#store.status()), revision: this.currentRevision };
-  }
-
-  txn(): Promise<TxnResult> {
-    return rejectWrite();
-  }
-
-  compact(): Promise<Revision> {
-    return rejectWrite();
-  }
-
-  grantLease(): Promise<GrantedLease> {
-    return rejectWrite();
-  }
-
-  keepLeaseAlive(): Promise<Lease> {
-    return rejectWrite();
-  }
-
-  revokeLease(): Promise<Revision> {
-    return rejectWrite();
   }
 
   /** Leaves the underlying store open. */
@@ -87,17 +70,4 @@ export class FixedRevisionStore implements KeyValueStore {
   }
 }
 
-const rejectWrite = <T>(): Promise<T> => Promise.reject(new StoreError('permission-denied'));
-
-const waitForAbort = (signal: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else
-      signal.addEventListener(
-        'abort',
-        () => {
-          resolve();
-        },
-        { once: true },
-      );
-  });
+const rejectWrite = (): Promise<never> => Promise.reject(new StoreError('permission-denied'));

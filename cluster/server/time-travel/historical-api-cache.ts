@@ -35,7 +35,6 @@ const cooldownFactor = 4;
 export interface HistoricalApiCacheDeps {
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  /** The lifetime of the server. */
   readonly lifetime: { readonly signal: AbortSignal };
   /** Builds an API handler over the store. It runs until `signal` aborts. */
   readonly open: (store: KeyValueStore, signal: AbortSignal) => Promise<Handler>;
@@ -47,7 +46,6 @@ interface CachedApi {
   readonly stop: AbortController;
   /** The number of requests in flight, including watches. */
   requestsInFlight: number;
-  /** Cancels the idle timeout. */
   cancelIdleTimeout: () => void;
 }
 
