@@ -468,7 +468,7 @@ class LocalCluster implements Cluster {
 
   async addUser(user: User): Promise<string> {
     checkUser(user);
-    return this.#server.kubeconfigs.forUser(user.name, groupsOrDefault(user));
+    return this.#server.kubeconfigs.forUser(user.name, groupsOrDefault(user.name, user.groups));
   }
 
   async reset(): Promise<void> {

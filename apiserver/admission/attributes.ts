@@ -1,14 +1,11 @@
 // Builds the request attributes that webhooks receive and CEL expressions see: an admission.k8s.io
 // AdmissionRequest without its objects.
-import type { JsonObject } from '../apimachinery/kube-object.js';
+import { isNamespaces } from '../apimachinery/api-error.js';
+import type { JsonObject, GroupVersionKind } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import type { AdmissionRequest } from './chain.js';
 
-const groupVersionKind = ({
-  group,
-  version,
-  kind,
-}: Pick<Resource, 'group' | 'version' | 'kind'>): JsonObject => ({
+const groupVersionKind = ({ group, version, kind }: GroupVersionKind): JsonObject => ({
   group,
   version,
   kind,
@@ -23,8 +20,7 @@ const groupVersionResource = ({ group, version, plural }: Resource): JsonObject 
 export function buildRequestAttributes(request: AdmissionRequest, matched: Resource): JsonObject {
   const { resource, subresource, name, operation, user, isDryRun } = request;
   // A request for a Namespace reports the Namespace's own name as its namespace.
-  const isNamespace = resource.group === '' && resource.plural === 'namespaces';
-  const namespace = isNamespace ? name : (request.namespace ?? '');
+  const namespace = isNamespaces(resource) ? name : (request.namespace ?? '');
   const kind = (target: Resource): JsonObject =>
     groupVersionKind(
       subresource === undefined ? target : (target.subresources[subresource]?.kind ?? target),

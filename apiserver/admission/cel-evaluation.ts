@@ -1,6 +1,8 @@
 // Evaluates the CEL expressions of webhooks and admission policies. CEL evaluation is synchronous,
 // so an expression that needs an asynchronous authorization decision is run again once the decision
 // is cached.
+import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
+import { serviceAccountGroups } from '../auth/authentication/implied-groups.js';
 import type { Authorizer } from '../auth/authorization/authorizer.js';
 import { createLazySelectors } from '../auth/authorization/request-selectors.js';
 import type { CompiledExpression, Evaluation } from '../cel/environment.js';
@@ -16,14 +18,14 @@ import { requestType } from '../cel/admission-variables.js';
 import { costPerTimeSlice, Paused } from '../cel/interpreter/frame.js';
 import { jsonToCel } from '../cel/schema/json-to-cel.js';
 import type { Json } from '../apimachinery/kube-object.js';
-import { fairnessKey } from '../apimachinery/user-info.js';
+import { fairnessKey, authenticatedGroup } from '../apimachinery/user-info.js';
 import type { Resource } from '../kinds/resource.js';
 import { chargeIteration, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { buildRequestAttributes } from './attributes.js';
 import type { AdmissionRequest } from './chain.js';
 
 /** Caches the results of the CEL `authorizer` variable across all expressions of one request. */
-export class CachingAuthorizer {
+class CachingAuthorizer {
   readonly #authorizer: Authorizer;
   readonly #request: AdmissionRequest;
   readonly #cache = new Map<string, CelAuthorizationDecision>();
@@ -42,9 +44,7 @@ export class CachingAuthorizer {
     throw new PendingResultError(result.then((decision) => void this.#cache.set(id, decision)));
   };
 
-  #authorize(
-    query: CelAuthorizationRequest,
-  ): CelAuthorizationDecision | Promise<CelAuthorizationDecision> {
+  #authorize(query: CelAuthorizationRequest): MaybePromise<CelAuthorizationDecision> {
     const {
       verb,
       path,
@@ -67,28 +67,16 @@ export class CachingAuthorizer {
           ? { group, version: '*', plural: resource, subresource, namespace, name, selection }
           : undefined,
     };
-    const toResult = ({
-      allowed,
-      reason,
-    }: {
-      allowed: boolean;
-      reason: string;
-    }): CelAuthorizationDecision => ({
+    return andThen(this.#authorizer.authorize(attributes), ({ allowed, reason }) => ({
       isAllowed: allowed,
       reason,
-    });
-    const decision = this.#authorizer.authorize(attributes);
-    return decision instanceof Promise ? decision.then(toResult) : toResult(decision);
+    }));
   }
 
   #userOf({ serviceAccount }: CelAuthorizationRequest) {
     if (serviceAccount === undefined) return this.#request.user;
     const [namespace = '', name = ''] = serviceAccount.split('/');
-    const groups = [
-      'system:serviceaccounts',
-      `system:serviceaccounts:${namespace}`,
-      'system:authenticated',
-    ];
+    const groups = [...serviceAccountGroups(namespace), authenticatedGroup];
     return { name: `system:serviceaccount:${namespace}:${name}`, uid: '', groups, extra: {} };
   }
 }
@@ -129,10 +117,11 @@ const toCelValue = (object: Json | undefined): CelResult =>
 export function buildCelVariables(
   request: AdmissionRequest,
   matched: Resource,
-  cachingAuthorizer: CachingAuthorizer,
+  authorizer: Authorizer,
   objects: { readonly object: Json | undefined; readonly oldObject: Json | undefined },
 ): CelVariables {
   const { resource, subresource = '', namespace = '', name } = request;
+  const { authorize } = new CachingAuthorizer(authorizer, request);
   const attributes = { ...buildRequestAttributes(request, matched), options: request.options() };
   const requestResource = {
     group: resource.group,
@@ -146,11 +135,8 @@ export function buildCelVariables(
     oldObject: toCelValue(objects.oldObject),
     request: jsonToCel(attributes, requestType),
     namespaceObject: null,
-    authorizer: createAuthorizerValue(cachingAuthorizer.authorize),
-    'authorizer.requestResource': createResourceCheckValue(
-      cachingAuthorizer.authorize,
-      requestResource,
-    ),
+    authorizer: createAuthorizerValue(authorize),
+    'authorizer.requestResource': createResourceCheckValue(authorize, requestResource),
   };
 }
 

@@ -2,6 +2,7 @@
 // kind's own preparation and validation, and validating admission runs after them. Both phases also
 // run for dry-run requests.
 import { errorMessage } from '../../runtime/error-message.js';
+import { qualifiedName } from '../apimachinery/api-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { decodeClientManagers, encodeManagers } from '../patch/managed-fields/managers.js';
@@ -132,10 +133,7 @@ export class AdmissionChain {
   #select({ resource, subresource }: AdmissionRequest): SelectedPlugins {
     const cached = this.#selected.get(resource)?.get(subresource);
     if (cached !== undefined) return cached;
-    const { plural, group } = resource;
-    const name =
-      (group === '' ? plural : `${plural}.${group}`) +
-      (subresource === undefined ? '' : `/${subresource}`);
+    const name = qualifiedName(resource) + (subresource === undefined ? '' : `/${subresource}`);
     const plugins = this.#plugins.filter(({ resources }) => resources?.includes(name) ?? true);
     const selected = {
       mutating: plugins.filter(({ mutate }) => mutate !== undefined),

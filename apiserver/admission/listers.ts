@@ -15,6 +15,9 @@ export interface ListerResource {
   readonly plural: string;
 }
 
+export const namespaces: ListerResource = { group: '', version: 'v1', plural: 'namespaces' };
+export const nodes: ListerResource = { group: '', version: 'v1', plural: 'nodes' };
+
 /** Gets one object. `path` is `namespace/name`, or `name` for a cluster-scoped object. */
 export type EntryGetter = (
   kind: ListerResource,

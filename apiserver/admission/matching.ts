@@ -1,8 +1,9 @@
 // Matches requests against the rules, objectSelector and namespaceSelector of a webhook or policy.
 // With `matchPolicy: Equivalent`, a rule for one version of a resource also matches its other
 // versions.
+import { isNamespaces } from '../apimachinery/api-error.js';
 import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.js';
-import { type Json, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
+import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import { getObjects, getString, getStrings } from '../apimachinery/field-accessors.js';
 import type { AdmissionRequest } from './chain.js';
@@ -35,7 +36,6 @@ const parseRule = (rule: JsonObject): MatchRule => ({
 
 const parseSelector = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
 
-/** `rulesField` names the field that holds the rules. */
 export const parseMatchCriteria = (parent: JsonObject, rulesField: string): MatchCriteria => ({
   rules: getObjects(parent, rulesField).map(parseRule),
   excluded: getObjects(parent, 'excludeResourceRules').map(parseRule),
@@ -53,9 +53,6 @@ const matchesName = (names: ReadonlySet<string>, name: string): boolean =>
  */
 export const isAdmissionConfigResource = ({ group }: Resource): boolean =>
   group === 'admissionregistration.k8s.io';
-
-const isNamespaces = ({ group, plural }: Resource): boolean =>
-  group === '' && plural === 'namespaces';
 
 type MatchedRequest = Pick<AdmissionRequest, 'resource' | 'operation' | 'subresource' | 'name'>;
 

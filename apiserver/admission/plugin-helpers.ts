@@ -1,12 +1,18 @@
 // Helpers with which admission plugins select requests, change objects and build errors.
 import { errorMessage } from '../../runtime/error-message.js';
-import { forbidden, ApiError } from '../apimachinery/api-error.js';
+import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.js';
+import { StoredEntry } from '../storage/cache/entry.js';
+import { requireUnchanged } from '../storage/preconditions.js';
 import { displayName, type AdmissionRequest, type Operation } from './chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
+import { type EntryGetter, namespaces } from './listers.js';
 
 /** Builds the 403 Forbidden error with which an admission plugin rejects a request. */
-export const admissionForbidden = (request: AdmissionRequest, message: string): ApiError =>
-  forbidden(request.resource, displayName(request), message);
+export const admissionForbidden = (
+  request: AdmissionRequest,
+  message: string,
+  causes?: readonly StatusCause[],
+): ApiError => forbidden(request.resource, displayName(request), message, causes);
 
 /** Returns the request's object if the resource and operation match and there is no subresource. */
 export function matchObject(
@@ -38,3 +44,19 @@ export function replaceFields(object: KubeObject, changed: KubeObject): void {
  */
 export const unclassifiedError = (error: unknown): ApiError =>
   new ApiError(500, '', errorMessage(error));
+
+/** Reads the settings of the request's Namespace, which must not change before the commit. */
+export async function readNamespace<T>(
+  { namespace = '', preconditions }: AdmissionRequest,
+  getEntry: EntryGetter,
+  read: (entry: StoredEntry) => T,
+): Promise<T> {
+  const entry = await getEntry(namespaces, namespace);
+  if (entry === undefined) throw notFound(namespaces, namespace);
+  preconditions.push(requireUnchanged(entry));
+  try {
+    return read(entry);
+  } catch (error) {
+    throw unclassifiedError(error);
+  }
+}

@@ -96,6 +96,13 @@ function boundedDetails(details: StatusDetails): StatusDetails {
 export const qualifiedName = (resource: QualifiedResource): string =>
   resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
 
+export const isNamespaces = ({ group, plural }: QualifiedResource): boolean =>
+  group === '' && plural === 'namespaces';
+
+/** Joins messages as apimachinery's Aggregate does: `a` for one, and `[a, b]` for several. */
+export const formatAggregate = (messages: readonly string[]): string =>
+  messages.length <= 1 ? messages.join() : `[${messages.join(', ')}]`;
+
 const detailsOf = (resource: QualifiedResource, name: string): StatusDetails => ({
   ...(name === '' ? {} : { name }),
   ...(resource.group === '' ? {} : { group: resource.group }),

@@ -1,8 +1,7 @@
 // Typed accessors for the fields of API objects. An unset field reads as its Go zero value. So does
 // a field of the wrong type: decoding has already rejected it, and strategies never have to throw.
 import { ownValue, setKey } from './json/json.js';
-import { stringOrEmpty, type Json, type JsonObject } from './kube-object.js';
-import { isJsonObject } from './kube-object.js';
+import { stringOrEmpty, type Json, type JsonObject, isJsonObject } from './kube-object.js';
 import { differsOnlyByRounding } from './quantity.js';
 
 type Parent = JsonObject | undefined;
@@ -113,11 +112,7 @@ export const isZero = (value: Json | undefined): boolean =>
 
 /** Unlike `isZero`, returns true for an empty object and false for 0. */
 export const isEmpty = (value: Json | undefined): boolean =>
-  value === undefined ||
-  value === null ||
-  value === '' ||
-  (Array.isArray(value) && value.length === 0) ||
-  (isJsonObject(value) && Object.keys(value).length === 0);
+  value === '' || isNilOrEmptyCollection(value);
 
 export function getOrCreateObject(parent: JsonObject, key: string): JsonObject {
   const current = parent[key];

@@ -69,4 +69,7 @@ export function isJsonObject(value: Json | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+export const isJsonNumber = (value: unknown): value is number | bigint =>
+  typeof value === 'number' || typeof value === 'bigint';
+
 export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -58,6 +58,8 @@ export function quantityError(value: Json): string | undefined {
   return typeof result === 'string' ? result : undefined;
 }
 
+export const zeroQuantity: Quantity = { nano: 0n, format: 'DecimalSI' };
+
 /** Undefined when it is not a quantity. */
 export function parseQuantity(value: Json | undefined): Quantity | undefined {
   if (value === undefined) return undefined;

@@ -35,3 +35,9 @@ export interface SchemaNode {
   }[];
   readonly [keyword: string]: unknown;
 }
+
+export const isEmbeddedResource = (node: SchemaNode): boolean =>
+  node['x-kubernetes-embedded-resource'] === true;
+
+export const keepsUnknown = (node: SchemaNode): boolean =>
+  node['x-kubernetes-preserve-unknown-fields'] === true;

@@ -11,21 +11,22 @@ import { abstractType, formatCelType, types, type Type } from './checker/types.j
 import { isSameType } from './checker/type-params.js';
 import { schemaToCelType } from './schema/schema-type.js';
 
+type Properties = NonNullable<SchemaNode['properties']>;
+
 const stringSchema: SchemaNode = { type: 'string' };
 const stringListSchema: SchemaNode = { type: 'array', items: stringSchema };
-const stringFields = (...names: readonly string[]): SchemaNode => ({
+const stringFields = (...names: readonly string[]): Properties =>
+  Object.fromEntries(names.map((name) => [name, stringSchema]));
+/** Declares a named object type. Objects with the same type name can be compared. */
+const objectType = (name: string, properties: Properties): SchemaNode => ({
   type: 'object',
-  properties: Object.fromEntries(names.map((name) => [name, stringSchema])),
-});
-/** Names an object type. Objects with the same type name can be compared. */
-const withTypeName = (name: string, node: SchemaNode): SchemaNode => ({
-  ...node,
+  properties,
   'x-type-name': `kubernetes.${name}`,
 });
 /** The only schema that maps to the CEL type `dyn`. */
 const dynSchema: SchemaNode = { 'x-kubernetes-int-or-string': true };
-const kind = withTypeName('GroupVersionKind', stringFields('group', 'version', 'kind'));
-const resource = withTypeName('GroupVersionResource', stringFields('group', 'version', 'resource'));
+const kind = objectType('GroupVersionKind', stringFields('group', 'version', 'kind'));
+const resource = objectType('GroupVersionResource', stringFields('group', 'version', 'resource'));
 
 /** The AdmissionRequest of admission.k8s.io, without `object` and `oldObject`. */
 const request: SchemaNode = {
@@ -40,14 +41,11 @@ const request: SchemaNode = {
     name: stringSchema,
     namespace: stringSchema,
     operation: stringSchema,
-    userInfo: withTypeName('UserInfo', {
-      type: 'object',
-      properties: {
-        username: stringSchema,
-        uid: stringSchema,
-        groups: stringListSchema,
-        extra: { type: 'object', additionalProperties: stringListSchema },
-      },
+    userInfo: objectType('UserInfo', {
+      username: stringSchema,
+      uid: stringSchema,
+      groups: stringListSchema,
+      extra: { type: 'object', additionalProperties: stringListSchema },
     }),
     dryRun: { type: 'boolean' },
     options: dynSchema,
@@ -60,39 +58,27 @@ const integerSchema: SchemaNode = { type: 'integer' };
 
 const conditions: SchemaNode = {
   type: 'array',
-  items: withTypeName('NamespaceCondition', {
-    type: 'object',
-    properties: {
-      ...stringFields('type', 'status', 'reason', 'message').properties,
-      lastTransitionTime: time,
-    },
+  items: objectType('NamespaceCondition', {
+    ...stringFields('type', 'status', 'reason', 'message'),
+    lastTransitionTime: time,
   }),
 };
 
 const namespaceObject: SchemaNode = {
   type: 'object',
   properties: {
-    metadata: withTypeName('NamespaceMetadata', {
-      type: 'object',
-      properties: {
-        ...stringFields('name', 'generateName', 'namespace', 'uid', 'resourceVersion').properties,
-        labels,
-        annotations: labels,
-        creationTimestamp: time,
-        deletionTimestamp: time,
-        deletionGracePeriodSeconds: integerSchema,
-        generation: integerSchema,
-        finalizers: stringListSchema,
-      },
+    metadata: objectType('NamespaceMetadata', {
+      ...stringFields('name', 'generateName', 'namespace', 'uid', 'resourceVersion'),
+      labels,
+      annotations: labels,
+      creationTimestamp: time,
+      deletionTimestamp: time,
+      deletionGracePeriodSeconds: integerSchema,
+      generation: integerSchema,
+      finalizers: stringListSchema,
     }),
-    spec: withTypeName('NamespaceSpec', {
-      type: 'object',
-      properties: { finalizers: stringListSchema },
-    }),
-    status: withTypeName('NamespaceStatus', {
-      type: 'object',
-      properties: { phase: stringSchema, conditions },
-    }),
+    spec: objectType('NamespaceSpec', { finalizers: stringListSchema }),
+    status: objectType('NamespaceStatus', { phase: stringSchema, conditions }),
   },
 };
 
@@ -139,7 +125,6 @@ export function compileAs(
   }
 }
 
-/** Compiles a `matchConditions` expression of a webhook or policy. */
 export const compileMatchCondition = (
   expression: string,
   hasParams: boolean,

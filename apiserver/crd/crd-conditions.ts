@@ -1,12 +1,13 @@
 // Computes the Established and NonStructuralSchema conditions of a CRD. Reasons and messages match
 // the controllers of apiextensions-apiserver.
+import { formatAggregate } from '../apimachinery/api-error.js';
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { structuralErrors } from '../schema/structural/structural.js';
 import { validateCaBundle } from '../kinds/validation/certificate-data.js';
 import { getObject, getObjects, getBool, getString } from '../apimachinery/field-accessors.js';
 import type { Condition } from './conditions.js';
-import { findCrdCondition, isConditionTrue } from './crd.js';
+import { isConditionTrue, findCrdCondition } from './crd.js';
 
 /**
  * Returns the Established condition to set. `isAccepted` is true if all requested names were
@@ -44,7 +45,7 @@ export const mayBeNonStructural = (object: KubeObject): boolean =>
 
 export const nonStructuralSchemaType = 'NonStructuralSchema';
 
-/** Returns the NonStructuralSchema condition, or undefined if all schemas are structural. */
+/** Returns undefined if all schemas are structural. */
 export function nonStructuralSchemaCondition(object: KubeObject): Condition | undefined {
   const spec = getObject(object, 'spec');
   const errors: FieldError[] = [];
@@ -58,14 +59,9 @@ export function nonStructuralSchemaCondition(object: KubeObject): Condition | un
   const lines = errors
     .slice(0, maxReportedViolations)
     .map(({ field, message }) => `${field}: ${message}`);
-  const [first] = lines;
-  if (first === undefined) return undefined;
-  return {
-    type: nonStructuralSchemaType,
-    status: 'True',
-    reason: 'Violations',
-    message: lines.length === 1 ? first : `[${lines.join(', ')}]`,
-  };
+  if (lines.length === 0) return undefined;
+  const message = formatAggregate(lines);
+  return { type: nonStructuralSchemaType, status: 'True', reason: 'Violations', message };
 }
 
 /**

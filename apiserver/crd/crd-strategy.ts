@@ -132,17 +132,10 @@ function storedVersionErrors(object: KubeObject): FieldError[] {
   const versions = new Set(
     getObjects(object, 'spec', 'versions').map((version) => getString(version, 'name')),
   );
-  return stored.flatMap((name, index) =>
-    versions.has(name)
-      ? []
-      : [
-          invalid(
-            `${field}[${index}]`,
-            name,
-            `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`,
-          ),
-        ],
-  );
+  return stored.flatMap((name, index) => {
+    const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
+    return versions.has(name) ? [] : [invalid(`${field}[${index}]`, name, detail)];
+  });
 }
 
 const validateAlwaysImmutable = immutable('spec.group', 'spec.names.plural');

@@ -8,28 +8,20 @@ import type { CrdVersion } from './crd.js';
 import { validateCelRules } from './cel-validation/validate-object.js';
 import { hasRules } from './cel-validation/compiled-rules.js';
 
-export const customResourceStrategy = ({
-  hasStatus,
-  scale,
-  schema,
-}: Pick<CrdVersion, 'hasStatus' | 'scale' | 'schema'>): Strategy => ({
+export const customResourceStrategy = ({ hasStatus, scale, schema }: CrdVersion): Strategy => ({
   ...(schema !== undefined && hasRules(schema)
     ? { validateCel: (object, old, warn) => validateCelRules(object, { schema, old, warn }) }
     : {}),
-  ...(hasStatus
-    ? {
-        prepareForCreate: (object: KubeObject) => {
-          Reflect.deleteProperty(object, 'status');
-        },
-        prepareForUpdate: keepStatus,
-      }
-    : {}),
-  ...(scale === undefined
-    ? {}
-    : {
-        validate: (object) => scaleErrors(object, scale),
-        validateStatusUpdate: (object) => scaleStatusErrors(object, scale),
-      }),
+  ...(hasStatus && {
+    prepareForCreate: (object: KubeObject) => {
+      Reflect.deleteProperty(object, 'status');
+    },
+    prepareForUpdate: keepStatus,
+  }),
+  ...(scale && {
+    validate: (object) => scaleErrors(object, scale),
+    validateStatusUpdate: (object) => scaleStatusErrors(object, scale),
+  }),
   // Updates require a resourceVersion, so that concurrent writers cannot overwrite each other.
   allowUnconditionalUpdate: false,
 });

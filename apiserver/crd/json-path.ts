@@ -2,7 +2,8 @@
 // `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
 // `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices, unions and `..name`.
 import { compareAscending } from '../../runtime/compare.js';
-import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { ownValue } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, isJsonNumber } from '../apimachinery/kube-object.js';
 
 export class JsonPathError extends Error {}
 
@@ -102,8 +103,7 @@ function checkBounds(value: Json, index: number): void {
 function applyStep(value: Json, step: Step, results: Json[], budget: JsonPathBudget): void {
   switch (step.type) {
     case 'field': {
-      const child =
-        isJsonObject(value) && Object.hasOwn(value, step.name) ? value[step.name] : undefined;
+      const child = isJsonObject(value) ? ownValue(value, step.name) : undefined;
       if (child !== undefined) results.push(child);
       return;
     }
@@ -179,16 +179,13 @@ function matchesFilter(
 }
 
 function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
-  const areNumbers = isNumber(a) && isNumber(b);
+  const areNumbers = isJsonNumber(a) && isJsonNumber(b);
   if (!areNumbers && !(typeof a === 'string' && typeof b === 'string')) return false;
   const order = compareAscending(a, b);
   // Equal values satisfy only the two-character operators, <= and >=.
   if (order === 0) return operator.length === 2;
   return operator.startsWith('<') ? order < 0 : order > 0;
 }
-
-const isNumber = (value: Json): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint';
 
 const evaluateOperand = (item: Json, operand: Operand, budget: JsonPathBudget): Json | undefined =>
   operand.type === 'value' ? operand.value : operand.path(item, budget)[0];

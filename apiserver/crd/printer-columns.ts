@@ -2,7 +2,7 @@
 // additionalPrinterColumns or, if it has none, AGE. A value that does not match its column's type
 // is left empty. Follows the tableconvertor package of apiextensions-apiserver.
 import { stringifyJson } from '../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../apimachinery/kube-object.js';
+import { type Json, type JsonObject, isJsonNumber } from '../apimachinery/kube-object.js';
 import { parseTime } from '../apimachinery/time.js';
 import { nameColumn } from '../kinds/columns/cells.js';
 import { formatAge } from '../kinds/columns/duration.js';
@@ -40,9 +40,7 @@ function buildColumn(
     type: type as Column['type'], // Safe because the type was validated when the CRD was stored.
     format,
     description:
-      description === ''
-        ? `Custom resource definition column (in JSONPath format): ${jsonPath}`
-        : description,
+      description || `Custom resource definition column (in JSONPath format): ${jsonPath}`,
     priority,
     cell: (object, nowMs) => {
       const budget = budgets.get(object) ?? new JsonPathBudget();
@@ -70,8 +68,8 @@ function parseJsonPathOrEmpty(text: string): JsonPath {
 type CellFormatter = (value: Json, nowMs: number) => string | number | boolean | null;
 
 const cellFormatters: Readonly<Record<string, CellFormatter>> = {
-  integer: (value) => (isNumber(value) ? Math.trunc(Number(value)) : null),
-  number: (value) => (isNumber(value) ? Number(value) : null),
+  integer: (value) => (isJsonNumber(value) ? Math.trunc(Number(value)) : null),
+  number: (value) => (isJsonNumber(value) ? Number(value) : null),
   boolean: (value) => (typeof value === 'boolean' ? value : null),
   string: (value) => (typeof value === 'string' ? value : stringifyJson(value)),
   date: (value, nowMs) => {
@@ -79,9 +77,6 @@ const cellFormatters: Readonly<Record<string, CellFormatter>> = {
     return parseTime(value) === undefined ? '<invalid>' : formatAge(value, nowMs);
   },
 };
-
-const isNumber = (value: Json): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint';
 
 /**
  * Returns a getter for a selectable field, as the string that field selectors compare. An absent
@@ -91,10 +86,7 @@ export function selectableFieldGetter(path: string): (object: JsonObject) => str
   const read = parseJsonPathOrEmpty(path);
   return (object) => {
     const [value] = read(object);
-    return typeof value === 'string' ||
-      typeof value === 'boolean' ||
-      (value !== undefined && isNumber(value))
-      ? String(value)
-      : '';
+    const isScalar = typeof value === 'string' || typeof value === 'boolean' || isJsonNumber(value);
+    return isScalar ? String(value) : '';
   };
 }

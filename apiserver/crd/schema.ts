@@ -1,7 +1,7 @@
 // Converts the schema of a CRD version into an entry for the type registry. Drops unsupported
 // keywords, and uses the same OpenAPI definition name as kube-apiserver.
 import type { Json } from '../apimachinery/kube-object.js';
-import type { SchemaNode } from '../apimachinery/schema-node.js';
+import { type SchemaNode, isEmbeddedResource } from '../apimachinery/schema-node.js';
 import { prunedDefault, prunedMetadata } from '../schema/structural/metadata-defaults.js';
 import type { SchemaName } from '../kinds/resource.js';
 import type { ParsedCrd, CrdVersion } from './crd.js';
@@ -21,15 +21,11 @@ const builtInSchemaName =
 
 export function buildCrdVersionSchema(
   { group, acceptedNames, preservesUnknownFields }: ParsedCrd,
-  { name, schema, selectableFields }: CrdVersion,
+  { name, schema = anyObjectSchema, selectableFields }: CrdVersion,
 ): SchemaNode {
   const fields = selectableFields.map((path) => ({ fieldPath: path.replace(/^\./, '') }));
   return {
-    ...normalizeSchema(
-      preservesUnknownFields
-        ? preserveUnknownFields(schema ?? anyObjectSchema)
-        : (schema ?? anyObjectSchema),
-    ),
+    ...normalizeSchema(preservesUnknownFields ? preserveUnknownFields(schema) : schema),
     'x-kubernetes-group-version-kind': [{ group, version: name, kind: acceptedNames.kind }],
     ...(fields.length === 0 ? {} : { 'x-kubernetes-selectable-fields': fields }),
   };
@@ -107,13 +103,10 @@ function normalizeSchema(node: SchemaNode): SchemaNode {
 }
 
 function normalizeProperties(node: SchemaNode): Readonly<Record<string, SchemaNode>> {
-  const isEmbeddedResource = node['x-kubernetes-embedded-resource'] === true;
   const entries = Object.entries(node.properties ?? {}).map(([name, child]) => {
     const normalized = normalizeSchema(child);
-    return [
-      name,
-      isEmbeddedResource && name === 'metadata' ? prunedMetadata(normalized) : normalized,
-    ] as const;
+    const isMetadata = isEmbeddedResource(node) && name === 'metadata';
+    return [name, isMetadata ? prunedMetadata(normalized) : normalized] as const;
   });
   return Object.fromEntries(entries);
 }

@@ -2,8 +2,7 @@
 // storage path and are written in the storage version. On read, each version prunes and defaults by
 // its own schema.
 import { cloneJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
-import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
+import { type KubeObject, apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import { coerceStored } from '../schema/structural/coerce-stored.js';
 import { typeOf } from '../schema/compile-type.js';
@@ -11,14 +10,15 @@ import type { TypeRegistry } from '../schema/type-registry.js';
 import { prune } from '../schema/prune.js';
 import { compareVersions } from '../kinds/resource-registry.js';
 import type { WebhookConverter } from '../webhook-client/conversion-review.js';
-import type {
-  Converter,
-  CrdState,
-  Resource,
-  SchemaName,
-  StorageDescriptor,
-  Subresource,
-  Verb,
+import {
+  type Converter,
+  type CrdState,
+  type Resource,
+  type SchemaName,
+  type StorageDescriptor,
+  type Subresource,
+  type Verb,
+  allVerbs,
 } from '../kinds/resource.js';
 import { getString } from '../apimachinery/field-accessors.js';
 import { buildPrinterColumns, selectableFieldGetter } from './printer-columns.js';
@@ -36,17 +36,6 @@ export interface CrdResources {
   readonly stored: Resource | undefined;
   readonly types: ReadonlyMap<SchemaName, SchemaNode>;
 }
-
-const verbs: readonly Verb[] = [
-  'create',
-  'delete',
-  'deletecollection',
-  'get',
-  'list',
-  'patch',
-  'update',
-  'watch',
-];
 
 /** The server dependencies that the descriptors use while they are served. */
 export interface CrdResourceDeps {
@@ -122,7 +111,7 @@ function buildResource(
     shortNames: names.shortNames,
     categories: names.categories,
     scope,
-    verbs,
+    verbs: allVerbs,
     schema,
     storage: buildStorage(definition, version, storage, { schema, types }),
     subresources: buildSubresources(definition, version, schema),
@@ -264,19 +253,17 @@ function buildSubresources(
   const subresourceVerbs: readonly Verb[] = ['get', 'patch', 'update'];
   const ownKind = { group, version, kind: acceptedNames.kind };
   return {
-    ...(hasStatus
-      ? { status: { name: 'status', kind: ownKind, verbs: subresourceVerbs, schema } }
-      : {}),
-    ...(scale === undefined
-      ? {}
-      : {
-          scale: {
-            name: 'scale',
-            kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
-            verbs: subresourceVerbs,
-            schema: 'io.k8s.api.autoscaling.v1.Scale',
-          },
-        }),
+    ...(hasStatus && {
+      status: { name: 'status', kind: ownKind, verbs: subresourceVerbs, schema },
+    }),
+    ...(scale && {
+      scale: {
+        name: 'scale',
+        kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
+        verbs: subresourceVerbs,
+        schema: 'io.k8s.api.autoscaling.v1.Scale',
+      },
+    }),
   };
 }
 

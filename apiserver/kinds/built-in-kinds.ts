@@ -1,7 +1,6 @@
 // The table of all built-in kinds, keyed by `plural` for the core group and `plural.group` for the
 // others. The order of the groups determines their order in discovery and their APIService
 // priority.
-import { review } from './authorization/access-reviews.js';
 import {
   mutatingAdmissionPolicy,
   mutatingAdmissionPolicyBinding,
@@ -74,6 +73,9 @@ export interface BuiltInKindsOptions extends ServiceKindOptions {
   /** Whether containers may be privileged. The default is true. */
   readonly allowPrivileged?: boolean;
 }
+
+/** Reviews are never persisted. The handlers in rest/ compute their status. */
+const review: Kind = { virtual: true };
 
 const table: Readonly<Record<string, Kind | ((config: BuiltInKindsOptions) => Kind)>> = {
   'apiservices.apiregistration.k8s.io': apiService,

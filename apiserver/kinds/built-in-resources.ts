@@ -32,22 +32,19 @@ interface ResourceEntry {
 
 /** Lists the built-in kinds without the cost of building their descriptors. */
 export function listBuiltInKinds(): { group: string; kind: string }[] {
-  // Safe because the file ships with the package.
-  const entries = readSchemaFile('resources.json') as ResourceEntry[];
-  return entries.map(({ group = '', kind }) => ({ group, kind }));
+  return readResourcesFile().map(({ group = '', kind }) => ({ group, kind }));
 }
 
-function readSchemaFile(name: string): unknown {
-  return JSON.parse(readFileSync(packagePath(`schemas/${name}`), 'utf8'));
-}
+// Safe because the file ships with the package and tests check its shape.
+const readResourcesFile = (): ResourceEntry[] =>
+  JSON.parse(readFileSync(packagePath('schemas/resources.json'), 'utf8')) as ResourceEntry[];
 
 /** Keyed by qualified resource name, such as `pods` or `deployments.apps`. */
 type ResourceEntries = ReadonlyMap<string, readonly ResourceEntry[]>;
 
 function readResourceEntries(): ResourceEntries {
   const byName = new Map<string, ResourceEntry[]>();
-  // Safe because the file ships with the package and tests check its shape.
-  for (const entry of readSchemaFile('resources.json') as ResourceEntry[]) {
+  for (const entry of readResourcesFile()) {
     const name = qualifiedName({ group: entry.group ?? '', plural: entry.plural });
     const existing = byName.get(name);
     if (existing === undefined) byName.set(name, [entry]);
@@ -152,9 +149,7 @@ function buildResource(
     returnsDeletedObject: kind.returnsDeletedObject ?? false,
     ...(kind.orphansByDefault === undefined ? {} : { orphansByDefault: kind.orphansByDefault }),
     virtual: kind.virtual ?? false,
-    ...(kind.deprecationWarning === undefined
-      ? {}
-      : { deprecationWarning: kind.deprecationWarning }),
+    ...(kind.deprecationWarning !== undefined && { deprecationWarning: kind.deprecationWarning }),
     ...(kind.rowConditions === undefined ? {} : { rowConditions: kind.rowConditions }),
     ...(kind.rowOrder === undefined ? {} : { rowOrder: kind.rowOrder }),
   };

@@ -15,8 +15,17 @@ import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
 
-export type Verb =
-  'create' | 'delete' | 'deletecollection' | 'get' | 'list' | 'patch' | 'update' | 'watch';
+export const allVerbs = [
+  'create',
+  'delete',
+  'deletecollection',
+  'get',
+  'list',
+  'patch',
+  'update',
+  'watch',
+] as const;
+export type Verb = (typeof allVerbs)[number];
 
 export type { SchemaName };
 

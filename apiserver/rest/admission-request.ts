@@ -65,3 +65,24 @@ export class WriteAdmissionRequest implements AdmissionRequest {
     this.#write.yielder.expect(bytes);
   };
 }
+
+/** Returns the admission request for a deletion, a connection or a token. */
+export const admissionRequestOf = (
+  { resource, subresource, namespace, name = '', user, warn, annotate, signal, id }: RestRequest,
+  fields: Pick<AdmissionRequest, 'operation' | 'options'> & Partial<AdmissionRequest>,
+): AdmissionRequest => ({
+  resource,
+  subresource,
+  namespace,
+  name,
+  object: undefined,
+  oldObject: undefined,
+  user,
+  isDryRun: false,
+  warn,
+  annotate,
+  signal,
+  id,
+  preconditions: [],
+  ...fields,
+});

@@ -96,11 +96,8 @@ export class NameGenerator {
   }
 }
 
-function recordManagedFields({
-  write,
-  object,
-  ownership,
-}: CreateAttempt): Incremental<void> | undefined {
+function recordManagedFields(attempt: CreateAttempt): Incremental<void> | undefined {
+  const { write, object, ownership } = attempt;
   return ownership === 'record' ? recordWrite(write, undefined, object) : undefined;
 }
 

@@ -1,4 +1,5 @@
 // Parses DeleteOptions from the body if there is one, otherwise from the query, as upstream does.
+import { isString } from '../../runtime/fields.js';
 import { badRequest } from '../apimachinery/api-error.js';
 import {
   invalid,
@@ -7,7 +8,7 @@ import {
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import { dryRunErrors, readBoolean, readInteger } from './query-options.js';
+import { dryRunErrors, readBoolean, readInteger, clampToSafeInteger } from './query-options.js';
 import { decodeRequest } from './read-body.js';
 import type { RestRequest } from './rest-request.js';
 
@@ -57,14 +58,8 @@ export async function deleteOptions(request: RestRequest): Promise<DeleteOptions
 }
 
 /** Returns the meta.k8s.io DeleteOptions object that admission receives. */
-export function toAdmissionDeleteOptions({
-  isDryRun,
-  gracePeriodSeconds,
-  propagation,
-  orphanDependents,
-  uid,
-  resourceVersion,
-}: DeleteOptions): JsonObject {
+export function toAdmissionDeleteOptions(options: DeleteOptions): JsonObject {
+  const { gracePeriodSeconds, propagation, orphanDependents, uid, resourceVersion } = options;
   const preconditions = {
     ...(uid !== undefined && { uid }),
     ...(resourceVersion !== undefined && { resourceVersion }),
@@ -76,7 +71,7 @@ export function toAdmissionDeleteOptions({
     ...(Object.keys(preconditions).length > 0 && { preconditions }),
     ...(orphanDependents !== undefined && { orphanDependents }),
     ...(propagation !== undefined && { propagationPolicy: propagation }),
-    ...(isDryRun && { dryRun: ['All'] }),
+    ...(options.isDryRun && { dryRun: ['All'] }),
   };
 }
 
@@ -142,12 +137,8 @@ function readField<T extends Json>(
   );
 }
 
-const isString = (value: Json): value is string => typeof value === 'string';
 const isBoolean = (value: Json): value is boolean => typeof value === 'boolean';
 const isInteger = (value: Json): value is number | bigint =>
   typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
-/** Clamps to the safe integer range, as query parameters are. */
-const clampToSafeInteger = (value: number | bigint): number =>
-  Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
 const isStringArray = (value: Json): value is string[] =>
   Array.isArray(value) && value.every(isString);

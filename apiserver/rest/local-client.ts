@@ -5,7 +5,7 @@ import {
   nameFromFieldSelector,
   createLazySelectors,
 } from '../auth/authorization/request-selectors.js';
-import { ApiError, badRequest } from '../apimachinery/api-error.js';
+import { ApiError, badRequest, isNamespaces } from '../apimachinery/api-error.js';
 import { JsonSyntaxError, parseTrustedJson, toJson } from '../apimachinery/json/json.js';
 import { metadataText } from '../apimachinery/json/metadata-offsets.js';
 import { apiVersionOf, type Json } from '../apimachinery/kube-object.js';
@@ -49,7 +49,7 @@ import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
 import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
-import { mediaTypes, type PatchType } from './verbs/patch-body.js';
+import { mediaTypes } from './verbs/patch-body.js';
 
 export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */
@@ -89,30 +89,14 @@ class Client implements LocalClient {
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
   readonly #manager: string;
-  readonly #preconditions: RestRequest['preconditions'];
-  readonly #returnsOnlyMetadata: boolean;
-  readonly #onRejectedWrite: ClientOptions['onRejectedWrite'];
-  readonly #onAnyWarning: ((text: string) => void) | undefined;
+  readonly #options: ClientOptions;
 
-  constructor(
-    deps: RestDeps,
-    user: UserInfo,
-    {
-      manager = user.name,
-      preconditions,
-      onAnyWarning,
-      onRejectedWrite,
-      returnsOnlyMetadata = false,
-    }: ClientOptions,
-  ) {
+  constructor(deps: RestDeps, user: UserInfo, options: ClientOptions) {
     this.#deps = deps;
     this.#handler = new RestHandler(deps);
     this.#user = user;
-    this.#manager = manager;
-    this.#preconditions = preconditions;
-    this.#onAnyWarning = onAnyWarning;
-    this.#onRejectedWrite = onRejectedWrite;
-    this.#returnsOnlyMetadata = returnsOnlyMetadata;
+    this.#manager = options.manager ?? user.name;
+    this.#options = options;
   }
 
   async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
@@ -262,12 +246,11 @@ class Client implements LocalClient {
   }
 
   #apply<T>(target: Target, configuration: object, options: ApplyOptions): Promise<T> {
-    const type: PatchType = 'apply';
     return this.#object('patch', target, {
       options,
       parameters: { fieldManager: options.fieldManager ?? this.#manager },
       value: copyAsJson(configuration),
-      contentType: mediaTypes[type],
+      contentType: mediaTypes.apply,
     });
   }
 
@@ -276,7 +259,7 @@ class Client implements LocalClient {
     // Safe because the caller chooses T to match the response.
     if (reply.type === 'status') return toJson(reply.status) as T;
     const entry = entryOf(verb, reply);
-    if (!this.#returnsOnlyMetadata) return parseEntry(entry);
+    if (this.#options.returnsOnlyMetadata !== true) return parseEntry(entry);
     const metadata = entry.decoded?.metadata ?? parseTrustedJson(metadataText(entry.bytes));
     // Safe because the caller has asked for this form.
     return { metadata } as T;
@@ -288,10 +271,9 @@ class Client implements LocalClient {
     const { resource, namespace = '', name = '', subresource = '' } = target;
     if (name === '' && namedVerbs.has(verb)) throw badRequest('resource name may not be empty');
     const { group, version, plural } = resource;
-    const isNamespace = group === '' && plural === 'namespaces';
     const { fieldSelector = '', labelSelector = '' } = selectorsOf(input);
     const location = {
-      namespace: isNamespace ? name : namespace,
+      namespace: isNamespaces(resource) ? name : namespace,
       name: name || nameFromFieldSelector(verb, fieldSelector),
       subresource,
       selection: createLazySelectors(verb, fieldSelector, labelSelector),
@@ -305,7 +287,7 @@ class Client implements LocalClient {
     const request = this.#buildRequest(verb, target, input);
     if (reads.has(verb)) return work(request);
     const reply = auditHook === undefined ? work(request) : auditHook(request, work);
-    const onRejected = this.#onRejectedWrite;
+    const onRejected = this.#options.onRejectedWrite;
     if (onRejected !== undefined)
       reply.catch((error: unknown) => {
         onRejected(request, error);
@@ -316,8 +298,8 @@ class Client implements LocalClient {
   #buildRequest(verb: Verb, target: Target, input: RequestInput): RestRequest {
     const { options, parameters, value, valueBytes, contentType, skipLock } = input;
     const { signal = neverAborted, onWarning, ...queryOptions } = options;
-    const onAnyWarning = this.#onAnyWarning;
     const warnings: string[] | undefined = onWarning && [];
+    const { onAnyWarning, preconditions } = this.#options;
     return {
       verb,
       ...target,
@@ -329,7 +311,7 @@ class Client implements LocalClient {
       body: noBody,
       value,
       valueBytes,
-      preconditions: this.#preconditions,
+      preconditions,
       skipLock,
       signal,
       warnings,
@@ -396,13 +378,8 @@ function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLS
 }
 
 /** Sends the options in the body, as a DeleteOptions object. */
-function deletion({
-  signal,
-  onWarning,
-  dryRun,
-  preconditions,
-  ...options
-}: DeleteOptions): RequestInput {
+function deletion(all: DeleteOptions): RequestInput {
+  const { signal, onWarning, dryRun, preconditions, ...options } = all;
   const isDry = isDryRun(dryRun) ? { dryRun: ['All'] } : {};
   return {
     options: { signal, onWarning },

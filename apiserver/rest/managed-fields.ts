@@ -26,11 +26,8 @@ export function recordWrite(
 }
 
 /** The API versions that managers may use. The managers of a Scale use the Scale's version. */
-export const managerApiVersions = ({
-  request,
-  resource,
-}: WriteContext): UpdateInput['apiVersions'] =>
-  request.subresource === 'scale' ? undefined : resource.apiVersions;
+export const managerApiVersions = (write: WriteContext): UpdateInput['apiVersions'] =>
+  write.request.subresource === 'scale' ? undefined : write.resource.apiVersions;
 
 const statusOnly: readonly string[] = ['status'];
 const specAndStatus: readonly string[] = ['spec', 'status'];

@@ -39,10 +39,7 @@ export interface ListParameters {
 const maxFieldManagerBytes = 128;
 const fieldValidations = ['Ignore', 'Strict', 'Warn'];
 
-const metaKind = (kind: string): { group: string; kind: string } => ({
-  group: 'meta.k8s.io',
-  kind,
-});
+const group = 'meta.k8s.io';
 
 export function writeParameters(
   query: URLSearchParams,
@@ -67,7 +64,7 @@ export function writeParameters(
   if (fieldValidation !== '' && !fieldValidations.includes(fieldValidation)) {
     errors.push(notSupported('fieldValidation', fieldValidation, ['', ...fieldValidations]));
   }
-  if (errors.length > 0) throw invalidObject(metaKind(kind), '', errors);
+  if (errors.length > 0) throw invalidObject({ group, kind }, '', errors);
   return {
     isDryRun: query.has('dryRun'),
     fieldManager,
@@ -139,64 +136,41 @@ export function listParameters(query: URLSearchParams, isWatch: boolean): ListPa
     allowWatchBookmarks: readBoolean(query, 'allowWatchBookmarks') ?? false,
     sendInitialEvents: readBoolean(query, 'sendInitialEvents'),
   };
-  const errors = isWatch ? watchErrors(parameters) : listErrors(parameters);
-  if (errors.length > 0) throw invalidObject(metaKind('ListOptions'), '', errors);
+  const errors = [...(isWatch ? watchErrors(parameters) : listErrors(parameters))];
+  if (errors.length > 0) throw invalidObject({ group, kind: 'ListOptions' }, '', errors);
   return parameters;
 }
 
-function listErrors(list: ListParameters): FieldError[] {
-  const errors: FieldError[] = [];
+const forbiddenMatch = (detail: string): FieldError =>
+  forbiddenField('resourceVersionMatch', detail);
+const forbiddenWithContinue = 'resourceVersionMatch is forbidden when continue is provided';
+
+function* listErrors(list: ListParameters): Generator<FieldError> {
   const match: string = list.resourceVersionMatch;
-  const at = 'resourceVersionMatch';
   if (match !== '') {
-    if (list.resourceVersion === '') {
-      errors.push(
-        forbiddenField(at, 'resourceVersionMatch is forbidden unless resourceVersion is provided'),
-      );
-    }
-    if (list.continueToken !== '') {
-      errors.push(
-        forbiddenField(at, 'resourceVersionMatch is forbidden when continue is provided'),
-      );
-    }
-    if (match !== 'Exact' && match !== 'NotOlderThan') {
-      errors.push(notSupported(at, match, ['Exact', 'NotOlderThan', '']));
-    }
-    if (match === 'Exact' && list.resourceVersion === '0') {
-      errors.push(
-        forbiddenField(at, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'),
-      );
-    }
+    if (list.resourceVersion === '')
+      yield forbiddenMatch('resourceVersionMatch is forbidden unless resourceVersion is provided');
+    if (list.continueToken !== '') yield forbiddenMatch(forbiddenWithContinue);
+    if (match !== 'Exact' && match !== 'NotOlderThan')
+      yield notSupported('resourceVersionMatch', match, ['Exact', 'NotOlderThan', '']);
+    if (match === 'Exact' && list.resourceVersion === '0')
+      yield forbiddenMatch('resourceVersionMatch "exact" is forbidden for resourceVersion "0"');
   }
-  if (list.sendInitialEvents !== undefined) {
-    errors.push(forbiddenField('sendInitialEvents', 'sendInitialEvents is forbidden for list'));
-  }
-  return errors;
+  if (list.sendInitialEvents !== undefined)
+    yield forbiddenField('sendInitialEvents', 'sendInitialEvents is forbidden for list');
 }
 
-function watchErrors(watch: ListParameters): FieldError[] {
-  const errors: FieldError[] = [];
+function* watchErrors(watch: ListParameters): Generator<FieldError> {
   const match: string = watch.resourceVersionMatch;
-  const at = 'resourceVersionMatch';
-  if (watch.sendInitialEvents !== undefined && match !== 'NotOlderThan') {
-    errors.push(
-      forbiddenField(at, 'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan'),
+  if (watch.sendInitialEvents !== undefined && match !== 'NotOlderThan')
+    yield forbiddenMatch('sendInitialEvents requires setting resourceVersionMatch to NotOlderThan');
+  if (match === '') return;
+  if (watch.sendInitialEvents === undefined)
+    yield forbiddenMatch(
+      'resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided',
     );
-  }
-  if (match === '') return errors;
-  if (watch.sendInitialEvents === undefined) {
-    errors.push(
-      forbiddenField(
-        at,
-        'resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided',
-      ),
-    );
-  }
-  if (match !== 'NotOlderThan') errors.push(notSupported(at, match, ['NotOlderThan']));
-  if (watch.continueToken !== '') {
-    errors.push(forbiddenField(at, 'resourceVersionMatch is forbidden when continue is provided'));
-  }
-  return errors;
+  if (match !== 'NotOlderThan') yield notSupported('resourceVersionMatch', match, ['NotOlderThan']);
+  if (watch.continueToken !== '') yield forbiddenMatch(forbiddenWithContinue);
 }
 
 /** The number in a resourceVersion parameter; 0 when it is unset. */
@@ -228,5 +202,8 @@ export function readInteger(query: URLSearchParams, name: string): number | unde
   if (!/^[+-]?\d+$/.test(text)) throw parseError('invalid syntax');
   const number = BigInt(text.replace('+', ''));
   if (BigInt.asIntN(64, number) !== number) throw parseError('value out of range');
-  return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(text), Number.MAX_SAFE_INTEGER));
+  return clampToSafeInteger(number);
 }
+
+export const clampToSafeInteger = (value: number | bigint): number =>
+  Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));

@@ -1,7 +1,7 @@
 // Decodes a request body into a typed, defaulted object of the expected kind and checks it against
 // the URL. A mismatch is a 400 with upstream's message.
 import { badRequest } from '../apimachinery/api-error.js';
-import { cloneJson, type WholeFloat } from '../apimachinery/json/json.js';
+import { cloneJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   type GroupVersionKind,
@@ -11,7 +11,7 @@ import {
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { Resource } from '../kinds/resource.js';
 import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.js';
-import { readObjectInSteps } from '../schema/read-object.js';
+import { readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
 import { parseLargeYaml } from './yaml-worker-client.js';
 import type { FieldValidation } from './query-options.js';
 import type { RestDeps } from './rest-deps.js';
@@ -71,14 +71,13 @@ export function decodeRequest(
   );
 }
 
-export interface Untyped {
+export interface Untyped extends Pick<
+  ReadOptions,
+  'fieldValidation' | 'wholeFloats' | 'keepsNulls'
+> {
   readonly value: JsonObject;
   readonly duplicates: readonly string[];
-  readonly wholeFloats?: readonly WholeFloat[] | undefined;
-  readonly fieldValidation: FieldValidation;
   readonly yielder?: WriteYielder;
-  /** See `ReadOptions.keepsNulls`. */
-  readonly keepsNulls?: boolean;
   /** Replaces the spec after decoding and before defaulting, because status defaults may read it. */
   readonly storedSpec?: JsonObject | undefined;
 }

@@ -1,8 +1,10 @@
 // The contract between http/, which parses requests and negotiates media types, and rest/, which
 // implements the verbs.
+import { encodeUtf8 } from '../../runtime/utf8.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';
-import type { Json, KubeObject } from '../apimachinery/kube-object.js';
+import type { Json, KubeObject, JsonObject } from '../apimachinery/kube-object.js';
 import type { ListPage, ListedEntry, PreparedWatch, WritePrecondition } from '../storage/index.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 
@@ -114,6 +116,20 @@ export type RestReply =
   /** A request that a kubelet, a Pod or a Service answers. */
   | { readonly type: 'proxy'; readonly target: ProxyTarget }
   | WatchReply;
+
+/** Responds with an object that is not stored. */
+export const objectReply = (code: 200 | 201, object: JsonObject): RestReply => ({
+  type: 'object',
+  code,
+  entry: { bytes: encodeUtf8(stringifyJson(object)) },
+});
+
+/** The response to a Binding or an Eviction. */
+export const createdReply: RestReply = {
+  type: 'status',
+  code: 201,
+  status: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 },
+};
 
 export interface WatchReply extends PreparedWatch {
   readonly type: 'watch';

@@ -1,13 +1,17 @@
 // Handles virtual resources such as reviews. A POST returns the object with a status, and nothing
 // is stored.
-import { encodeUtf8 } from '../../runtime/utf8.js';
-import { badRequest, methodNotSupported, notFound } from '../apimachinery/api-error.js';
-import { stringifyJson } from '../apimachinery/json/json.js';
+import {
+  badRequest,
+  methodNotSupported,
+  notFound,
+  formatAggregate,
+} from '../apimachinery/api-error.js';
 import {
   isJsonObject,
   stringOrEmpty,
   type JsonObject,
   type KubeObject,
+  type Json,
 } from '../apimachinery/kube-object.js';
 import type { PolicyRule } from '../auth/authorization/authorizer.js';
 import { largeObjectBytes, yieldToEventLoop } from '../../runtime/scheduler/yield.js';
@@ -19,7 +23,7 @@ import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
 import { wipeMetadata } from './create-pipeline.js';
 import { ownKind, readBody, ensureNamespaceMatches } from './read-body.js';
-import type { RestRequest, RestReply } from './rest-request.js';
+import { type RestRequest, type RestReply, objectReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
 
@@ -73,8 +77,7 @@ function responseOverrides({ clock }: RestDeps, plural: string): Partial<KubeObj
 
 function reply({ kind, apiVersion, metadata, ...rest }: KubeObject, status: JsonObject): RestReply {
   const object = { kind, apiVersion, metadata, ...rest, status };
-  const bytes = encodeUtf8(stringifyJson(object));
-  return { type: 'object', code: 201, entry: { bytes } };
+  return objectReply(201, object);
 }
 
 /** ComponentStatus is deprecated upstream, and there are no components to report. */
@@ -87,15 +90,12 @@ async function noComponents(
 }
 
 function userJson({ name, uid, groups, extra }: UserInfo): JsonObject {
+  const extras = Object.entries(extra).map(([key, list]): [string, Json] => [key, [...list]]);
   return {
     username: name,
     ...(uid === '' ? {} : { uid }),
     groups: [...groups],
-    ...(Object.keys(extra).length === 0
-      ? {}
-      : {
-          extra: Object.fromEntries(Object.entries(extra).map(([key, list]) => [key, [...list]])),
-        }),
+    ...(extras.length > 0 && { extra: Object.fromEntries(extras) }),
   };
 }
 
@@ -112,10 +112,8 @@ async function reviewToken(
     requested.length > 0 ? requested : undefined,
     fairnessKey(request.user),
   );
-  if (user === undefined) {
-    const all = ['invalid bearer token', ...errors];
-    return { user: {}, error: errors.length === 0 ? all.join() : `[${all.join(', ')}]` };
-  }
+  if (user === undefined)
+    return { user: {}, error: formatAggregate(['invalid bearer token', ...errors]) };
   // Keep the order of the request.
   const matching = requested.filter((one) => audiences.includes(one));
   return {
@@ -132,19 +130,11 @@ async function reviewRules(
 ): Promise<JsonObject> {
   const namespace = stringOrEmpty(spec['namespace']);
   if (namespace === '') throw badRequest('no namespace on request');
-  const {
-    rules,
-    missing,
-    hasMore = false,
-  } = await deps.ruleResolver.rulesOf(request.user, namespace);
+  const { rules, missing, hasMore } = await deps.ruleResolver.rulesOf(request.user, namespace);
   const { shown: listed, length } = truncateRules(rules);
   const isTruncated = listed.length < rules.length;
-  const error = [
-    missing,
-    isTruncated ? `only ${listed.length} of ${rules.length} rules are listed` : '',
-  ]
-    .filter((each) => each !== '')
-    .join(', ');
+  const note = isTruncated ? `only ${listed.length} of ${rules.length} rules are listed` : '';
+  const error = [missing, note].filter((each) => each !== '').join(', ');
   if (length > largeObjectBytes) await yieldToEventLoop();
   const isNonResource = ({ nonResourceURLs }: PolicyRule): boolean => nonResourceURLs.length > 0;
   const resourceRules = listed.filter((rule) => !isNonResource(rule)).map(ruleJson);
@@ -154,7 +144,7 @@ async function reviewRules(
   return {
     resourceRules,
     nonResourceRules,
-    incomplete: hasMore || isTruncated,
+    incomplete: hasMore === true || isTruncated,
     ...(error !== '' && { evaluationError: error }),
   };
 }

@@ -2,16 +2,19 @@
 // managedFields, admission and validation. The outcome is a write, a no-op, or a deletion when the
 // last finalizer is removed.
 import type { AdmissionRequest } from '../admission/chain.js';
-import { badRequest, conflict, StaleObjectError } from '../apimachinery/api-error.js';
+import { conflict, StaleObjectError } from '../apimachinery/api-error.js';
+import { getStrings, copyField } from '../apimachinery/field-accessors.js';
 import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
-import type { JsonObject, KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
+import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
 import { validateObjectMetaUpdate } from '../apimachinery/validation/object-meta.js';
+import { keepStatus } from '../kinds/validation/status.js';
 import { restoreTimestampsIfNoOp } from '../patch/managed-fields/apply.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { Outcome, StoredObject } from '../storage/index.js';
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { WriteAdmissionRequest } from './admission-request.js';
+import { parseResourceVersion } from './query-options.js';
 import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';
 import { recordWrite } from './managed-fields.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
@@ -116,12 +119,8 @@ export function prepareUpdate(
   return pending === undefined ? outcomeOf(attempt) : pending.then(() => outcomeOf(attempt));
 }
 
-function recordManagedFields({
-  write,
-  object,
-  old,
-  rules,
-}: UpdateAttempt): Incremental<void> | undefined {
+function recordManagedFields(attempt: UpdateAttempt): Incremental<void> | undefined {
+  const { write, object, old, rules } = attempt;
   // Fields that the endpoint ignores must not get a new owner.
   resetProtectedFields(write, object, old, rules);
   return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
@@ -141,12 +140,8 @@ function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
   return removeVersionAfter(object.metadata, write.deps.admission.mutate(admission));
 }
 
-function runValidatingAdmission({
-  write,
-  object,
-  old,
-  admission,
-}: UpdateAttempt): MaybePromise<void> {
+function runValidatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {
+  const { write, object, old, admission } = attempt;
   const { resourceVersion } = old.metadata;
   if (resourceVersion !== undefined) object.metadata.resourceVersion = resourceVersion;
   return removeVersionAfter(object.metadata, write.deps.admission.validate(admission));
@@ -175,7 +170,7 @@ function setServerFields({ write, object, old, rules, view }: UpdateAttempt): vo
   view?.applyMutations();
   // Reset again, because webhooks that mutate the spec are also called for /status.
   resetProtectedFields(write, object, old, rules);
-  carry(object, old, 'creationTimestamp');
+  copyField(object.metadata, old.metadata, 'creationTimestamp');
   rules.prepare?.(write, object, old);
   restoreStatusZeros(write, object);
   if (rules.hasFixedGeneration !== true) updateGeneration(write, object, old, rules.isMain);
@@ -239,12 +234,6 @@ function resetProtectedFields(
   if (isMain && resource.subresources['status'] !== undefined) keepStatus(next, old);
 }
 
-/** Restores the old status, which only /status may change. */
-function keepStatus(next: KubeObject, old: KubeObject): void {
-  if (old['status'] === undefined) delete next['status'];
-  else next['status'] = old['status'];
-}
-
 /**
  * An update that changes only managedFields timestamps is a no-op and keeps its resourceVersion.
  */
@@ -262,13 +251,10 @@ export function isReadyForRemoval(object: KubeObject): boolean {
 }
 
 /** Only namespaces have finalizers in their spec. */
-export function namespaceFinalizers(object: KubeObject): readonly unknown[] {
-  if (object.kind !== 'Namespace' || object.apiVersion !== 'v1') return [];
-  // Safe because the object was checked against its schema.
-  const spec = object['spec'] as JsonObject | undefined;
-  // Safe because the object was checked against its schema.
-  return (spec?.['finalizers'] as unknown[] | undefined) ?? [];
-}
+export const namespaceFinalizers = (object: KubeObject): readonly string[] =>
+  object.kind === 'Namespace' && object.apiVersion === 'v1'
+    ? getStrings(object, 'spec', 'finalizers')
+    : [];
 
 function checkUidAndVersion(
   { request, resource }: WriteContext,
@@ -287,12 +273,7 @@ function checkUidAndVersion(
     const { group, plural } = resource;
     throw invalidObject({ group, kind: plural }, name, [versionRequired]);
   }
-  if (!/^\d+$/.test(version)) {
-    const quoted = JSON.stringify(version);
-    throw badRequest(
-      `resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: invalid syntax`,
-    );
-  }
+  parseResourceVersion(version); // It rejects anything but a number.
   if (version !== old.metadata.resourceVersion) throw new StaleObjectError(resource, name);
 }
 
@@ -309,18 +290,14 @@ export const uidMismatch = (expected: string, found: string): string =>
 function carryMetadata(next: KubeObject, old: KubeObject): void {
   delete next.metadata['selfLink'];
   delete next.metadata.resourceVersion;
-  carry(next, old, 'creationTimestamp');
-  carry(next, old, 'generation');
-  carry(next, old, 'namespace');
-  for (const name of mayBeAbsent) if ((next.metadata[name] ?? '') === '') carry(next, old, name);
+  copyField(next.metadata, old.metadata, 'creationTimestamp');
+  copyField(next.metadata, old.metadata, 'generation');
+  copyField(next.metadata, old.metadata, 'namespace');
+  for (const name of mayBeAbsent)
+    if ((next.metadata[name] ?? '') === '') copyField(next.metadata, old.metadata, name);
 }
 
 const mayBeAbsent = ['uid', 'deletionTimestamp', 'deletionGracePeriodSeconds'] as const;
-
-function carry(next: KubeObject, { metadata }: KubeObject, name: keyof ObjectMeta & string): void {
-  if (metadata[name] === undefined) Reflect.deleteProperty(next.metadata, name);
-  else next.metadata[name] = metadata[name];
-}
 
 /**
  * Increments the generation if anything other than status and most metadata changed. The status of

@@ -34,18 +34,11 @@ export function structuralErrors(
     field: 'metadata',
     anyFinalizer: !deps.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
   });
-  return metadataErrors.concat(contentErrors(deps, resource, object, update));
-}
-
-function contentErrors(
-  { validator }: RestDeps,
-  { schema }: Resource,
-  object: KubeObject,
-  update: Updated | undefined,
-): FieldError[] {
-  return update?.subresource === 'status'
-    ? validator.validateStatus(object, schema, update.old)
-    : validator.validate(object, schema, update?.old);
+  return metadataErrors.concat(
+    update?.subresource === 'status'
+      ? deps.validator.validateStatus(object, resource.schema, update.old)
+      : deps.validator.validate(object, resource.schema, update?.old),
+  );
 }
 
 /** Errors that prevent the kind's rules from being evaluated. */

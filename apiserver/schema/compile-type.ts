@@ -1,6 +1,6 @@
 // Compiles a schema definition to a Type on first use. Decoding follows Go's API types, and field
 // ownership follows kube-openapi's schemaconv.
-import type { SchemaNode } from '../apimachinery/schema-node.js';
+import { type SchemaNode, keepsUnknown, isEmbeddedResource } from '../apimachinery/schema-node.js';
 import {
   anything,
   opaque,
@@ -65,7 +65,6 @@ const customDecodedTypes: Readonly<Record<SchemaName, Type>> = {
   'io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1': { ...opaque, goType: 'v1.FieldsV1' },
 };
 
-/** The context in which a schema node is compiled. */
 interface CompileContext {
   readonly types: TypeRegistry;
   readonly isBuiltIn: boolean;
@@ -151,7 +150,7 @@ function compileRef(node: SchemaNode, name: SchemaName, types: TypeRegistry): Ty
 
 function compileObject(node: SchemaNode, context: CompileContext): Type {
   const shape = classifyObject(node);
-  const isResource = node['x-kubernetes-embedded-resource'] === true;
+  const isResource = isEmbeddedResource(node);
   const map = new CompiledMap(node, context, shape, isResource ? 'embedded' : undefined);
   if (shape === 'struct') return structOf(map, context);
   if (shape === 'any') return { ...anything, scalar: undefined, map, list: undefined };
@@ -170,9 +169,6 @@ function classifyObject(node: SchemaNode): ObjectShape {
   if (typeof additionalProperties === 'object') return 'map';
   return additionalProperties === true || keepsUnknown(node) ? 'any' : 'struct';
 }
-
-const keepsUnknown = (node: SchemaNode): boolean =>
-  node['x-kubernetes-preserve-unknown-fields'] === true;
 
 /** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
 class CompiledMap implements MapType {
@@ -288,14 +284,9 @@ class CompiledMap implements MapType {
   /** Adds apiVersion, kind and metadata, which every resource has regardless of its schema. */
   #addResourceFields(fields: Map<string, Field>): void {
     const header = { isRequired: false, isNullable: false, patchStrategy: '', patchMergeKey: '' };
+    for (const name of ['apiVersion', 'kind'])
+      fields.set(name, { ...header, type: plainString, element: `f:${name}`, zero: undefined });
     const zero = this.#resource === 'root' ? {} : undefined;
-    fields.set('apiVersion', {
-      ...header,
-      type: plainString,
-      element: 'f:apiVersion',
-      zero: undefined,
-    });
-    fields.set('kind', { ...header, type: plainString, element: 'f:kind', zero: undefined });
     fields.set('metadata', { ...header, type: objectMeta(), element: 'f:metadata', zero });
   }
 }

@@ -1,7 +1,12 @@
 // Reproduces the errors of Go's JSON decoder, with its precedence: a failing UnmarshalJSON
 // (quantities, times) aborts decoding, and otherwise the first type mismatch is reported.
 import type { WholeFloat } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  isJsonNumber,
+} from '../apimachinery/kube-object.js';
 import { quantityError, trimQuantity } from '../apimachinery/quantity.js';
 import { timeError } from '../apimachinery/time.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
@@ -125,8 +130,7 @@ class DecodeWalk {
         this.#checkInteger(value, kind);
         return;
       case 'double':
-        if (typeof value !== 'number' && typeof value !== 'bigint')
-          this.#recordMismatch(describeJsonType(value), goType);
+        if (!isJsonNumber(value)) this.#recordMismatch(describeJsonType(value), goType);
         return;
       case 'bytes':
         this.#checkBytes(value, goType);
@@ -139,8 +143,7 @@ class DecodeWalk {
   }
 
   #checkInteger(value: Json, kind: IntegerKind): void {
-    if (typeof value !== 'number' && typeof value !== 'bigint')
-      this.#recordMismatch(describeJsonType(value), kind);
+    if (!isJsonNumber(value)) this.#recordMismatch(describeJsonType(value), kind);
     else if (!isInteger(value, kind)) this.#recordMismatch(`number ${value}`, kind);
   }
 
@@ -200,8 +203,7 @@ function unmarshalError(
       return quantityError(trimQuantity(value));
     case 'int-or-string':
       if (typeof value === 'string') return undefined;
-      if (typeof value !== 'number' && typeof value !== 'bigint')
-        return mismatch(describeJsonType(value), 'int32');
+      if (!isJsonNumber(value)) return mismatch(describeJsonType(value), 'int32');
       return isInteger(value, 'int32') ? undefined : mismatch(`number ${value}`, 'int32');
     case 'time':
     case 'micro-time':

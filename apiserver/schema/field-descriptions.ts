@@ -77,7 +77,7 @@ function findModel(
   return Object.hasOwn(descriptions, shortName) ? descriptions[shortName] : undefined;
 }
 
-const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
+export const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
 function readFieldDescriptions(): FieldDescriptions | undefined {
   const file = bundlePath('field-texts.json');

@@ -6,10 +6,8 @@ import type { LocalClient } from '../../apiserver/apimachinery/local-client-type
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
-import {
-  isConditionTrue,
-  migratedResource,
-} from '../../apiserver/kinds/storagemigration/storage-version-migration.js';
+import { migratedResource } from '../../apiserver/kinds/storagemigration/storage-version-migration.js';
+import { isConditionTrue } from '../../apiserver/kinds/validation/status.js';
 import type { StoredEntry } from '../../apiserver/storage/cache/entry.js';
 import type { InformerEvent } from '../../apiserver/storage/informer.js';
 import type { ControllerContext } from '../framework/types.js';

@@ -2,10 +2,11 @@
 // `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
-import { forbidden } from '../../apimachinery/api-error.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const group = 'certificates.k8s.io';
+const signers = { group, version: '*', plural: 'signers' };
 
 interface SignerCheck {
   readonly plugin: string;
@@ -35,22 +36,14 @@ export const certificateApprovalAndSigning = (authorizer: Authorizer): readonly 
     name: plugin,
     resources: [`certificatesigningrequests.${group}/${subresource}`],
     validate: async (request) => {
-      const { resource, user, oldObject } = request;
+      const { user, oldObject } = request;
       if (!appliesTo(request)) return;
       const signer = getString(oldObject, 'spec', 'signerName');
       for (const name of [signer, `${signer.split('/')[0] ?? ''}/*`]) {
-        const target = {
-          group,
-          version: '*',
-          plural: 'signers',
-          subresource: '',
-          namespace: '',
-          name,
-        };
-        if ((await authorizer.authorize({ user, verb, resource: target, path: '' })).allowed)
-          return;
+        const resource = { ...signers, subresource: '', namespace: '', name };
+        if ((await authorizer.authorize({ user, verb, resource, path: '' })).allowed) return;
       }
       const message = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
-      throw forbidden(resource, displayName(request), message);
+      throw admissionForbidden(request, message);
     },
   }));

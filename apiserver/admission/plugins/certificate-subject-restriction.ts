@@ -1,11 +1,10 @@
 // The CertificateSubjectRestriction plugin. Rejects CSRs for the kube-apiserver-client signer that
 // request the system:masters group.
 import { getString } from '../../apimachinery/field-accessors.js';
-import { forbidden } from '../../apimachinery/api-error.js';
 import { mastersGroup } from '../../apimachinery/user-info.js';
 import { csrOrganizations } from '../../pki/csr.js';
-import { displayName, type AdmissionPlugin } from '../chain.js';
-import { matchObject } from '../plugin-helpers.js';
+import type { AdmissionPlugin } from '../chain.js';
+import { matchObject, admissionForbidden } from '../plugin-helpers.js';
 
 const signer = 'kubernetes.io/kube-apiserver-client';
 
@@ -22,6 +21,6 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
         ? 'unable to parse CSR: its subject cannot be read'
         : `use of ${signer} signer with ${mastersGroup} group is not allowed`;
     if (organizations === undefined || organizations.includes(mastersGroup))
-      throw forbidden(request.resource, displayName(request), message);
+      throw admissionForbidden(request, message);
   },
 };

@@ -1,14 +1,10 @@
 // The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
 // class that is annotated as the default. If there are several, the newest wins.
+import { andThen } from '../../../runtime/maybe-promise.js';
 import { defaultStorageClassAnnotations, findDefaultClass } from '../../kinds/default-class.js';
 import { getOrCreateObject, isSet, getStringMap } from '../../apimachinery/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
-import {
-  memoizeByEntry,
-  type ListerSnapshot,
-  type ListerResource,
-  type EntryLister,
-} from '../listers.js';
+import { memoizeByEntry, type ListerResource, type EntryLister } from '../listers.js';
 import { matchObject } from '../plugin-helpers.js';
 
 interface DefaultClassRule {
@@ -57,13 +53,9 @@ export const defaultStorageAndIngressClass = (
       if (object === undefined || isSet(object, 'spec', field)) return undefined;
       if (Object.hasOwn(getStringMap(object, 'metadata', 'annotations'), legacyAnnotation))
         return undefined;
-      const applyDefault = (snapshot: ListerSnapshot): void => {
-        const name = findDefaultClass(snapshot.entries.map(metadataOf), defaultAnnotations);
+      return andThen(listObjects(classes), ({ entries }) => {
+        const name = findDefaultClass(entries.map(metadataOf), defaultAnnotations);
         if (name !== undefined) getOrCreateObject(object, 'spec')[field] = name;
-      };
-      const listed = listObjects(classes);
-      if (listed instanceof Promise) return listed.then(applyDefault);
-      applyDefault(listed);
-      return undefined;
+      });
     },
   }));

@@ -7,10 +7,9 @@ import { forbiddenField, invalidObject } from '../../apimachinery/validation/fie
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+import { type EntryGetter, namespaces } from '../listers.js';
 
 const label = 'resource.kubernetes.io/admin-access';
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export const draAdminAccess = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',

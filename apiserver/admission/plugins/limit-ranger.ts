@@ -1,6 +1,6 @@
 // The LimitRanger plugin. Applies the default requests and limits of a namespace's LimitRanges to
 // containers, and rejects Pods and PVCs that violate their min, max or maxLimitRequestRatio.
-import { forbidden } from '../../apimachinery/api-error.js';
+import { formatAggregate } from '../../apimachinery/api-error.js';
 import { setKey } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatQuantity, quantityMilliValue, type Quantity } from '../../apimachinery/quantity.js';
@@ -16,9 +16,10 @@ import {
 import { quantityEntries } from '../../kinds/validation/quantities.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import { runNowOrIncrementally } from '../../../runtime/scheduler/yield.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { ListerSnapshot, EntryLister } from '../listers.js';
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };
 
@@ -151,10 +152,7 @@ function enforceLimits(request: AdmissionRequest, limits: readonly JsonObject[])
       ),
     ),
   );
-  if (violations.size === 0) return;
-  const [first = '', ...others] = violations;
-  const message = others.length === 0 ? first : `[${[...violations].join(', ')}]`;
-  throw forbidden(resource, displayName(request), message);
+  if (violations.size > 0) throw admissionForbidden(request, formatAggregate([...violations]));
 }
 
 const findViolations = (requirements: Requirements, limit: JsonObject): string[] =>

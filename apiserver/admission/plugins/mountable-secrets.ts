@@ -72,7 +72,6 @@ function* secretReferences(spec: JsonObject, lists: readonly string[]): Generato
   }
 }
 
-/** Returns true if the Pod spec references any Secret. */
 export function referencesSecrets(spec: JsonObject): boolean {
   if (getObjects(spec, 'imagePullSecrets').length > 0) return true;
   for (const _reference of secretReferences(spec, Object.keys(containerTypes))) return true;

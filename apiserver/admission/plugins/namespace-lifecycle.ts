@@ -1,15 +1,15 @@
 // The NamespaceLifecycle plugin. Rejects writes to a namespace that does not exist, creates in a
 // terminating namespace, and deletion of the immortal namespaces. A create commits only if its
 // namespace is still unchanged.
-import { forbidden, notFound } from '../../apimachinery/api-error.js';
-import type { Resource } from '../../kinds/resource.js';
+import { andThen } from '../../../runtime/maybe-promise.js';
+import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import type { CacheEntry } from '../../storage/cache/watch-cache-types.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
+import { type EntryGetter, namespaces } from '../listers.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 
 const immortal = new Set(['default', 'kube-system', 'kube-public']);
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export function namespaceLifecycle(getEntry: EntryGetter): AdmissionPlugin {
   return {
@@ -23,13 +23,9 @@ export function namespaceLifecycle(getEntry: EntryGetter): AdmissionPlugin {
         return undefined;
       }
       if (namespace === undefined || operation === 'DELETE' || resource.virtual) return undefined;
-      const found = getEntry(namespaces, namespace);
-      if (found instanceof Promise)
-        return found.then((entry) => {
-          admitInto(request, namespace, entry);
-        });
-      admitInto(request, namespace, found);
-      return undefined;
+      return andThen(getEntry(namespaces, namespace), (entry) => {
+        admitInto(request, namespace, entry);
+      });
     },
   };
 }
@@ -39,16 +35,15 @@ function admitInto(
   namespace: string,
   entry: CacheEntry | undefined,
 ): void {
-  const { operation, resource, preconditions } = request;
+  const { operation, preconditions } = request;
   if (entry === undefined) throw notFound(namespaces, namespace);
   if (operation !== 'CREATE') return;
   if (entry.fields['status.phase'] !== 'Terminating') {
     preconditions.push(requireUnchanged(entry));
     return;
   }
-  throw forbidden(
-    resource,
-    displayName(request),
+  throw admissionForbidden(
+    request,
     `unable to create new content in namespace ${namespace} because it is being terminated`,
     [
       {
@@ -59,6 +54,3 @@ function admitInto(
     ],
   );
 }
-
-const isNamespaces = (resource: Resource): boolean =>
-  resource.group === '' && resource.plural === 'namespaces';

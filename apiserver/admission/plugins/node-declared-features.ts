@@ -10,11 +10,9 @@ import {
 import { quote } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+import { type EntryGetter, nodes } from '../listers.js';
 import { admissionForbidden } from '../plugin-helpers.js';
 import { andThen } from '../../../runtime/maybe-promise.js';
-
-const nodes = { group: '', version: 'v1', plural: 'nodes' };
 
 /** For each feature, a predicate that reports whether a Pod update requires it. */
 const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => boolean>> = {

@@ -2,12 +2,11 @@
 // allowVolumeExpansion.
 import { asQuantity } from '../../kinds/validation/quantities.js';
 import { getBool, getString, valueAt } from '../../apimachinery/field-accessors.js';
-import { forbidden } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
-import { displayName, type AdmissionPlugin } from '../chain.js';
+import type { AdmissionPlugin } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
-import { matchObject } from '../plugin-helpers.js';
+import { matchObject, admissionForbidden } from '../plugin-helpers.js';
 
 const storageClasses = { group: 'storage.k8s.io', version: 'v1', plural: 'storageclasses' };
 
@@ -25,9 +24,8 @@ export const persistentVolumeClaimResize = (getEntry: EntryGetter): AdmissionPlu
       request.preconditions.push(requireUnchanged(storageClass));
       return;
     }
-    throw forbidden(
-      request.resource,
-      displayName(request),
+    throw admissionForbidden(
+      request,
       'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
     );
   },

@@ -3,7 +3,7 @@
 import { effectivePodResources } from '../../kinds/core/pod/effective-resources.js';
 import { getObject, getString } from '../../apimachinery/field-accessors.js';
 import { quantityEntries } from '../../kinds/validation/quantities.js';
-import { forbidden, quote, type ApiError } from '../../apimachinery/api-error.js';
+import { quote, type ApiError } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import {
   addQuantities,
@@ -11,12 +11,12 @@ import {
   quantityMilliValue,
   quantityValue,
   type Quantity,
+  zeroQuantity,
 } from '../../apimachinery/quantity.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
+import { type EntryGetter, nodes } from '../listers.js';
 import { admissionForbidden } from '../plugin-helpers.js';
 
-const nodes = { group: '', version: 'v1', plural: 'nodes' };
 const operatingSystem = 'kubernetes.io/os';
 
 /** The resources to compare, each with the function that scales it for the error message. */
@@ -24,7 +24,6 @@ const checkedResources: readonly (readonly [string, (quantity: Quantity) => bigi
   ['cpu', quantityMilliValue],
   ['memory', quantityValue],
 ];
-const zero: Quantity = { nano: 0n, format: 'DecimalSI' };
 
 export const podResizeValidator = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'PodResizeValidator',
@@ -54,15 +53,18 @@ export const podResizeValidator = (getEntry: EntryGetter): AdmissionPlugin => ({
 });
 
 const forbiddenWithCause = (request: AdmissionRequest, message: string, reason: string): ApiError =>
-  forbidden(request.resource, displayName(request), message, [{ reason, message }]);
+  admissionForbidden(request, message, [{ reason, message }]);
 
 function findInsufficientResources(node: KubeObject, pod: KubeObject): string[] {
   const allocatable = new Map(quantityEntries(getObject(node, 'status', 'allocatable')));
   const requests = effectivePodResources(pod, 'requests');
   const overhead = new Map(quantityEntries(getObject(pod, 'spec', 'overhead')));
   return checkedResources.flatMap(([name, scale]) => {
-    const requested = addQuantities(requests.get(name) ?? zero, overhead.get(name) ?? zero);
-    const available = allocatable.get(name) ?? zero;
+    const requested = addQuantities(
+      requests.get(name) ?? zeroQuantity,
+      overhead.get(name) ?? zeroQuantity,
+    );
+    const available = allocatable.get(name) ?? zeroQuantity;
     return compareQuantities(requested, available) > 0
       ? [`${name}, requested: ${scale(requested)}, allocatable: ${scale(available)}`]
       : [];

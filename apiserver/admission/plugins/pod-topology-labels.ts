@@ -1,12 +1,10 @@
 // The PodTopologyLabels plugin. Copies the zone and region labels of a Node to the Pods bound to
 // it, so that containers can read them through the downward API (KEP-4742).
 import { getObject, getString } from '../../apimachinery/field-accessors.js';
-import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
-import type { EntryGetter } from '../listers.js';
-import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
+import { type EntryGetter, nodes } from '../listers.js';
+import { andThen } from '../../../runtime/maybe-promise.js';
 
-const nodes = { group: '', version: 'v1', plural: 'nodes' };
 const keys = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
 export const podTopologyLabels = (getEntry: EntryGetter): AdmissionPlugin => ({
@@ -15,9 +13,12 @@ export const podTopologyLabels = (getEntry: EntryGetter): AdmissionPlugin => ({
   mutate: (request) => {
     const { object } = request;
     const node = targetNodeName(request);
-    return object === undefined || node === ''
-      ? undefined
-      : copyTopologyLabels(object, node, getEntry);
+    if (object === undefined || node === '') return undefined;
+    return andThen(getEntry(nodes, node), (entry) => {
+      const copied = Object.entries(entry?.labels ?? {}).filter(([key]) => keys.includes(key));
+      if (copied.length === 0) return;
+      object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(copied) };
+    });
   },
 });
 
@@ -30,14 +31,3 @@ function targetNodeName({ operation, resource, subresource, object }: AdmissionR
     ? getString(target, 'name')
     : '';
 }
-
-const copyTopologyLabels = (
-  object: KubeObject,
-  node: string,
-  getEntry: EntryGetter,
-): MaybePromise<void> =>
-  andThen(getEntry(nodes, node), (entry) => {
-    const copied = Object.entries(entry?.labels ?? {}).filter(([key]) => keys.includes(key));
-    if (copied.length === 0) return;
-    object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(copied) };
-  });

@@ -18,7 +18,6 @@ import type { EntryGetter } from '../listers.js';
 
 const group = 'admissionregistration.k8s.io';
 
-/** Maps each binding resource to its policy resource. */
 const policyResourceByBinding: Readonly<Record<string, string>> = {
   validatingadmissionpolicybindings: 'validatingadmissionpolicies',
   mutatingadmissionpolicybindings: 'mutatingadmissionpolicies',

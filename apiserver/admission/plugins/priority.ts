@@ -1,6 +1,6 @@
 // The Priority plugin. Sets a Pod's priority from its PriorityClass or from the global default, and
 // ensures that at most one PriorityClass is the global default.
-import { forbidden } from '../../apimachinery/api-error.js';
+import { andThen } from '../../../runtime/maybe-promise.js';
 import {
   getObject,
   copyField,
@@ -14,14 +14,14 @@ import {
 } from '../../apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import {
   memoizeByEntry,
   type ListerSnapshot,
   type EntryGetter,
   type EntryLister,
 } from '../listers.js';
-import { matchObject } from '../plugin-helpers.js';
+import { matchObject, admissionForbidden } from '../plugin-helpers.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', version: 'v1', plural: 'priorityclasses' };
 
@@ -56,19 +56,13 @@ export function priority(getEntry: EntryGetter, listObjects: EntryLister): Admis
       const spec = getOrCreateObject(pod, 'spec');
       const name = getString(spec, 'priorityClassName');
       if (name !== '') return applyNamedClass(request, spec, name, getEntry);
-      const listed = listObjects(priorityClasses);
-      if (listed instanceof Promise)
-        return listed.then((snapshot) => {
-          applyDefaultClass(request, spec, snapshot);
-        });
-      applyDefaultClass(request, spec, listed);
-      return undefined;
+      return andThen(listObjects(priorityClasses), (snapshot) => {
+        applyDefaultClass(request, spec, snapshot);
+      });
     },
     validate: (request) => {
-      const priorityClass = matchObject(request, priorityClasses.group, priorityClasses.plural, [
-        'CREATE',
-        'UPDATE',
-      ]);
+      const { group, plural } = priorityClasses;
+      const priorityClass = matchObject(request, group, plural, ['CREATE', 'UPDATE']);
       return priorityClass !== undefined && getBool(priorityClass, 'globalDefault')
         ? requireSingleDefault(request, priorityClass, listObjects)
         : undefined;
@@ -94,7 +88,8 @@ async function applyNamedClass(
   getEntry: EntryGetter,
 ): Promise<void> {
   const entry = await getEntry(priorityClasses, name);
-  if (entry === undefined) deny(request, `no PriorityClass with name ${name} was found`);
+  if (entry === undefined)
+    throw admissionForbidden(request, `no PriorityClass with name ${name} was found`);
   request.preconditions.push(requireUnchanged(entry));
   applyPriority(request, spec, readClass(entry));
 }
@@ -123,14 +118,14 @@ function applyPriority(
     'must not be provided in pod spec; priority admission controller computed';
   const sourceMessage = 'from the given PriorityClass name';
   if (specified !== undefined && specified !== value)
-    deny(
+    throw admissionForbidden(
       request,
       `the integer value of priority (${specified}) ${computedMessage} ${value} ${sourceMessage}`,
     );
   spec['priority'] = value;
   const policy = getOptionalString(spec, 'preemptionPolicy');
   if (policy !== undefined && policy !== preemptionPolicy)
-    deny(
+    throw admissionForbidden(
       request,
       `the string value of PreemptionPolicy (${policy}) ${computedMessage} ${preemptionPolicy} ${sourceMessage}`,
     );
@@ -147,14 +142,10 @@ async function requireSingleDefault(
     .map(readClass)
     .find(({ name, isDefault }) => isDefault && name !== metadata.name);
   if (other !== undefined)
-    deny(
+    throw admissionForbidden(
       request,
       `PriorityClass ${other.name} is already marked as default. Only one default can exist`,
     );
   // Prevents two concurrent writes from both creating a global default.
   request.preconditions.push(requireUnchanged(condition));
-}
-
-function deny(request: AdmissionRequest, message: string): never {
-  throw forbidden(request.resource, displayName(request), message);
 }

@@ -1,7 +1,12 @@
 // RBAC privilege escalation prevention. A user who writes or binds a role must already hold its
 // permissions, or have the `escalate` or `bind` verb on it. Otherwise permission to edit roles
 // would grant everything. This check is part of the API and cannot be disabled.
-import type { Attributes, Authorizer, PolicyRule } from '../../auth/authorization/authorizer.js';
+import {
+  type Attributes,
+  type Authorizer,
+  type PolicyRule,
+  fullAuthority,
+} from '../../auth/authorization/authorizer.js';
 import { isConstrainedImpersonation } from '../../auth/authorization/impersonation.js';
 import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
@@ -160,9 +165,3 @@ async function confirmUserHoldsRules(
 /** An aggregationRule without selectors is invalid, which validation reports later. */
 const isAggregated = (role: KubeObject): boolean =>
   getObjects(role, 'aggregationRule', 'clusterRoleSelectors').length > 0;
-
-const emptyRule = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
-const fullAuthority: readonly PolicyRule[] = [
-  { ...emptyRule, verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
-  { ...emptyRule, verbs: ['*'], nonResourceURLs: ['*'] },
-];

@@ -22,16 +22,8 @@ import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 export const resourceClaimStatusAuthorization = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'ClaimStatusRights',
   resources: ['resourceclaims.resource.k8s.io/status'],
-  validate: (request) => {
-    const { object, oldObject } = request;
-    if (object === undefined) return undefined;
-    return authorizeStatusChanges(
-      authorizer,
-      request,
-      getObject(object, 'status'),
-      getObject(oldObject, 'status'),
-    );
-  },
+  validate: (request) =>
+    request.object === undefined ? undefined : authorizeStatusChanges(authorizer, request),
 });
 
 type Status = JsonObject | undefined;
@@ -39,9 +31,9 @@ type Status = JsonObject | undefined;
 async function authorizeStatusChanges(
   authorizer: Authorizer,
   request: AdmissionRequest,
-  next: Status,
-  old: Status,
 ): Promise<void> {
+  const next = getObject(request.object, 'status');
+  const old = getObject(request.oldObject, 'status');
   const context = { authorizer, request, verb: request.verb ?? 'update' };
   const isBindingChanged = ['allocation', 'reservedFor'].some(
     (field) => !semanticDeepEqual(next?.[field], old?.[field]),
@@ -80,22 +72,14 @@ async function driverErrors(
   const { namespace = '' } = context.request;
   let firstDenial: string | undefined;
   for (const verb of verbs) {
-    const denial = await getDenialMessage(context, {
-      verb,
-      subresource: 'driver',
-      namespace,
-      name,
-    });
+    const check = { verb, subresource: 'driver', namespace, name };
+    const denial = await getDenialMessage(context, check);
     if (denial === undefined) return [];
     firstDenial ??= denial;
   }
   const permission = `resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
-  return [
-    forbiddenField(
-      'status.devices',
-      `changing status.devices requires ${permission}: ${firstDenial}`,
-    ),
-  ];
+  const message = `changing status.devices requires ${permission}: ${firstDenial}`;
+  return [forbiddenField('status.devices', message)];
 }
 
 interface SubresourceCheck {

@@ -1,12 +1,12 @@
 // The RuntimeClass plugin. Requires a Pod's RuntimeClass to exist, and applies its overhead, node
 // selector and tolerations to the Pod (KEP-585, KEP-688).
 import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
-import { forbidden } from '../../apimachinery/api-error.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import type { EntryGetter } from '../listers.js';
+import { matchObject, admissionForbidden } from '../plugin-helpers.js';
 import {
   createTolerationInterner,
   dropRedundantTolerations,
@@ -19,7 +19,7 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
     name: 'RuntimeClass',
     resources: ['pods'],
     mutate: (request) => {
-      const spec = specOfNewPod(request);
+      const spec = getObject(matchObject(request, '', 'pods'), 'spec');
       if (spec === undefined) return undefined;
       const name = spec['runtimeClassName'];
       if (typeof name !== 'string' || name === '') {
@@ -33,12 +33,6 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
 
 const overheadMismatch = "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const overheadWithoutClass = 'Pod Overhead set without corresponding RuntimeClass defined Overhead';
-
-function specOfNewPod({ operation, resource, subresource, object }: AdmissionRequest) {
-  const isPod = resource.group === '' && resource.plural === 'pods';
-  if (!isPod || operation !== 'CREATE' || subresource !== undefined) return undefined;
-  return getObject(object, 'spec');
-}
 
 async function applyRuntimeClass(
   request: AdmissionRequest,
@@ -82,9 +76,8 @@ function applyNodeSelector(
     const podValue = ownValue(fromPod, key);
     if (podValue === undefined || podValue === value) continue;
     const [classText, podText] = [value, podValue].map((text) => stringOrEmpty(text));
-    throw forbidden(
-      request.resource,
-      displayName(request),
+    throw admissionForbidden(
+      request,
       `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${classText}; pod.spec.nodeSelector[${key}] = ${podText}`,
     );
   }
@@ -107,5 +100,5 @@ function applyTolerations(spec: JsonObject, fromClass: readonly JsonObject[]): v
 }
 
 function deny(request: AdmissionRequest, message: string): never {
-  throw forbidden(request.resource, displayName(request), `pod rejected: ${message}`);
+  throw admissionForbidden(request, `pod rejected: ${message}`);
 }

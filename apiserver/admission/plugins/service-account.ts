@@ -9,7 +9,7 @@ import {
   getOptionalBool,
   getString,
 } from '../../apimachinery/field-accessors.js';
-import { quote, type ApiError } from '../../apimachinery/api-error.js';
+import { quote } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { nameSuffix } from '../../apimachinery/generate-name.js';
@@ -95,9 +95,7 @@ export function serviceAccount(
       spec['serviceAccount'] = spec['serviceAccountName'];
       return andThen(getServiceAccount(getEntry, deps, request, spec), (account) => {
         applyServiceAccount(account, spec, deps.random);
-        enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
-          admissionForbidden(request, message),
-        );
+        enforceMountableSecrets(request, account, spec);
       });
     },
     validate: (request) => {
@@ -110,12 +108,7 @@ export function serviceAccount(
       }
       const spec = getOrCreateObject(pod, 'spec');
       return andThen(getServiceAccount(getEntry, deps, request, spec), (account) => {
-        if (isEphemeralUpdate)
-          enforceMountableSecrets(account, spec, ['ephemeralContainers'], unclassifiedError);
-        else
-          enforceMountableSecrets(account, spec, initialContainerLists, (message) =>
-            admissionForbidden(request, message),
-          );
+        enforceMountableSecrets(request, account, spec);
       });
     },
   };
@@ -138,18 +131,17 @@ async function yieldForLargeObject(
 const waitMs = 100;
 const maxWaits = 15;
 
-const initialContainerLists = ['initContainers', 'containers'];
-
 function enforceMountableSecrets(
+  request: AdmissionRequest,
   account: KubeObject,
   spec: JsonObject,
-  lists: readonly string[],
-  toError: (message: string) => ApiError,
 ): void {
-  const message = enforcesMountableSecrets(account)
-    ? checkMountableSecrets(account, spec, lists)
-    : undefined;
-  if (message !== undefined) throw toError(message);
+  if (!enforcesMountableSecrets(account)) return;
+  const isEphemeralUpdate = request.subresource === 'ephemeralcontainers';
+  const lists = isEphemeralUpdate ? ['ephemeralContainers'] : ['initContainers', 'containers'];
+  const message = checkMountableSecrets(account, spec, lists);
+  if (message === undefined) return;
+  throw isEphemeralUpdate ? unclassifiedError(message) : admissionForbidden(request, message);
 }
 
 const isTokenSource = (source: JsonObject): boolean => isSet(source, 'serviceAccountToken');
@@ -219,10 +211,7 @@ const accessVolume = (name: string): JsonObject => ({
       {
         downwardAPI: {
           items: [
-            {
-              path: 'namespace',
-              fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' },
-            },
+            { path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } },
           ],
         },
       },

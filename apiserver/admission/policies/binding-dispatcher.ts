@@ -1,5 +1,6 @@
 // Finds the admission policies, bindings and params that apply to a request, and builds the CEL
 // variables for them.
+import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { namespaceType } from '../../cel/admission-variables.js';
 import { CelError } from '../../cel/interpreter/values.js';
@@ -9,7 +10,7 @@ import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { AdmissionRequest } from '../chain.js';
 import { convertForAdmission } from '../conversion.js';
-import { CachingAuthorizer, buildCelVariables, type CelVariables } from '../cel-evaluation.js';
+import { buildCelVariables, type CelVariables } from '../cel-evaluation.js';
 import {
   matchesObjectSelector,
   isAdmissionConfigResource,
@@ -54,11 +55,8 @@ export const isExempt = (resource: Resource): boolean =>
 export function runIfBound(
   { bindings }: { readonly bindings: Pick<ConfigurationCache<unknown>, 'all'> },
   work: () => Promise<void>,
-): Promise<void> | undefined {
-  const all = bindings.all();
-  const start = (found: readonly unknown[]): Promise<void> | undefined =>
-    found.length === 0 ? undefined : work();
-  return all instanceof Promise ? all.then(start) : start(all);
+): MaybePromise<void> {
+  return andThen(bindings.all(), (found) => (found.length === 0 ? undefined : work()));
 }
 
 export async function listBoundPolicies<P extends Policy>({
@@ -152,12 +150,7 @@ export async function buildPolicyVariables(
   const { namespace = '' } = request;
   const found = namespace === '' ? undefined : await deps.namespace(namespace);
   return {
-    ...buildCelVariables(
-      request,
-      resource,
-      new CachingAuthorizer(deps.authorizer, request),
-      objects,
-    ),
+    ...buildCelVariables(request, resource, deps.authorizer, objects),
     namespaceObject: found === undefined ? null : jsonToCel(found, namespaceType),
   };
 }

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../runtime/error-message.js';
 import { CelError } from '../../cel/interpreter/values.js';
 import { celToJson } from '../../cel/schema/cel-to-json.js';
-import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
+import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -17,11 +17,11 @@ import { mergeValues } from '../../patch/managed-fields/merge-values.js';
 import { applyJsonPatch, isFailedTest } from '../../patch/json-patch.js';
 import type { Resource } from '../../kinds/resource.js';
 import { runIncrementally } from '../../../runtime/scheduler/yield.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { convertForAdmission } from '../conversion.js';
 import type { ReinvocationContext } from '../reinvocation.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
-import { replaceFields } from '../plugin-helpers.js';
+import { replaceFields, admissionForbidden } from '../plugin-helpers.js';
 import { rejectAtomicFields } from './atomic-fields.js';
 import {
   listBoundPolicies,
@@ -110,12 +110,8 @@ function failOnEvaluationError(
   request: AdmissionRequest,
   detail: string,
 ): void {
-  applyFailurePolicy(
-    invocation.policy,
-    request,
-    `${describeBinding(invocation)} denied request: ${detail}`,
-    'Invalid',
-  );
+  const message = `${describeBinding(invocation)} denied request: ${detail}`;
+  applyFailurePolicy(invocation.policy, request, message, 'Invalid');
 }
 
 /** Throws unless the policy's failurePolicy is Ignore. */
@@ -126,8 +122,7 @@ function applyFailurePolicy(
   reason: 'Forbidden' | 'Invalid',
 ): void {
   if (!failsClosed) return;
-  const causes = [{ message }];
-  const { details } = forbidden(request.resource, displayName(request), '', causes);
+  const { details } = admissionForbidden(request, '', [{ message }]);
   throw new ApiError(403, reason, message, { ...(details && { details }) });
 }
 
@@ -243,9 +238,7 @@ function decodePatched(
   try {
     return pruneAndDefault(matched, changed);
   } catch (error) {
-    throw new InvalidPatchResultError(errorMessage(error), {
-      cause: error,
-    });
+    throw new InvalidPatchResultError(errorMessage(error), { cause: error });
   }
 }
 

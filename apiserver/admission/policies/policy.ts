@@ -110,11 +110,8 @@ export function* readValidatingPolicy(object: KubeObject): Incremental<Validatin
   for (const annotation of getObjects(spec, 'auditAnnotations')) {
     const expression = getString(annotation, 'valueExpression');
     const name = getString(annotation, 'key');
-    annotations.push({
-      name,
-      expression,
-      program: compileAuditAnnotation(expression, expressions),
-    });
+    const program = compileAuditAnnotation(expression, expressions);
+    annotations.push({ name, expression, program });
     if (budget.shouldYield(expression)) yield;
   }
   return { ...(yield* readCommon(object, spec, expressions)), rules, annotations };

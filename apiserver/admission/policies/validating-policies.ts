@@ -2,9 +2,10 @@
 // Depending on the binding's validationActions, a failure denies the request, adds a warning or is
 // audited. The first denial is returned.
 import { CelError } from '../../cel/interpreter/values.js';
-import { ApiError, forbidden } from '../../apimachinery/api-error.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import { ApiError } from '../../apimachinery/api-error.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
+import { admissionForbidden } from '../plugin-helpers.js';
 import {
   listBoundPolicies,
   resolveInvocations,
@@ -88,12 +89,9 @@ function toDenialError(
 ): ApiError {
   const bindingClause = forcedBy === 'policy' ? '' : ` with binding '${binding.name}'`;
   const denial = `ValidatingAdmissionPolicy '${policy.name}'${bindingClause} denied request: ${message}`;
-  const { message: fullMessage, details } = forbidden(
-    request.resource,
-    displayName(request),
-    denial,
-    [{ message: denial }],
-  );
+  const { message: fullMessage, details } = admissionForbidden(request, denial, [
+    { message: denial },
+  ]);
   return new ApiError(codes[reason] ?? 422, reason, fullMessage, { ...(details && { details }) });
 }
 
@@ -182,13 +180,10 @@ async function evaluateValidation(
       reason: 'Invalid',
       isError: true,
     };
-  const defaultMessage =
-    rule.message === '' ? `failed expression: ${expression.trim()}` : rule.message;
-  return {
-    message: (await evaluateMessage(rule, evaluation)) ?? defaultMessage,
-    reason,
-    isError: false,
-  };
+  const message =
+    (await evaluateMessage(rule, evaluation)) ??
+    (rule.message || `failed expression: ${expression.trim()}`);
+  return { message, reason, isError: false };
 }
 
 async function evaluateMessage(

@@ -2,8 +2,9 @@
 // in sequence, each with the previous result. Validating webhooks are called in parallel with the
 // final object.
 import { errorMessage } from '../../../runtime/error-message.js';
+import { type MaybePromise, andThen } from '../../../runtime/maybe-promise.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
-import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
+import { ApiError, badRequest, internalError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { fairnessKey } from '../../apimachinery/user-info.js';
@@ -15,10 +16,10 @@ import {
 } from '../../../runtime/scheduler/yield.js';
 import type { Resource } from '../../kinds/resource.js';
 import { buildRequestAttributes } from '../attributes.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { convertForAdmission } from '../conversion.js';
 import type { ReinvocationContext } from '../reinvocation.js';
-import { CachingAuthorizer, buildCelVariables } from '../cel-evaluation.js';
+import { buildCelVariables } from '../cel-evaluation.js';
 import { evaluateMatchConditions } from '../match-conditions.js';
 import {
   matchesObjectSelector,
@@ -27,7 +28,7 @@ import {
   matchedResource,
 } from '../matching.js';
 import type { ConfigurationCache } from '../configuration-cache.js';
-import { replaceFields } from '../plugin-helpers.js';
+import { replaceFields, admissionForbidden } from '../plugin-helpers.js';
 import type { Webhook } from './configurations.js';
 import {
   webhookDenialError,
@@ -81,14 +82,12 @@ function runIfConfigured(
   configurations: WebhookPluginDeps['mutating'],
   request: AdmissionRequest,
   work: (hooks: readonly Webhook[]) => Promise<void>,
-): Promise<void> | undefined {
+): MaybePromise<void> {
   if (isAdmissionConfigResource(request.resource)) return undefined;
-  const all = configurations.all();
-  const start = (found: readonly (readonly Webhook[])[]): Promise<void> | undefined => {
+  return andThen(configurations.all(), (found) => {
     const hooks = found.length === 0 ? [] : found.flat();
     return hooks.length === 0 ? undefined : work(hooks);
-  };
-  return all instanceof Promise ? all.then(start) : start(all);
+  });
 }
 
 interface WebhookInvocation {
@@ -120,11 +119,10 @@ async function matchWebhook(
     oldObject: await convert(request.oldObject),
   };
   if (hook.conditions.length === 0) return invocation;
-  const cachingAuthorizer = new CachingAuthorizer(deps.authorizer, request);
-  const values = buildCelVariables(request, resource, cachingAuthorizer, invocation);
+  const values = buildCelVariables(request, resource, deps.authorizer, invocation);
   const matches = await evaluateMatchConditions(hook.conditions, values, request.signal);
   if (typeof matches === 'boolean') return matches ? invocation : undefined;
-  if (hook.failsClosed) throw forbidden(request.resource, displayName(request), matches);
+  if (hook.failsClosed) throw admissionForbidden(request, matches);
   return undefined;
 }
 

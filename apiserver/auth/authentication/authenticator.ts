@@ -2,21 +2,15 @@
 // with neither is anonymous. An invalid token is rejected and never treated as anonymous. As in
 // kube-apiserver, Authorization schemes other than Bearer are ignored.
 import type { TLSSocket } from 'node:tls';
-import { X509Authenticator } from './x509.js';
+import { X509Authenticator, type Identity } from './x509.js';
 import type { DistinctHeaders, FrontProxy } from './request-header.js';
 import type { ServiceAccountTokens } from './service-account/token-authenticator.js';
 import type { TokenAuthenticator, AudienceAwareAuthenticator, TokenNotes } from './bearer-token.js';
-import type { ClientId } from './client-address.js';
-import { getClientAddress } from './client-address.js';
+import { type ClientId, getClientAddress } from './client-address.js';
 import { offeredProtocols } from './websocket-token.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
-
-export type Identity =
-  | { readonly type: 'user'; readonly user: UserInfo; readonly notes?: TokenNotes | undefined }
-  | { readonly type: 'anonymous' }
-  | { readonly type: 'refused' };
 
 /** The result of authenticating a token, as reported in the status of a TokenReview. */
 export interface TokenReviewResult {

@@ -17,7 +17,7 @@ import {
 export function withImpliedGroups(target: UserInfo): UserInfo {
   // An impersonating client can repeat a group many times, and its roles would be evaluated once
   // per repetition.
-  const groups = [...new Set(groupsOrDefault(target))];
+  const groups = [...new Set(groupsOrDefault(target.name, target.groups))];
   const implied = target.name === anonymous.name ? unauthenticatedGroup : authenticatedGroup;
   if (!groups.includes(implied) && !groups.includes(unauthenticatedGroup)) groups.push(implied);
   return { ...target, groups };
@@ -27,18 +27,17 @@ export function withImpliedGroups(target: UserInfo): UserInfo {
  * Returns the specified groups. A ServiceAccount without any gets the groups that its token would
  * have.
  */
-export function groupsOrDefault({
-  name,
-  groups = [],
-}: {
-  readonly name: string;
-  readonly groups?: readonly string[] | undefined;
-}): readonly string[] {
+export function groupsOrDefault(name: string, groups: readonly string[] = []): readonly string[] {
   const account = parseServiceAccountUsername(name);
   return groups.length > 0 || account === undefined
     ? groups
-    : ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`];
+    : serviceAccountGroups(account.namespace);
 }
+
+export const serviceAccountGroups = (namespace: string): readonly string[] => [
+  'system:serviceaccounts',
+  `system:serviceaccounts:${namespace}`,
+];
 
 /**
  * Adds system:authenticated to the groups, unless the user is marked as anonymous. A front proxy

@@ -132,11 +132,8 @@ export class WebhookTokenAuthenticator implements AudienceAwareAuthenticator {
     checkTypes(response, responseShape);
     const status = getObject(response, 'status');
     const responseAudiences = getStrings(status, 'audiences');
-    const matchedAudiences = audiences.filter((audience) =>
-      (responseAudiences.length > 0 ? responseAudiences : this.#options.audiences).includes(
-        audience,
-      ),
-    );
+    const accepted = responseAudiences.length > 0 ? responseAudiences : this.#options.audiences;
+    const matchedAudiences = audiences.filter((audience) => accepted.includes(audience));
     if (matchedAudiences.length === 0) return 'unknown';
     if (getBool(status, 'authenticated'))
       return {

@@ -4,21 +4,23 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
+import type { TokenNotes } from './bearer-token.js';
 import { parsePemCertificates, chainsToBundle, verifiedChainOf } from './certificate-chain.js';
 import type { FrontProxy } from './request-header.js';
 import { withAuthenticatedGroup } from './implied-groups.js';
 
-export type CertificateIdentity =
-  | { readonly type: 'user'; readonly user: UserInfo }
+export type CertificateIdentity = Identity | ProxyIdentity;
+
+export type Identity =
+  | { readonly type: 'user'; readonly user: UserInfo; readonly notes?: TokenNotes | undefined }
   | { readonly type: 'anonymous' }
-  | { readonly type: 'refused' }
-  | ProxyIdentity;
+  | { readonly type: 'refused' };
 
 /** A front proxy, which names the user in request headers. */
 export interface ProxyIdentity {
   readonly type: 'proxy';
   /** The identity when the headers name no user. One CA may issue both kinds of certificate. */
-  readonly certificateUser: Exclude<CertificateIdentity, ProxyIdentity>;
+  readonly certificateUser: Identity;
 }
 
 interface CachedIdentity {
@@ -104,7 +106,7 @@ export class X509Authenticator {
 function identityFromSubject(
   { commonName: name, organizations, uids }: SubjectNames,
   digest: string,
-): ProxyIdentity['certificateUser'] {
+): Identity {
   const [uid = '', ...otherUids] = uids;
   if (name === '' || uids.includes('') || otherUids.length > 0) return refused;
   const groups = withAuthenticatedGroup(name, organizations);

@@ -2,11 +2,18 @@
 // once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
 import { errorMessage } from '../../../runtime/error-message.js';
 import { getObject, getBool, getString } from '../../apimachinery/field-accessors.js';
-import { checkTypes, type Shape } from '../../apimachinery/config-file.js';
+import { checkTypes, type Shape, stringFields, struct } from '../../apimachinery/config-file.js';
 import { parseJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
-import type { Attributes, Decision, ResolvedRules, PolicyRule } from './authorizer.js';
+import {
+  type Attributes,
+  type Decision,
+  type ResolvedRules,
+  type PolicyRule,
+  allowed,
+  emptyRule,
+} from './authorizer.js';
 import type { Mode } from './always-allow-deny.js';
 import { coversPath } from './rbac/policy-rule.js';
 
@@ -22,7 +29,6 @@ interface Policy {
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
 const readOnlyVerbs = ['get', 'list', 'watch'];
-const allowed: Decision = { allowed: true, reason: '' };
 const noPolicyMatched: Decision = { allowed: false, reason: 'No policy matched.' };
 
 export class AbacAuthorizer implements Mode {
@@ -79,7 +85,6 @@ function targetMatches(policy: Policy, { resource, path }: Attributes): boolean 
 }
 
 function toPolicyRules({ isReadOnly, apiGroup, resource, path }: Policy): PolicyRule[] {
-  const emptyRule = { apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] };
   const verbs = isReadOnly ? readOnlyVerbs : ['*'];
   return [
     ...(resource === ''
@@ -89,20 +94,15 @@ function toPolicyRules({ isReadOnly, apiGroup, resource, path }: Policy): Policy
   ];
 }
 
-const stringFields = (names: string): Record<string, Shape> =>
-  Object.fromEntries(names.split(' ').map((name) => [name, 'string']));
 const fields: Readonly<Record<string, Shape>> = {
-  ...stringFields('user group apiGroup resource namespace nonResourcePath'),
+  ...stringFields('user', 'group', 'apiGroup', 'resource', 'namespace', 'nonResourcePath'),
   readonly: 'bool',
 };
 /**
  * Field types of versioned and legacy policies. They are checked so that `"readonly": "true"` is
  * rejected instead of being read as false.
  */
-const shape: Shape = {
-  struct: 'Policy',
-  fields: { ...fields, spec: { struct: 'PolicySpec', fields } },
-};
+const shape = struct('Policy', { ...fields, spec: struct('PolicySpec', fields) });
 
 function readPolicy(line: string, number: number): Policy {
   try {

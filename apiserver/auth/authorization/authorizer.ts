@@ -7,6 +7,17 @@ import type { LazySelectors } from './request-selectors.js';
 /**
  * The request to authorize: a resource request, or a non-resource path if `resource` is undefined.
  */
+export interface ResourceAttributes {
+  readonly group: string;
+  readonly version: string;
+  readonly plural: string;
+  readonly subresource: string;
+  /** The namespace and the name are empty if the request has none. */
+  readonly namespace: string;
+  readonly name: string;
+  readonly selection?: LazySelectors | undefined;
+}
+
 export interface Attributes {
   readonly user: UserInfo;
   /**
@@ -14,17 +25,7 @@ export interface Attributes {
    * non-resource path.
    */
   readonly verb: string;
-  readonly resource:
-    | {
-        readonly group: string;
-        readonly version: string;
-        readonly plural: string;
-        readonly subresource: string;
-        readonly namespace: string;
-        readonly name: string;
-        readonly selection?: LazySelectors | undefined;
-      }
-    | undefined;
+  readonly resource: ResourceAttributes | undefined;
   /** The decoded URL path. */
   readonly path: string;
   /**
@@ -49,6 +50,9 @@ export interface Decision {
   readonly error?: string | undefined;
 }
 
+export const allowed: Decision = { allowed: true, reason: '' };
+export const noOpinion: Decision = { allowed: false, reason: '' };
+
 export interface Authorizer {
   authorize(attributes: Attributes): Decision | Promise<Decision>;
 }
@@ -66,6 +70,20 @@ export interface PolicyRule {
   readonly resourceNames: readonly string[];
   readonly nonResourceURLs: readonly string[];
 }
+
+export const emptyRule: PolicyRule = {
+  verbs: [],
+  apiGroups: [],
+  resources: [],
+  resourceNames: [],
+  nonResourceURLs: [],
+};
+
+/** The rules that allow everything. */
+export const fullAuthority: readonly PolicyRule[] = [
+  { ...emptyRule, verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
+  { ...emptyRule, verbs: ['*'], nonResourceURLs: ['*'] },
+];
 
 export interface ResolvedRules {
   readonly rules: readonly PolicyRule[];

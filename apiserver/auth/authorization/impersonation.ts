@@ -19,6 +19,7 @@ import {
   parseServiceAccountUsername,
   withImpliedGroups,
 } from '../authentication/implied-groups.js';
+import { nodesGroup } from './node/identity.js';
 
 /** One attribute of the impersonated identity. Each attribute is authorized separately. */
 interface IdentityAttribute {
@@ -41,7 +42,6 @@ interface ImpersonationMode {
 const authenticationGroup = 'authentication.k8s.io';
 const serviceAccountPrefix = 'system:serviceaccount:';
 const nodePrefix = 'system:node:';
-const nodesGroup = 'system:nodes';
 
 /**
  * Authorizes the impersonation of `target` and returns the effective user.
@@ -122,19 +122,11 @@ async function authorizeUserAndImpersonator(
 ): Promise<Decision> {
   const decision = await authorizer.authorize(action);
   if (!decision.allowed) return decision;
-  const denial = await impersonatorDenial(authorizer, action);
-  return denial === undefined ? decision : { allowed: false, reason: denial.message };
-}
-
-async function impersonatorDenial(
-  authorizer: Authorizer,
-  action: Attributes,
-): Promise<ApiError | undefined> {
   try {
     await requireImpersonatorAuthorized(authorizer, action);
-    return undefined;
+    return decision;
   } catch (error) {
-    if (error instanceof ApiError) return error;
+    if (error instanceof ApiError) return { allowed: false, reason: error.message };
     throw error;
   }
 }
@@ -259,14 +251,8 @@ async function firstDeniedAttribute(
  */
 const unconstrainedChecks = (action: Attributes, target: UserInfo): Attributes[] =>
   identityAttributes(target).map((attribute) => {
-    const isInAuthenticationGroup =
-      attribute.plural === 'uids' || attribute.plural === 'userextras';
-    return toAuthorizerAttributes(
-      attribute,
-      action,
-      'impersonate',
-      isInAuthenticationGroup ? authenticationGroup : '',
-    );
+    const group = ['uids', 'userextras'].includes(attribute.plural) ? authenticationGroup : '';
+    return toAuthorizerAttributes(attribute, action, 'impersonate', group);
   });
 
 const toAuthorizerAttributes = (

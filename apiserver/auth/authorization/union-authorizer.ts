@@ -1,9 +1,10 @@
 // The union authorizer for --authorization-mode. It calls the authorizers in order until one allows
 // or denies the request. Members of system:masters are always allowed, so that an administrator can
 // repair broken rules.
+import { andThen } from '../../../runtime/maybe-promise.js';
 import { mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { MetricFamily } from '../../../runtime/metrics.js';
-import type { Attributes, Decision, ResolvedRules } from './authorizer.js';
+import { type Attributes, type Decision, type ResolvedRules, allowed } from './authorizer.js';
 import type { Mode } from './always-allow-deny.js';
 
 /** An authorizer with its configured type and name, which also label its metrics. */
@@ -24,8 +25,6 @@ interface NoOpinions {
 }
 
 const emptyNoOpinions: NoOpinions = { reasons: [], errors: [] };
-
-const allowed: Decision = { allowed: true, reason: '' };
 
 export class UnionAuthorizer implements Mode {
   #chain: readonly CountedAuthorizer[] = [];
@@ -98,7 +97,7 @@ function authorizeChain(
       ? decision
       : authorizeChain(chain, attributes, index + 1, addNoOpinion(noOpinions, decision));
   const decision = current.mode.authorize(attributes);
-  return decision instanceof Promise ? decision.then(onDecision) : onDecision(decision);
+  return andThen(decision, onDecision);
 }
 
 /** Counts an allow or an explicit denial and returns true. Returns false for no opinion. */

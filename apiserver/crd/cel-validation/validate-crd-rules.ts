@@ -1,6 +1,5 @@
 // Validates the CEL rules of a CRD. Each must compile and may use `oldSelf` only where values can
 // be correlated. Estimated costs must stay within the per-rule and per-schema limits.
-import { type CompiledExpression } from '../../cel/environment.js';
 import { CompileBudget } from '../../cel/compile-budget.js';
 import {
   forbiddenField,
@@ -8,8 +7,9 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
+import type { CompileResult } from '../../cel/policy-expressions.js';
 import { propertyPath } from '../../schema/structural/schema-path.js';
 import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
 import { resolveRuleFieldPath } from './field-path.js';
@@ -62,55 +62,32 @@ export function* validateSchemaRules(schema: SchemaNode, path: string): Incremen
 const multiplyCardinality = (count: number | undefined, limit: unknown): number | undefined =>
   count === undefined || typeof limit !== 'number' ? undefined : count * limit;
 
-const isEmbeddedResource = (node: SchemaNode): boolean =>
-  node['x-kubernetes-embedded-resource'] === true;
-
 function* visit(position: SchemaPosition, state: ValidationState): Incremental<void> {
   const { node, path, maxCardinality } = position;
   if (!hasRules(node)) return;
   const { additionalProperties, items, properties = {} } = node;
+  const visitChild = (child: SchemaNode, changes: Partial<SchemaPosition>): Incremental<void> =>
+    visit({ ...position, node: child, isResource: isEmbeddedResource(child), ...changes }, state);
   for (const [name, child] of Object.entries(properties))
-    yield* visit(
-      {
-        ...position,
-        node: child,
-        path: propertyPath(path, name),
-        isResource: isEmbeddedResource(child),
-      },
-      state,
-    );
-  if (typeof additionalProperties === 'object') {
-    const nested = { node: additionalProperties, path: `${path}.additionalProperties` };
-    const cardinality = multiplyCardinality(maxCardinality, node['maxProperties']);
-    yield* visit(
-      {
-        ...position,
-        ...nested,
-        isResource: isEmbeddedResource(additionalProperties),
-        maxCardinality: cardinality,
-      },
-      state,
-    );
-  }
+    yield* visitChild(child, { path: propertyPath(path, name) });
+  if (typeof additionalProperties === 'object')
+    yield* visitChild(additionalProperties, {
+      path: `${path}.additionalProperties`,
+      maxCardinality: multiplyCardinality(maxCardinality, node['maxProperties']),
+    });
   if (items !== undefined) {
     const isKeyed = node['x-kubernetes-list-type'] === 'map';
-    const uncorrelatedListPath = position.uncorrelatedListPath ?? (isKeyed ? undefined : path);
-    const nested = {
-      node: items,
+    yield* visitChild(items, {
       path: `${path}.items`,
-      isResource: isEmbeddedResource(items),
-      uncorrelatedListPath,
-    };
-    yield* visit(
-      { ...nested, maxCardinality: multiplyCardinality(maxCardinality, node['maxItems']) },
-      state,
-    );
+      maxCardinality: multiplyCardinality(maxCardinality, node['maxItems']),
+      uncorrelatedListPath: position.uncorrelatedListPath ?? (isKeyed ? undefined : path),
+    });
   }
   const { rules, minBytes } = getCompiledRules(node, position.isResource);
   // Each value needs at least one more byte for a comma.
   const cardinality = maxCardinality ?? Math.floor(maxRequestBytes / (minBytes + 1));
   const withInvalidPath = rules.filter(
-    ({ fieldPath }) => fieldPath !== '' && !isValidFieldPath(fieldPath, node),
+    ({ fieldPath }) => fieldPath !== '' && resolveRuleFieldPath(fieldPath, node) === undefined,
   );
   for (const { index, fieldPath } of withInvalidPath) {
     const field = `${path}.x-kubernetes-validations[${index}].fieldPath`;
@@ -124,9 +101,6 @@ function* visit(position: SchemaPosition, state: ValidationState): Incremental<v
   }
 }
 
-const isValidFieldPath = (fieldPath: string, node: SchemaNode): boolean =>
-  resolveRuleFieldPath(fieldPath, node) !== undefined;
-
 function checkRule(
   rule: CompiledRule,
   position: SchemaPosition,
@@ -136,10 +110,7 @@ function checkRule(
   const rulePath = `${position.path}.x-kubernetes-validations[${rule.index}]`;
   // Safe because the compiled rules were read from this array.
   const rawRule = (position.node['x-kubernetes-validations'] as readonly JsonObject[])[rule.index];
-  const checkProgram = (
-    name: 'rule' | 'messageExpression',
-    program: CompiledExpression | string,
-  ): void => {
+  const checkProgram = (name: 'rule' | 'messageExpression', program: CompileResult): void => {
     const field = `${rulePath}.${name}`;
     if (typeof program === 'string') {
       const problem =
@@ -181,12 +152,7 @@ const ruleAsGoStruct = (rawRule: JsonObject = {}): JsonObject => ({
 
 function costMessage(subject: string, cost: number, limit: number): string {
   const factor = cost / limit;
-  const factorText =
-    factor > 100
-      ? 'more than 100x'
-      : factor < 1.5
-        ? `${factor.toFixed(6)}x`
-        : `${factor.toFixed(1)}x`;
+  const factorText = factor > 100 ? 'more than 100x' : `${factor.toFixed(factor < 1.5 ? 6 : 1)}x`;
   const advice =
     'try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared';
   return `${subject} exceeds budget by factor of ${factorText} (${advice})`;

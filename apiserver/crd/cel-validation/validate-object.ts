@@ -18,7 +18,7 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { chargeIteration } from '../../../runtime/scheduler/yield.js';
 import { isUnchanged, itemsByKeys } from '../../schema/structural/list-map-keys.js';
@@ -41,18 +41,8 @@ export function* validateCelRules(
 ): Incremental<FieldError[]> {
   const state: ValidationState = { errors: [], warn, remainingBudget: perObjectCostLimit };
   const isCorrelated = old !== undefined;
-  yield* visit(
-    {
-      isCorrelated,
-      isResource: true,
-      isUnchangedValue: undefined,
-      path: '',
-      value: object,
-      old,
-      node: schema,
-    },
-    state,
-  );
+  const root = { value: object, old, node: schema, path: '' };
+  yield* visit({ isCorrelated, isResource: true, isUnchangedValue: undefined, ...root }, state);
   return state.errors;
 }
 
@@ -130,9 +120,6 @@ function* visitItems(
     if (state.remainingBudget < 0) return;
   }
 }
-
-const isEmbeddedResource = (node: SchemaNode): boolean =>
-  node['x-kubernetes-embedded-resource'] === true;
 
 function* visitProperties(
   object: JsonObject,

@@ -9,8 +9,6 @@ import {
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isParsableUrl } from '../../apimachinery/webhook-url.js';
-import { validateDns1035Label } from '../../apimachinery/validation/names.js';
-import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import {
   getObject,
   isSet,
@@ -18,9 +16,11 @@ import {
   getString,
   getStrings,
 } from '../../apimachinery/field-accessors.js';
+import { reviewVersions } from '../../kinds/admissionregistration/webhook-configuration/webhook-configuration.js';
+import { ValidationContext } from '../../kinds/validation/validation-context.js';
+import { mustBeNonEmpty } from '../../kinds/validation/validators.js';
 
 const strategies = ['None', 'Webhook'];
-const reviewVersions = ['v1', 'v1beta1'];
 
 export function validateCrdConversion(
   conversion: JsonObject | undefined,
@@ -47,7 +47,8 @@ export function validateCrdConversion(
       required(`${path}.webhookClientConfig`, 'required when strategy is set to Webhook'),
     );
   else checkClient(client, `${path}.webhookClientConfig`, errors);
-  checkReviewVersions(versions, `${path}.conversionReviewVersions`, errors);
+  const ctx = new ValidationContext(undefined, path, errors);
+  ctx.check('conversionReviewVersions', [...versions], mustBeNonEmpty(reviewVersions));
 }
 
 function checkClient(client: JsonObject, path: string, errors: FieldError[]): void {
@@ -97,28 +98,4 @@ function checkService(service: JsonObject, path: string, errors: FieldError[]): 
   const urlPath = getString(service, 'path');
   if (urlPath !== '' && !urlPath.startsWith('/'))
     errors.push(invalid(`${path}.path`, urlPath, "must start with a '/'"));
-}
-
-function checkReviewVersions(
-  versions: readonly string[],
-  field: string,
-  errors: FieldError[],
-): void {
-  if (versions.length === 0) {
-    errors.push(required(field));
-    return;
-  }
-  const isRepeated = createDuplicateTracker();
-  for (const [index, version] of versions.entries()) {
-    if (isRepeated(version)) {
-      errors.push(invalid(`${field}[${index}]`, version, 'duplicate version'));
-      continue;
-    }
-    for (const problem of validateDns1035Label(version))
-      errors.push(invalid(`${field}[${index}]`, version, problem));
-  }
-  if (!versions.some((version) => reviewVersions.includes(version)))
-    errors.push(
-      invalid(field, [...versions], `must include at least one of ${reviewVersions.join(', ')}`),
-    );
 }

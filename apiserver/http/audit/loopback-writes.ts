@@ -1,7 +1,7 @@
 // Audits the writes of in-process clients. In a real cluster, controllers are ordinary API clients,
 // and without their events the log could not show what deleted a Pod. Their reads are not audited.
 import { randomUUID } from 'node:crypto';
-import { ApiError, internalError } from '../../apimachinery/api-error.js';
+import { ApiError, internalError, isNamespaces } from '../../apimachinery/api-error.js';
 import type { AuditHook } from '../../rest/rest-deps.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../../rest/rest-request.js';
 import type { Clock } from '../../../runtime/clock.js';
@@ -69,7 +69,6 @@ function toRequestInfo(request: RestRequest): ResourceInfo {
   const scope = namespace === '' ? [] : ['namespaces', namespace];
   const segments = [...root, version, ...scope, plural, name, subresource];
   const path = `/${segments.filter((segment) => segment !== '').join('/')}`;
-  const isNamespace = group === '' && plural === 'namespaces';
   return {
     type: 'resource',
     verb,
@@ -80,6 +79,6 @@ function toRequestInfo(request: RestRequest): ResourceInfo {
     subresource,
     name,
     trailingSegments: [],
-    namespace: isNamespace ? name : namespace,
+    namespace: isNamespaces(resource) ? name : namespace,
   };
 }

@@ -50,11 +50,8 @@ export interface NonResourceDeps {
  */
 export function createNonResourceRoutes(deps: NonResourceDeps): NonResourceHandler {
   const router = express.Router({ caseSensitive: true });
-  for (const [path, createHandler] of Object.entries(routeTable))
-    router
-      .route(path)
-      .get(toExpressHandler(createHandler(deps)))
-      .all(toExpressHandler(rejectMethod));
+  for (const [path, route] of Object.entries(createRouteTable(deps)))
+    router.route(path).get(toExpressHandler(route)).all(toExpressHandler(rejectMethod));
   router.use(toExpressHandler(notFoundReply));
   return async (context) => {
     // The router must match exactly the path that was authorized, which is already decoded.
@@ -97,61 +94,40 @@ async function requireAdministrator(
   throw authorizationError(attributes, { reason: `only administrators can ${action}` });
 }
 
-/** The route table, which also feeds the path index. */
-const routeTable: Readonly<Record<string, (deps: NonResourceDeps) => RouteHandler>> = {
-  '/': (deps) => (context) => pathList(context, deps),
-  '/.well-known/openid-configuration':
-    ({ openid }) =>
-    (context) =>
-      oidcConfigurationReply(context, openid),
-  [jwksPath]:
-    ({ openid }) =>
-    (context) =>
-      jwksReply(context, openid),
-  '/debug/api_priority_and_fairness{/*rest}':
-    ({ flowControl }) =>
-    (context) =>
-      dumpReply(context, flowControl) ?? notFoundReply(),
-  '/debug/trace':
-    ({ debugTrace, changes }) =>
-    async (context) => {
+/** The route table also feeds the path index. */
+function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteHandler>> {
+  const { openid, changes, store, keyRoot } = deps;
+  // A separate import keeps an OpenAPI request from loading prom-client.
+  const loadMetrics = loadOnDemand<RouteHandler>(async () =>
+    (await import('../metrics/endpoint.js')).createMetricsHandler(deps.metrics),
+  );
+  const routes: Readonly<Record<string, RouteHandler>> = {
+    '/': (context) => pathList(context, Object.keys(routes), deps),
+    '/.well-known/openid-configuration': (context) => oidcConfigurationReply(context, openid),
+    [jwksPath]: (context) => jwksReply(context, openid),
+    '/debug/api_priority_and_fairness{/*rest}': (context) =>
+      dumpReply(context, deps.flowControl) ?? notFoundReply(),
+    '/debug/trace': async (context) => {
       await requireAdministrator(context, changes, "trace other users' requests");
-      return debugTrace(context);
+      return deps.debugTrace(context);
     },
-  '/debug/console-link':
-    ({ consoleLink, changes }) =>
-    async (context) => {
+    '/debug/console-link': async (context) => {
       await requireAdministrator(context, changes, 'open the console');
-      const url = await consoleLink();
+      const url = await deps.consoleLink();
       if (url === undefined)
         throw new ApiError(404, 'NotFound', 'the server was started without --console');
       return jsonReply(context, { url });
     },
-  '/inspect/v1/keys':
-    ({ store, keyRoot, changes }) =>
-    (context) =>
+    '/inspect/v1/keys': (context) =>
       inspectReply(context, { store, apiStore: changes.deps.store, keyRoot }, changes.authorizer),
-  '/inspect/v1/changes':
-    ({ changes }) =>
-    (context) =>
-      objectHistoryReply(context, changes),
-  '/inspect/v1/moment':
-    ({ changes: { deps, timeline } }) =>
-    (context) =>
-      revisionAtTimeReply(context, { store: deps.store, timeline }),
-  '/metrics': ({ metrics }) => {
-    // A separate import keeps an OpenAPI request from loading prom-client.
-    const load = loadOnDemand<RouteHandler>(async () =>
-      (await import('../metrics/endpoint.js')).createMetricsHandler(metrics),
-    );
-    return async (context) => (await load())(context);
-  },
-  '/openapi/v2': ({ openapiV2 }) => openapiV2,
-  '/openapi/v3{/*rest}':
-    ({ openapiV3 }) =>
-    async (context) =>
-      (await openapiV3(context)) ?? notFoundReply(),
-};
+    '/inspect/v1/changes': (context) => objectHistoryReply(context, changes),
+    '/inspect/v1/moment': (context) => revisionAtTimeReply(context, changes),
+    '/metrics': async (context) => (await loadMetrics())(context),
+    '/openapi/v2': deps.openapiV2,
+    '/openapi/v3{/*rest}': async (context) => (await deps.openapiV3(context)) ?? notFoundReply(),
+  };
+  return routes;
+}
 
 /** Paths that the core routes serve. */
 const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version'];
@@ -160,9 +136,13 @@ const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version']
  * Serves the path index, like kube-apiserver. It is not included in 404 responses, which users
  * without access to the index could read.
  */
-function pathList(context: RequestContext, { apiPaths }: NonResourceDeps): Reply {
+function pathList(
+  context: RequestContext,
+  routes: readonly string[],
+  { apiPaths }: NonResourceDeps,
+): Reply {
   // The first route is the index itself.
-  const [, ...routePaths] = Object.keys(routeTable).map((path) => path.replace('{/*rest}', ''));
+  const [, ...routePaths] = routes.map((path) => path.replace('{/*rest}', ''));
   const paths = new Set([...corePaths, ...apiPaths(), ...routePaths]);
   return jsonReply(context, { paths: [...paths].sort() });
 }

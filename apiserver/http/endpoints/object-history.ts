@@ -10,7 +10,7 @@ import type { Resource } from '../../kinds/resource.js';
 import type { ApiDeps } from '../../api-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
-import type { KeyValue, StoreStatus } from '../../../store/index.js';
+import type { KeyValue } from '../../../store/index.js';
 import type { RequestContext, Output, Reply } from '../request-context.js';
 import { checkResourceScope } from './resource-routes.js';
 import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
@@ -41,25 +41,20 @@ export async function objectHistoryReply(
     resource: info,
     path,
   });
-  const location = locateObject(historyDeps.deps, info);
-  const status = await mapStoreErrors(historyDeps.deps.store.status());
-  const oldestRevision = Math.max(1, status.compactRevision);
+  const { deps } = historyDeps;
+  const location = locateObject(deps, info);
+  const { revision, compactRevision } = await mapStoreErrors(deps.store.status());
+  const oldestRevision = Math.max(1, compactRevision);
   const { kvs } = await mapStoreErrors(
-    historyDeps.deps.store.range({ key: encodeUtf8(location.key), revision: oldestRevision }),
+    deps.store.range({ key: encodeUtf8(location.key), revision: oldestRevision }),
   );
+  const history = { location, revision, oldestRevision, oldestValue: kvs[0] };
   return {
     type: 'stream',
     code: 200,
     contentType: 'application/json',
     writeBody: (output) => {
-      void streamHistory({
-        ...historyDeps,
-        output,
-        location,
-        oldestValue: kvs[0],
-        status,
-        oldestRevision,
-      });
+      void streamHistory(historyDeps, history, output);
     },
   };
 }
@@ -72,24 +67,18 @@ function locateObject({ resources, layout }: ApiDeps, info: ResourceInfo): Objec
   return { resource, key: layout.key(resource, namespace, name) };
 }
 
-interface HistoryStream extends ObjectHistoryDeps {
-  readonly output: Output;
+interface History {
   readonly location: ObjectLocation;
-  readonly oldestValue: KeyValue | undefined;
-  readonly status: StoreStatus;
+  readonly revision: number;
   readonly oldestRevision: number;
+  readonly oldestValue: KeyValue | undefined;
 }
 
-async function streamHistory({
-  output,
-  location,
-  oldestValue,
-  status,
-  oldestRevision,
-  deps,
-  timeline,
-}: HistoryStream): Promise<void> {
-  const { revision } = status;
+async function streamHistory(
+  { deps, timeline }: ObjectHistoryDeps,
+  { location, revision, oldestRevision, oldestValue }: History,
+  output: Output,
+): Promise<void> {
   const cache = deps.caches.for(location.resource);
   const stop = new AbortController();
   output.onClose(() => {

@@ -2,8 +2,9 @@
 // the REST layer and renders the result in the negotiated format.
 import { setImmediate } from 'node:timers/promises';
 import { ApiError, noSuchResource } from '../../apimachinery/api-error.js';
+import { ownValue } from '../../apimachinery/json/json.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
-import type { Resource, Verb } from '../../kinds/resource.js';
+import { type Resource, type Verb, allVerbs } from '../../kinds/resource.js';
 import type { Rest, RestRequest } from '../../rest/rest-request.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import { yieldIfOverBudget } from '../../../runtime/scheduler/yield.js';
@@ -24,16 +25,7 @@ export const methodNotAllowedError = (): ApiError =>
     { details: {} },
   );
 
-const verbs: ReadonlySet<string> = new Set<Verb>([
-  'create',
-  'delete',
-  'deletecollection',
-  'get',
-  'list',
-  'patch',
-  'update',
-  'watch',
-]);
+const verbs: ReadonlySet<string> = new Set(allVerbs);
 const isVerb = (verb: string): verb is Verb => verbs.has(verb);
 const verbsWithBody = new Set<Verb>(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
@@ -47,7 +39,6 @@ export class ResourceRoutes {
   readonly #restHandler: Rest;
   readonly #deps: ResourceRoutesDeps;
   readonly #onWarning: (text: string) => void;
-  #warnings: string[] | undefined;
   readonly #negotiator = new Negotiator();
 
   /** @param onWarning receives each API warning, because many clients do not display them */
@@ -161,9 +152,7 @@ export function checkResourceScope({ group, scope }: Resource, info: ResourceInf
 }
 
 function subresourceVerb(resource: Resource, info: ResourceInfo): Verb {
-  const subresource = Object.hasOwn(resource.subresources, info.subresource)
-    ? resource.subresources[info.subresource]
-    : undefined;
+  const subresource = ownValue(resource.subresources, info.subresource);
   if (subresource === undefined) throw noSuchResource();
   const { verb } = info;
   if (!isVerb(verb)) throw methodNotAllowedError();
@@ -250,22 +239,12 @@ class HttpRestRequest implements RestRequest {
 
   get annotate(): RestRequest['annotate'] {
     const { record } = this.#context;
-    return (
-      record &&
-      ((key, value) => {
-        record.annotate(key, value);
-      })
-    );
+    return record?.annotate.bind(record);
   }
 
   get auditRequestObject(): RestRequest['auditRequestObject'] {
     const { record } = this.#context;
-    return (
-      record &&
-      ((value) => {
-        record.recordRequest(value);
-      })
-    );
+    return record?.recordRequest.bind(record);
   }
 
   get warnings(): string[] {

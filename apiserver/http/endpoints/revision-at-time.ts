@@ -1,22 +1,16 @@
 // Serves /inspect/v1/moment: the range of retained revisions and, with ?time=2026-01-02T03:04:05Z,
 // the revision at that time.
 import { badRequest, gone } from '../../apimachinery/api-error.js';
-import type { Timeline } from '../../storage/revision-timeline.js';
 import { mapStoreErrors } from '../../storage/store-errors.js';
-import type { KeyValueStore } from '../../../store/index.js';
 import { jsonReply } from '../response/json-body.js';
 import type { RequestContext, Reply } from '../request-context.js';
-
-export interface RevisionAtTimeDeps {
-  readonly store: KeyValueStore;
-  readonly timeline: Timeline;
-}
+import type { ObjectHistoryDeps } from './object-history.js';
 
 export async function revisionAtTimeReply(
   context: RequestContext,
-  { store, timeline }: RevisionAtTimeDeps,
+  { deps, timeline }: ObjectHistoryDeps,
 ): Promise<Reply> {
-  const { revision, compactRevision } = await mapStoreErrors(store.status());
+  const { revision, compactRevision } = await mapStoreErrors(deps.store.status());
   const oldest = Math.max(1, compactRevision);
   const range = { revision, oldest, oldestTime: toIsoString(timeline.timeOf(oldest)) };
   const time = context.query.get('time');

@@ -64,7 +64,10 @@ function beginAudit(log: AuditLog, context: RequestContext): void {
   context.onSettled(() => {
     write('ResponseComplete');
   });
-  if (isLongRunning(context.info)) auditResponseStart(context, write);
+  if (isLongRunning(context.info))
+    context.onReply(() => {
+      write('ResponseStarted');
+    });
 }
 
 /**
@@ -80,9 +83,3 @@ function auditedRequestInfo(context: RequestContext): RequestInfo {
     name: nameFromFieldSelector(info.verb, context.query.get('fieldSelector') ?? ''),
   };
 }
-
-const auditResponseStart = (context: RequestContext, write: (stage: AuditStage) => void): void => {
-  context.onReply(() => {
-    write('ResponseStarted');
-  });
-};

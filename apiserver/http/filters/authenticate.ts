@@ -1,7 +1,9 @@
 // The authentication filter. Identifies the user or rejects the request with 401. Requests without
 // credentials become system:anonymous where the configuration allows it.
+import { andThen } from '../../../runtime/maybe-promise.js';
 import { ApiError, unauthorized } from '../../apimachinery/api-error.js';
-import type { Authenticator, Identity } from '../../auth/authentication/authenticator.js';
+import type { Authenticator } from '../../auth/authentication/authenticator.js';
+import type { Identity } from '../../auth/authentication/x509.js';
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
 import { anonymous } from '../../apimachinery/user-info.js';
 import { warningHeader } from '../response/util.js';
@@ -12,16 +14,10 @@ export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string
 
 export const authenticate =
   (authenticator: Authenticator, mode: AnonymousMode): Filter =>
-  (context) => {
-    const identity = identify(authenticator, context);
-    if (!(identity instanceof Promise)) {
+  (context) =>
+    andThen(identify(authenticator, context), (identity) => {
       applyIdentity(context, identity, mode);
-      return;
-    }
-    return identity.then((resolved) => {
-      applyIdentity(context, resolved, mode);
     });
-  };
 
 /**
  * Prevents cross-site WebSocket hijacking. A browser lets any page open a WebSocket with the user's

@@ -1,4 +1,5 @@
 // The authorization filter. A denial becomes a 403 with kube-apiserver's message.
+import { andThen } from '../../../runtime/maybe-promise.js';
 import {
   authorizationError,
   type Attributes,
@@ -14,16 +15,10 @@ import { parseRequestInfo, type ResourceInfo } from './request-info.js';
 
 export const authorize =
   (authorizer: Authorizer): Filter =>
-  (context) => {
-    const decision = authorizer.authorize(authorizationAttributes(context));
-    if (!(decision instanceof Promise)) {
+  (context) =>
+    andThen(authorizer.authorize(authorizationAttributes(context)), (decision) => {
       enforce(context, decision);
-      return;
-    }
-    return decision.then((resolved) => {
-      enforce(context, resolved);
     });
-  };
 
 function enforce(context: RequestContext, decision: Decision): void {
   const { allowed, reason, error } = decision;

@@ -60,35 +60,17 @@ export class RequestMetrics {
     const key = `${verb} ${dryRunOf(context)} ${target}`;
     const existing = this.#series.get(key);
     if (existing !== undefined) return existing;
-    return this.#series.size < maxSeries
-      ? this.#createSeries(key, context, verb)
-      : this.#overflowSeries(verb);
+    if (this.#series.size < maxSeries) return this.#add(key, labelsOf(context, verb));
+    const overflowKey = `${verb} rest`;
+    return this.#series.get(overflowKey) ?? this.#add(overflowKey, { verb, resource: 'others' });
   }
 
-  #overflowSeries(verb: string): RequestSeries {
-    const key = `${verb} rest`;
-    const existing = this.#series.get(key);
-    if (existing !== undefined) return existing;
-    const series = newSeries({ verb, resource: 'others' });
-    this.#series.set(key, series);
-    return series;
-  }
-
-  #createSeries(key: string, context: RequestContext, verb: string): RequestSeries {
-    const { info } = context;
-    const series = newSeries({
-      verb,
-      dry_run: dryRunOf(context),
-      ...(info.type === 'resource' && context.isServed
-        ? {
-            group: info.group,
-            version: info.version,
-            resource: info.plural,
-            subresource: info.subresource,
-            scope: scopeOf(info),
-          }
-        : { subresource: labeledPaths.has(info.path) ? info.path : '' }),
-    });
+  #add(key: string, labels: Partial<typeof noLabels>): RequestSeries {
+    const series = {
+      labels: { ...noLabels, ...labels },
+      countByCode: new Map<number, number>(),
+      seconds: new BucketCounts(durationBuckets),
+    };
     this.#series.set(key, series);
     return series;
   }
@@ -108,11 +90,14 @@ const noLabels = {
   version: '',
 };
 
-const newSeries = (labels: Partial<typeof noLabels>): RequestSeries => ({
-  labels: { ...noLabels, ...labels },
-  countByCode: new Map(),
-  seconds: new BucketCounts(durationBuckets),
-});
+function labelsOf(context: RequestContext, verb: string): Partial<typeof noLabels> {
+  const { info } = context;
+  const common = { verb, dry_run: dryRunOf(context) };
+  if (info.type === 'path' || !context.isServed)
+    return { ...common, subresource: labeledPaths.has(info.path) ? info.path : '' };
+  const { group, version, plural, subresource } = info;
+  return { ...common, group, version, resource: plural, subresource, scope: scopeOf(info) };
+}
 
 const countedMethods: ReadonlySet<string> = new Set(['DELETE', 'PATCH', 'POST', 'PUT']);
 const applyMediaType = 'application/apply-patch+yaml';

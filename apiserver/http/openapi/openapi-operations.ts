@@ -1,8 +1,8 @@
 // Describes the API's paths and operations independently of the OpenAPI version. Operation IDs and
 // tags match upstream, because generated clients take their names from them.
 import type { GroupVersionKind } from '../../apimachinery/kube-object.js';
-
 import type { Resource, SchemaName, Subresource, Verb } from '../../kinds/resource.js';
+import { capitalize } from '../../schema/field-descriptions.js';
 import { parametersNamed, queryParameters, type Parameter } from './openapi-parameters.js';
 
 export type Method = 'delete' | 'get' | 'head' | 'options' | 'patch' | 'post' | 'put';
@@ -41,59 +41,43 @@ const patchSchema: SchemaName = `${meta}.Patch`;
 const deleteOptionsSchema: SchemaName = `${meta}.DeleteOptions`;
 const statusSchema: SchemaName = `${meta}.Status`;
 
-/** Returns the schema name of a resource's list kind. */
 export const listSchema = (resource: Resource): SchemaName => `${resource.schema}List`;
 
-/** Returns all paths of one group version. */
-export function buildApiPaths(resources: readonly Resource[]): ApiPath[] {
-  return resources.flatMap((resource) => [
-    ...collectionPaths(resource),
-    ...objectPaths(resource),
-    ...Object.values(resource.subresources).flatMap((subresource) =>
-      subresourcePaths(resource, subresource),
-    ),
-  ]);
-}
+export const buildApiPaths = (resource: Resource): ApiPath[] => [
+  ...collectionPaths(resource),
+  ...objectPaths(resource),
+  ...Object.values(resource.subresources).flatMap((subresource) =>
+    subresourcePaths(resource, subresource),
+  ),
+];
 
 export const groupVersionPath = (group: string, version: string): string =>
   group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 
 function collectionPaths(resource: Resource): ApiPath[] {
-  const root = groupVersionPath(resource.group, resource.version);
+  const { group, version, plural, kind, verbs } = resource;
   const isNamespaced = resource.scope === 'Namespaced';
-  const base = isNamespaced ? `${root}/namespaces/{namespace}` : root;
-  const operations = (['list', 'create', 'deletecollection'] as const)
-    .filter((verb) => resource.verbs.includes(verb))
-    .map((verb) => buildOperation(resource, verb, isNamespaced ? 'Namespaced' : ''));
-  const paths = [
-    apiPath(`${base}/${resource.plural}`, isNamespaced ? ['namespace'] : [], operations),
-  ];
-  if (isNamespaced && resource.verbs.includes('list'))
-    paths.push(
-      apiPath(
-        `${root}/${resource.plural}`,
-        [],
-        [{ ...buildOperation(resource, 'list', ''), id: allNamespacesId(resource) }],
-      ),
-    );
+  const operations = buildOperations(resource, ['list', 'create', 'deletecollection']);
+  const paths = [apiPath(collectionPath(resource), isNamespaced ? ['namespace'] : [], operations)];
+  if (isNamespaced && verbs.includes('list')) {
+    const id = `list${groupVersionId(resource)}${kind}ForAllNamespaces`;
+    const list = { ...buildOperation(resource, 'list'), id };
+    paths.push(apiPath(`${groupVersionPath(group, version)}/${plural}`, [], [list]));
+  }
   return paths.filter((candidate) => candidate.operations.length > 0);
 }
 
 function objectPaths(resource: Resource): ApiPath[] {
-  const operations = (['get', 'update', 'patch', 'delete'] as const)
-    .filter((verb) => resource.verbs.includes(verb))
-    .map((verb) =>
-      buildOperation(resource, verb, resource.scope === 'Namespaced' ? 'Namespaced' : ''),
-    );
+  const operations = buildOperations(resource, ['get', 'update', 'patch', 'delete']);
   return operations.length === 0
     ? []
     : [apiPath(objectPath(resource), objectPathParameters(resource), operations)];
 }
 
-const objectPath = (resource: Resource): string =>
-  resource.scope === 'Namespaced'
-    ? `${groupVersionPath(resource.group, resource.version)}/namespaces/{namespace}/${resource.plural}/{name}`
-    : `${groupVersionPath(resource.group, resource.version)}/${resource.plural}/{name}`;
+const collectionPath = ({ group, version, scope, plural }: Resource): string =>
+  `${groupVersionPath(group, version)}${scope === 'Namespaced' ? '/namespaces/{namespace}' : ''}/${plural}`;
+
+const objectPath = (resource: Resource): string => `${collectionPath(resource)}/{name}`;
 
 const objectPathParameters = (resource: Resource): string[] =>
   resource.scope === 'Namespaced' ? ['name', 'namespace'] : ['name'];
@@ -115,7 +99,9 @@ interface VerbSpec {
   readonly describe: (kind: string) => string;
 }
 
-const verbSpecs: Readonly<Record<Exclude<Verb, 'watch'>, VerbSpec>> = {
+type OperationVerb = Exclude<Verb, 'watch'>;
+
+const verbSpecs: Readonly<Record<OperationVerb, VerbSpec>> = {
   list: {
     method: 'get',
     action: 'list',
@@ -167,18 +153,19 @@ const verbSpecs: Readonly<Record<Exclude<Verb, 'watch'>, VerbSpec>> = {
   },
 };
 
-function buildOperation(
-  resource: Resource,
-  verb: Exclude<Verb, 'watch'>,
-  scope: string,
-): Operation {
+const buildOperations = (resource: Resource, verbs: readonly OperationVerb[]): Operation[] =>
+  verbs
+    .filter((verb) => resource.verbs.includes(verb))
+    .map((verb) => buildOperation(resource, verb));
+
+function buildOperation(resource: Resource, verb: OperationVerb): Operation {
   const { method, action, idPrefix, codes, describe } = verbSpecs[verb];
   const collectionPart = verb === 'deletecollection' ? 'Collection' : '';
   const { group, version, kind } = resource;
   return {
     method,
     action,
-    id: `${idPrefix}${groupIdPart(group)}${capitalize(version)}${collectionPart}${scope}${kind}`,
+    id: `${idPrefix}${groupVersionId(resource)}${collectionPart}${scopedKind(resource)}`,
     tag: tagOf(resource),
     description: describe(kind),
     kind: { group, version, kind },
@@ -189,8 +176,11 @@ function buildOperation(
   };
 }
 
-const allNamespacesId = (resource: Resource): string =>
-  `list${groupIdPart(resource.group)}${capitalize(resource.version)}${resource.kind}ForAllNamespaces`;
+const groupVersionId = ({ group, version }: Resource): string =>
+  groupIdPart(group) + capitalize(version);
+
+const scopedKind = ({ scope, kind }: Resource): string =>
+  scope === 'Namespaced' ? `Namespaced${kind}` : kind;
 
 const anyMediaType = ['*/*'];
 
@@ -238,14 +228,13 @@ function subresourcePaths(resource: Resource, subresource: Subresource): ApiPath
   if (subresource.verbs[0] === 'connect')
     return connectPaths(resource, subresource, path, pathParameters);
   const { schema, kind } = subresource;
-  const scope = resource.scope === 'Namespaced' ? 'Namespaced' : '';
   const operations = subresource.verbs.flatMap((verb) => {
     if (verb === 'watch' || verb === 'connect') return [];
     const { method, action, idPrefix, codes, describe } = verbSpecs[verb];
     const result: Operation = {
       method,
       action,
-      id: `${idPrefix}${groupIdPart(resource.group)}${capitalize(resource.version)}${scope}${resource.kind}${capitalize(subresource.name)}`,
+      id: `${idPrefix}${groupVersionId(resource)}${scopedKind(resource)}${capitalize(subresource.name)}`,
       tag: tagOf(resource),
       description: `${describe(resource.kind).slice(0, -1)}: its ${subresource.name}.`,
       kind,
@@ -259,16 +248,8 @@ function subresourcePaths(resource: Resource, subresource: Subresource): ApiPath
   return [apiPath(path, pathParameters, operations)];
 }
 
-const connectMethods: readonly Method[] = ['get', 'post'];
-const proxyMethods: readonly Method[] = [
-  'get',
-  'put',
-  'post',
-  'delete',
-  'options',
-  'head',
-  'patch',
-];
+const connectMethods = ['get', 'post'] as const;
+const proxyMethods = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] as const;
 
 function connectPaths(
   resource: Resource,
@@ -277,11 +258,11 @@ function connectPaths(
   pathParameters: readonly string[],
 ): ApiPath[] {
   const methods = name === 'proxy' ? proxyMethods : connectMethods;
-  const buildOperations = (suffix: string): Operation[] =>
+  const connectOperations = (suffix: string): Operation[] =>
     methods.map((method) => ({
       method,
       action: 'connect',
-      id: `connect${groupIdPart(resource.group)}${capitalize(resource.version)}${capitalize(method)}${resource.scope === 'Namespaced' ? 'Namespaced' : ''}${resource.kind}${capitalize(name)}${suffix}`,
+      id: `connect${groupVersionId(resource)}${capitalize(method)}${scopedKind(resource)}${capitalize(name)}${suffix}`,
       tag: tagOf(resource),
       description: `Connect ${method.toUpperCase()} requests to the ${name} of one ${resource.kind}.`,
       kind,
@@ -290,13 +271,13 @@ function connectPaths(
       responseSchema: undefined,
       codes: [200],
     }));
-  const paths = [apiPath(path, pathParameters, buildOperations(''))];
+  const paths = [apiPath(path, pathParameters, connectOperations(''))];
   if (name === 'proxy')
-    paths.push(apiPath(`${path}/{path}`, [...pathParameters, 'path'], buildOperations('WithPath')));
+    paths.push(
+      apiPath(`${path}/{path}`, [...pathParameters, 'path'], connectOperations('WithPath')),
+    );
   return paths;
 }
-
-const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
 /**
  * Formats a group for operation IDs: `rbac.authorization.k8s.io` becomes `RbacAuthorization`, and
@@ -315,3 +296,10 @@ function tagOf({ group, version }: Resource): string {
   const word = groupIdPart(group);
   return `${word.slice(0, 1).toLowerCase()}${word.slice(1)}_${version}`;
 }
+
+const codeNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
+export const describeCode = (code: number): string => codeNames[code] ?? '';
+
+const mediaTypes = ['application/json', 'application/yaml'];
+export const responseMediaTypes = (action: string): readonly string[] =>
+  action === 'list' ? [...mediaTypes, 'application/json;stream=watch'] : mediaTypes;

@@ -8,18 +8,19 @@ export interface Parameter {
   readonly description: string;
 }
 
-const query = (
-  name: string,
-  type: Parameter['type'],
-  description: string,
-): readonly [string, Parameter] => [name, { name, in: 'query', type, description }];
-
-const path = (name: string, description: string): readonly [string, Parameter] => [
+const query = (name: string, type: Parameter['type'], description: string): Parameter => ({
   name,
-  { name, in: 'path', type: 'string', description },
-];
+  in: 'query',
+  type,
+  description,
+});
 
-const parametersByName: ReadonlyMap<string, Parameter> = new Map([
+const path = (name: string, description: string): Parameter => ({
+  ...query(name, 'string', description),
+  in: 'path',
+});
+
+const parameters = [
   path('name', 'Name of the object.'),
   path('namespace', 'Namespace of the object or collection.'),
   path('path', 'Remainder of the URL path, forwarded unchanged.'),
@@ -94,7 +95,8 @@ const parametersByName: ReadonlyMap<string, Parameter> = new Map([
     'string',
     'How dependents are garbage-collected: Orphan, Background or Foreground.',
   ),
-]);
+];
+const parametersByName = new Map(parameters.map((parameter) => [parameter.name, parameter]));
 
 const listParameters = [
   'fieldSelector',

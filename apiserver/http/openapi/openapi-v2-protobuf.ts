@@ -31,19 +31,19 @@ export class SwaggerEncoder {
     return writer.take();
   }
 
-  path(name: string, path: SwaggerPath): Uint8Array {
+  readonly path = (name: string, path: SwaggerPath): Uint8Array => {
     this.#schemas.entry(2, name, () => {
       this.#operations.path(path);
     });
     return this.#writer.take();
-  }
+  };
 
-  definition(name: string, node: SwaggerNode): Uint8Array {
+  readonly definition = (name: string, node: SwaggerNode): Uint8Array => {
     this.#schemas.entry(1, name, () => {
       this.#schemas.schema(node);
     });
     return this.#writer.take();
-  }
+  };
 
   /** Returns the tag and length that precede all paths or all definitions. */
   opening(part: 'paths' | 'definitions', entries: readonly Uint8Array[]): Uint8Array {

@@ -19,11 +19,17 @@ import {
   type AggregatedVersions,
 } from '../proxy/aggregated-documents.js';
 import { DocumentBuilder, ByteBudget, evictOnFailure } from './document-builder.js';
-import { buildApiPaths, type ApiPath, type Operation } from './openapi-operations.js';
+import {
+  buildApiPaths,
+  type ApiPath,
+  type Operation,
+  describeCode,
+  responseMediaTypes,
+  type OperationBody,
+} from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
 import { SwaggerEncoder } from './openapi-v2-protobuf.js';
-import { describeCode } from './openapi-v3.js';
 import type {
   SwaggerHead,
   SwaggerNode,
@@ -105,16 +111,8 @@ export class OpenApiV2 {
     const definitions = await definitionsFor(resources, this.#types, budget);
     const encoder = new SwaggerEncoder();
     const parts = {
-      paths: await encodeEntries(
-        this.#paths(resources),
-        (name, path) => encoder.path(name, path),
-        budget,
-      ),
-      definitions: await encodeEntries(
-        this.#definitions(definitions),
-        (name, node) => encoder.definition(name, node),
-        budget,
-      ),
+      paths: await encodeEntries(this.#paths(resources), encoder.path, budget),
+      definitions: await encodeEntries(this.#definitions(definitions), encoder.definition, budget),
     };
     const builder = new DocumentBuilder(budget);
     await builder.add(encoder.head(this.#head));
@@ -128,7 +126,7 @@ export class OpenApiV2 {
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, SwaggerPath]> {
     const remote = new Map(this.#aggregated.flatMap(({ swagger }) => [...(swagger?.paths ?? [])]));
     for (const resource of resources)
-      for (const path of buildApiPaths([resource]))
+      for (const path of buildApiPaths(resource))
         if (!remote.has(path.path)) yield [path.path, this.#path(path)];
     yield* remote;
   }
@@ -164,30 +162,24 @@ export class OpenApiV2 {
     return converted;
   }
 
+  #bodyParameter({ isRequired, schema }: OperationBody): SwaggerParameter {
+    const required = isRequired ? { required: true } : {};
+    return { in: 'body', name: 'body', ...required, schema: this.#writer.ref(schema) };
+  }
+
   #operation(operation: Operation): SwaggerOperation {
     const { tag, description, id, parameters, body, codes, action, kind, responseSchema } =
       operation;
     const schema =
       responseSchema === undefined ? { type: 'string' } : this.#writer.ref(responseSchema);
-    const bodyParameter: SwaggerParameter[] =
-      body === undefined
-        ? []
-        : [
-            {
-              in: 'body',
-              name: 'body',
-              ...(body.isRequired ? { required: true } : {}),
-              schema: this.#writer.ref(body.schema),
-            },
-          ];
+    const bodyParameter = body === undefined ? [] : [this.#bodyParameter(body)];
     const responses = codes.map(
       (code) => [code, { description: describeCode(code), schema }] as const,
     );
     return {
       description,
       consumes: body?.mediaTypes ?? ['*/*'],
-      produces:
-        action === 'list' ? [...responseMediaTypes, `${json};stream=watch`] : responseMediaTypes,
+      produces: responseMediaTypes(action),
       tags: [tag],
       operationId: id,
       parameters: [...bodyParameter, ...parameters.map((parameter) => this.#parameter(parameter))],
@@ -199,10 +191,8 @@ export class OpenApiV2 {
 }
 
 /** Throws a 406 error if the client accepts neither format. */
-function mediaTypeFor(accept: string | undefined): typeof json | typeof protobuf {
-  for (const { type, subtype } of parseAccept(
-    accept === undefined || accept === '' ? '*/*' : accept,
-  )) {
+function mediaTypeFor(accept = ''): typeof json | typeof protobuf {
+  for (const { type, subtype } of parseAccept(accept === '' ? '*/*' : accept)) {
     const media = `${type}/${subtype}`;
     if (type === '*' || media === json || media === 'application/*') return json;
     if (media === protobufV1 || media === protobuf) return protobuf;
@@ -223,8 +213,6 @@ async function encodeEntries<T>(
   }
   return encoded;
 }
-
-const responseMediaTypes = [json, 'application/yaml'];
 
 const parameterFrom = ({ name, in: location, type, description }: Parameter): SwaggerParameter => ({
   uniqueItems: true,

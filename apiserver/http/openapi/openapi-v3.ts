@@ -24,6 +24,8 @@ import {
   type ApiPath,
   type Operation,
   type OperationBody,
+  responseMediaTypes,
+  describeCode,
 } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
@@ -38,6 +40,8 @@ interface VersionDocument {
   readonly definitions: ReadonlyMap<SchemaName, SchemaNode>;
   readonly document: CachedDocument;
 }
+
+type ServedVersion = Readonly<Record<'group' | 'version' | 'root', string>>;
 
 interface CachedOpenApi {
   /** The registry generation for which the document is valid. */
@@ -85,16 +89,9 @@ export class OpenApiV3 {
     this.#refresh();
     const documentPath = path.replace(/\/$/, '').slice('/openapi/v3'.length);
     if (documentPath === '') return (await this.#currentIndex()).replyTagged(request);
-    const groupVersion = this.#resources
-      .groups()
-      .flatMap(({ name, versions }) =>
-        versions.map((versionName) => ({ group: name, version: versionName })),
-      )
-      .find(
-        ({ group, version: versionName }) => groupVersionPath(group, versionName) === documentPath,
-      );
+    const groupVersion = this.#groupVersions().find(({ root }) => root === documentPath);
     if (groupVersion === undefined) return undefined;
-    const document = await this.#documentOf(groupVersion.group, groupVersion.version);
+    const document = await this.#documentOf(groupVersion);
     if (hash === null || hash === '') {
       await document.prepare(request);
       return document.replyTagged(request, { 'Cache-Control': 'no-cache, private' });
@@ -106,19 +103,21 @@ export class OpenApiV3 {
     return document.replyTagged(request, headers);
   }
 
+  #groupVersions(): ServedVersion[] {
+    return this.#resources
+      .groups()
+      .flatMap(({ name: group, versions }) =>
+        versions.map((version) => ({ group, version, root: groupVersionPath(group, version) })),
+      );
+  }
+
   #refresh(): void {
     if (this.#aggregated !== this.#findAggregated()) this.#index = undefined;
     this.#aggregated = this.#findAggregated();
     if (this.#generation === this.#resources.generation) return;
     this.#generation = this.#resources.generation;
     this.#index = undefined;
-    const served = new Set(
-      this.#resources
-        .groups()
-        .flatMap(({ name, versions }) =>
-          versions.map((versionName) => groupVersionPath(name, versionName)),
-        ),
-    );
+    const served = new Set(this.#groupVersions().map(({ root }) => root));
     for (const root of this.#documents.keys()) if (!served.has(root)) this.#documents.delete(root);
   }
 
@@ -133,12 +132,10 @@ export class OpenApiV3 {
 
   async #buildIndex(): Promise<CachedDocument> {
     const paths: Record<string, unknown> = {};
-    for (const { name, versions } of this.#resources.groups())
-      for (const version of versions) {
-        const root = groupVersionPath(name, version);
-        const document = await this.#documentOf(name, version);
-        paths[root.slice(1)] = { serverRelativeURL: documentUrl(root, document) };
-      }
+    for (const served of this.#groupVersions()) {
+      const document = await this.#documentOf(served);
+      paths[served.root.slice(1)] = { serverRelativeURL: documentUrl(served.root, document) };
+    }
     // kubectl fails on a document that it cannot fetch, and falls back to v2 for one that is absent.
     for (const { group, version, isAvailable, openApiV3Url: url } of this.#aggregated)
       paths[`apis/${group}/${version}`] =
@@ -146,8 +143,7 @@ export class OpenApiV3 {
     return new CachedDocument(encodeUtf8(JSON.stringify({ paths })), json);
   }
 
-  async #documentOf(group: string, version: string): Promise<CachedDocument> {
-    const root = groupVersionPath(group, version);
+  async #documentOf({ group, version, root }: ServedVersion): Promise<CachedDocument> {
     let cached = this.#documents.get(root);
     if (cached?.generation !== this.#generation) {
       const built = this.#buildIfChanged(this.#resources.version(group, version), cached?.built);
@@ -196,7 +192,7 @@ export class OpenApiV3 {
 
   *#paths(resources: readonly Resource[]): Iterable<readonly [string, string]> {
     for (const resource of resources)
-      for (const path of buildApiPaths([resource])) yield [path.path, this.#pathJson(path)];
+      for (const path of buildApiPaths(resource)) yield [path.path, this.#pathJson(path)];
   }
 
   *#schemas(definitions: ReadonlyMap<SchemaName, SchemaNode>): Iterable<readonly [string, string]> {
@@ -236,10 +232,7 @@ export class OpenApiV3 {
       description,
       operationId: id,
       ...(body === undefined ? {} : { requestBody: this.#body(body) }),
-      responses: {
-        ...Object.fromEntries(responses),
-        '401': { description: 'Unauthorized' },
-      },
+      responses: { ...Object.fromEntries(responses), '401': { description: 'Unauthorized' } },
       'x-kubernetes-action': action,
       'x-kubernetes-group-version-kind': kind,
     });
@@ -260,8 +253,7 @@ export class OpenApiV3 {
     if (responseSchema === undefined)
       return { description, content: { '*/*': { schema: { type: 'string' } } } };
     const content = { schema: this.#writer.ref(responseSchema) };
-    const mediaTypes =
-      action === 'list' ? [...responseMediaTypes, `${json};stream=watch`] : responseMediaTypes;
+    const mediaTypes = responseMediaTypes(action);
     return { description, content: Object.fromEntries(mediaTypes.map((type) => [type, content])) };
   }
 }
@@ -276,12 +268,6 @@ const security = JSON.stringify({
 });
 
 const farFutureExpiry = 'Fri, 31 Dec 2100 23:59:59 GMT';
-
-const responseMediaTypes = [json, 'application/yaml'];
-
-const codeNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
-
-export const describeCode = (code: number): string => codeNames[code] ?? '';
 
 const parameterOf = ({ name, in: location, type, description }: Parameter): object => ({
   name,

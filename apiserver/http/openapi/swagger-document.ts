@@ -1,4 +1,5 @@
 // Types for the subset of Swagger (OpenAPI 2.0) that this server publishes.
+import type { Method } from './openapi-operations.js';
 
 /** A schema or another object that is described by its keywords. */
 export type SwaggerNode = Readonly<Record<string, unknown>>;
@@ -26,14 +27,7 @@ export interface SwaggerOperation {
   readonly 'x-kubernetes-group-version-kind': SwaggerNode;
 }
 
-export interface SwaggerPath {
-  readonly get?: SwaggerOperation;
-  readonly put?: SwaggerOperation;
-  readonly post?: SwaggerOperation;
-  readonly delete?: SwaggerOperation;
-  readonly options?: SwaggerOperation;
-  readonly head?: SwaggerOperation;
-  readonly patch?: SwaggerOperation;
+export interface SwaggerPath extends Readonly<Partial<Record<Method, SwaggerOperation>>> {
   readonly parameters: readonly SwaggerParameter[];
 }
 

@@ -98,15 +98,23 @@ const auditAnnotation = objectValidator<string>({
   valueExpression: nonBlankExpression('valueExpression is not specified'),
 });
 
+const policyFields = {
+  paramKind,
+  matchConstraints: mustBeSet(
+    objectValidator(matchResourcesFields, { resourceRules: mustBeNonEmpty() }),
+  ),
+  matchConditions,
+  variables,
+};
+
+const bindingFields = {
+  policyName: mustBeNonEmpty(subdomain),
+  paramRef,
+  matchResources: objectValidator(matchResourcesFields),
+};
+
 const policySpec = objectValidator(
-  {
-    paramKind,
-    matchConstraints: mustBeSet(
-      objectValidator(matchResourcesFields, { resourceRules: mustBeNonEmpty() }),
-    ),
-    matchConditions,
-    variables,
-  },
+  policyFields,
   (spec, ctx) => {
     if (!isEmpty(spec['validations']) || !isEmpty(spec['auditAnnotations'])) return;
     for (const field of ['validations', 'auditAnnotations'])
@@ -116,9 +124,7 @@ const policySpec = objectValidator(
 );
 
 const bindingSpec = objectValidator({
-  policyName: mustBeNonEmpty(subdomain),
-  paramRef,
-  matchResources: objectValidator(matchResourcesFields),
+  ...bindingFields,
   validationActions: mustBeNonEmpty(
     'at least one validation action is required',
     listWhere(
@@ -152,6 +158,7 @@ const policyKindBase = (rules: 'Validations' | 'Mutations'): Kind => ({
 });
 
 const bindingKindBase: Kind = {
+  applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
   categories: ['api-extensions'],
   hasGeneration: true,
   allowUnconditionalUpdate: false,
@@ -188,36 +195,13 @@ export const mutatingAdmissionPolicy: Kind = {
   applyDefaults: defaults({
     spec: defaultObject({ ...commonDefaults, reinvocationPolicy: 'Never' }),
   }),
-  validate: createValidator({
-    spec: evenIfUnset(
-      objectValidator(
-        {
-          paramKind,
-          matchConstraints: mustBeSet(
-            objectValidator(matchResourcesFields, { resourceRules: mustBeNonEmpty() }),
-          ),
-          matchConditions,
-          variables,
-        },
-        checkMutations,
-      ),
-    ),
-  }),
+  validate: createValidator({ spec: evenIfUnset(objectValidator(policyFields, checkMutations)) }),
 };
 
 export const mutatingAdmissionPolicyBinding: Kind = {
   ...bindingKindBase,
 
-  applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
-  validate: createValidator({
-    spec: evenIfUnset(
-      objectValidator({
-        policyName: mustBeNonEmpty(subdomain),
-        paramRef,
-        matchResources: objectValidator(matchResourcesFields),
-      }),
-    ),
-  }),
+  validate: createValidator({ spec: evenIfUnset(bindingFields) }),
 };
 
 export const validatingAdmissionPolicy: Kind = {
@@ -252,6 +236,5 @@ export const validatingAdmissionPolicy: Kind = {
 export const validatingAdmissionPolicyBinding: Kind = {
   ...bindingKindBase,
 
-  applyDefaults: defaults({ spec: defaults({ matchResources: matchDefaults }) }),
   validate: createValidator({ spec: evenIfUnset(bindingSpec) }),
 };

@@ -26,7 +26,6 @@ export function objectAt(object: JsonObject | undefined, ...path: readonly strin
   return isJsonObject(value) ? value : {};
 }
 
-/** Finds the condition of this type in `status.conditions`. */
 export function findCondition(object: JsonObject, type: string): JsonObject | undefined {
   return getObjects(object, 'status', 'conditions').find((item) => scalarAt(item, 'type') === type);
 }
@@ -212,7 +211,6 @@ export const workloadWideColumns = podTemplateColumns(
   selectorCell('spec.selector'),
 );
 
-/** Columns for the Scale subresource. */
 export const scaleColumns: readonly Column[] = [
   { ...nameColumn, format: '' },
   integerColumn('Desired', 'Desired number of replicas.', 'spec.replicas'),

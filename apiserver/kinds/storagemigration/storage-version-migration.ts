@@ -15,14 +15,8 @@ import {
 } from '../validation/validators.js';
 import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
-import { withStatus } from '../validation/status.js';
+import { withStatus, isConditionTrue } from '../validation/status.js';
 import { dns1035Label, subdomain } from '../validation/value-validators.js';
-
-export const isConditionTrue = (migration: JsonObject, type: string): boolean =>
-  getObjects(migration, 'status', 'conditions').some(
-    (condition) =>
-      getString(condition, 'type') === type && getString(condition, 'status') === 'True',
-  );
 
 /** Returns the qualified resource name, such as `widgets.example.com`. */
 export function migratedResource(migration: JsonObject): string {

@@ -37,7 +37,7 @@ export function validateCaBundle(encoded: string): string | undefined {
   return `unable to load root certificates: ${detail}`;
 }
 
-function isCertificate(pem: string): boolean {
+export function isCertificate(pem: string): boolean {
   try {
     return new X509Certificate(pem).raw.length > 0;
   } catch {

@@ -1,7 +1,6 @@
 // Formats a human-readable diff of two JSON values as `- path: old` and `+ path: new` lines.
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
-import type { Json } from '../../apimachinery/kube-object.js';
-import { isJsonObject } from '../../apimachinery/kube-object.js';
+import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';
 import { comparatorForField, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
 
 /**
@@ -50,13 +49,8 @@ function compare(
     for (const key of new Set([...Object.keys(old), ...Object.keys(next)])) {
       if (isSame(ownValue(old, key), ownValue(next, key), key)) continue;
       const childPath = path === '' ? key : `${path}.${key}`;
-      compare(
-        childPath,
-        ownValue(old, key),
-        ownValue(next, key),
-        ownValue(fields, key) ?? {},
-        lines,
-      );
+      const childIgnore = ownValue(fields, key) ?? {};
+      compare(childPath, ownValue(old, key), ownValue(next, key), childIgnore, lines);
     }
     return;
   }

@@ -2,6 +2,7 @@
 // them. Objects that predate a new or stricter rule stay updatable, while creating such an object
 // fails. The table follows the "allow existing invalid data" options in the update validation of
 // Kubernetes 1.36. The REST layer applies it.
+import { ownValue } from '../../apimachinery/json/json.js';
 
 export interface Ratchet {
   /** Matches the field path of the error, such as `spec.tls[0].secretName`. */
@@ -111,8 +112,7 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
  */
 export const terminatingRatchet: Ratchet = { field: /^/, toleratedIf: 'sameErrorCount' };
 
-/** Returns the ratchets of a built-in kind. */
 export const ratchetsForKind = (kind: string): readonly Ratchet[] => [
-  ...(Object.hasOwn(byKind, kind) ? (byKind[kind] ?? []) : []),
+  ...(ownValue(byKind, kind) ?? []),
   ...commonRatchets,
 ];

@@ -8,8 +8,14 @@ import {
   copyField,
   getInt,
   getOptionalInt,
+  getObjects,
 } from '../../apimachinery/field-accessors.js';
 import { notNegative } from './value-validators.js';
+
+export const isConditionTrue = (object: JsonObject, type: string): boolean =>
+  getObjects(object, 'status', 'conditions').some(
+    (condition) => condition['type'] === type && condition['status'] === 'True',
+  );
 
 /** `zeroCounters` holds the counters that are serialized even when they are 0. */
 export const clearStatus =

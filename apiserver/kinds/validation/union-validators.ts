@@ -1,5 +1,6 @@
 // Validators for unions and for fields that require or exclude each other.
-import { isJsonObject, stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
+import { isSet } from '../../apimachinery/field-accessors.js';
+import { isJsonObject, stringOrEmpty } from '../../apimachinery/kube-object.js';
 import {
   toValidator,
   objectValidator,
@@ -7,28 +8,25 @@ import {
   type ObjectValidator,
 } from './validators.js';
 
-const hasField = (object: JsonObject, field: string): boolean =>
-  object[field] !== undefined && object[field] !== null;
-
 /** Requires at least one of the fields. The error is reported on the first one. */
 export const atLeastOneOf =
   (fields: readonly [string, ...string[]], detail: string): ObjectValidator =>
   (object, ctx) => {
-    if (!fields.some((field) => hasField(object, field))) ctx.required(fields[0], detail);
+    if (!fields.some((field) => isSet(object, field))) ctx.required(fields[0], detail);
   };
 
 /** Forbids setting both fields. The error is reported on the first one. */
 export const notBoth =
   (fields: readonly [string, string], detail: string): ObjectValidator =>
   (object, ctx) => {
-    if (fields.every((field) => hasField(object, field))) ctx.forbidden(fields[0], detail);
+    if (fields.every((field) => isSet(object, field))) ctx.forbidden(fields[0], detail);
   };
 
 /** Forbids each of the fields. */
 export const noneOf =
   (fields: readonly string[], detail: string): ObjectValidator =>
   (object, ctx) => {
-    for (const field of fields) if (hasField(object, field)) ctx.forbidden(field, detail);
+    for (const field of fields) if (isSet(object, field)) ctx.forbidden(field, detail);
   };
 
 /**

@@ -1,7 +1,7 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, type Status } from '../../apimachinery/api-error.js';
+import { conflict } from '../../apimachinery/api-error.js';
 import {
   invalidObject,
   notSupported,
@@ -9,12 +9,7 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
-import {
-  isJsonObject,
-  stringOrEmpty,
-  type JsonObject,
-  type KubeObject,
-} from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
   getObject,
@@ -25,7 +20,12 @@ import {
 } from '../../apimachinery/field-accessors.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
-import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
+import {
+  withRequestChanges,
+  type RestRequest,
+  type RestReply,
+  createdReply,
+} from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { createWriteContext, writeOptions } from '../write-context.js';
 import {
@@ -80,7 +80,7 @@ async function bind(
   admissionOverrides: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
 ): Promise<RestReply> {
   const { name = '' } = binding.metadata;
-  const target = isJsonObject(binding['target']) ? binding['target'] : {};
+  const target = getObject(binding, 'target') ?? {};
   const nodeName = checkTarget(name, target);
   // Bind the Pod that the scheduler saw, not a recreated Pod of the same name.
   const preconditions = {
@@ -127,7 +127,7 @@ async function bind(
     }
     return prepareUpdate(write, current, next, { ...rules, viewOf: () => viewOf(next) });
   });
-  return { type: 'status', code: 201, status: created };
+  return createdReply;
 }
 
 function checkPreconditions(
@@ -147,14 +147,6 @@ function checkPreconditions(
     );
   }
 }
-
-const created: Status = {
-  kind: 'Status',
-  apiVersion: 'v1',
-  metadata: {},
-  status: 'Success',
-  code: 201,
-};
 
 function checkTarget(name: string, target: JsonObject): string {
   const errors: FieldError[] = [];

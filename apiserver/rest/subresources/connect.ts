@@ -2,7 +2,6 @@
 // simulation. For all others it returns a target, to which only the HTTP layer connects.
 import { authorizationError } from '../../auth/authorization/authorizer.js';
 import { withImpersonatorCheck } from '../../auth/authorization/impersonation.js';
-import type { AdmissionRequest } from '../../admission/chain.js';
 import {
   badRequest,
   forbidden,
@@ -12,6 +11,7 @@ import {
 } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { getObjects, getString } from '../../apimachinery/field-accessors.js';
+import { admissionRequestOf } from '../admission-request.js';
 import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
@@ -104,11 +104,8 @@ function checkContainer(options: KubeObject, pod: KubeObject): void {
 }
 
 /** Parses a proxy target, which may have a scheme and a port: `https:name:443`. */
-function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
-  scheme: string;
-  name: string;
-  port: string;
-} {
+function parseProxyTarget(request: RestRequest): Record<'scheme' | 'name' | 'port', string> {
+  const { resource, name: target = '' } = request;
   const parts = target.split(':');
   const [scheme = '', name = '', port = ''] = parts.length === 3 ? parts : ['', ...parts];
   if (parts.length > 3 || name === '' || !['', 'http', 'https'].includes(scheme))
@@ -122,34 +119,11 @@ function parseProxyTarget({ resource, name: target = '' }: RestRequest): {
  */
 async function admit(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
   const options = connectionOptions(request);
-  const {
-    resource,
-    subresource = '',
-    namespace,
-    name = '',
-    user,
-    warn,
-    annotate,
-    signal,
-    id,
-  } = request;
-  const attributes: AdmissionRequest = {
+  const attributes = admissionRequestOf(request, {
     operation: 'CONNECT',
-    resource,
-    subresource,
-    namespace,
-    name,
     object: options,
-    oldObject: undefined,
-    user,
-    isDryRun: false,
     options: () => null,
-    warn,
-    annotate,
-    signal,
-    id,
-    preconditions: [],
-  };
+  });
   await deps.admission.mutate(attributes);
   await deps.admission.validate(attributes);
   return attributes.object ?? options;

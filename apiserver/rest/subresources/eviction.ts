@@ -1,19 +1,25 @@
 // pods/eviction deletes a Pod subject to its PodDisruptionBudget (PDB). An exhausted PDB returns
 // 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
 import { ApiError } from '../../apimachinery/api-error.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import {
   labelSelectorFrom,
   type LabelSelector,
 } from '../../apimachinery/selectors/label-selector.js';
 import { getObject, getObjects, getInt, getString } from '../../apimachinery/field-accessors.js';
+import { isConditionTrue } from '../../kinds/validation/status.js';
 import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../../storage/index.js';
-import { deleteOptions, type DeleteOptions } from '../delete-options.js';
+import { deleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
-import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
+import {
+  withRequestChanges,
+  type RestRequest,
+  type RestReply,
+  createdReply,
+} from '../rest-request.js';
 import { objectTimeMs, type RestDeps } from '../rest-deps.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
 
@@ -30,7 +36,8 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
   ensureNamespaceMatches(request, eviction);
   const { name = '', namespace } = request;
   checkParentName(request, eviction, 'Eviction');
-  const requested = await deletionOf(request, eviction);
+  const value = getObject(eviction, 'deleteOptions') ?? {};
+  const requested = await deleteOptions(withRequestChanges(request, { value }));
   const options = { ...requested, isDryRun: requested.isDryRun || parameters.isDryRun };
   // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
   const preconditions = async (pod?: KubeObject): Promise<readonly WritePrecondition[]> =>
@@ -44,11 +51,7 @@ export async function evict(deps: RestDeps, request: RestRequest): Promise<RestR
   };
   const removal = { namespace, name, options, onMarked: addDisruptionTarget, admissionOverrides };
   await removeObject(deps, withRequestChanges(request, { preconditions }), removal);
-  return {
-    type: 'status',
-    code: 201,
-    status: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 },
-  };
+  return createdReply;
 }
 
 /** Adds the DisruptionTarget condition (KEP-3329). */
@@ -68,24 +71,10 @@ const addDisruptionTarget = (pod: KubeObject, now: string): void => {
   pod['status'] = { ...status, conditions: [...others, disruption] };
 };
 
-function deletionOf(request: RestRequest, eviction: KubeObject): Promise<DeleteOptions> {
-  const options = eviction['deleteOptions'];
-  return deleteOptions(
-    withRequestChanges(request, { value: isJsonObject(options) ? options : {} }),
-  );
-}
-
 /** Evicting a finished, pending or terminating Pod is not a disruption. */
-function mayIgnoreBudgets(pod: KubeObject): boolean {
-  const status = pod['status'];
-  const phase = isJsonObject(status) ? status['phase'] : undefined;
-  return (
-    phase === 'Succeeded' ||
-    phase === 'Failed' ||
-    phase === 'Pending' ||
-    pod.metadata.deletionTimestamp !== undefined
-  );
-}
+const mayIgnoreBudgets = (pod: KubeObject): boolean =>
+  ['Succeeded', 'Failed', 'Pending'].includes(getString(pod, 'status', 'phase')) ||
+  pod.metadata.deletionTimestamp !== undefined;
 
 /** Returns the preconditions and the write that decrement the Pod's PDB along with the deletion. */
 async function spendBudget(
@@ -110,7 +99,7 @@ async function spendBudget(
   const { key, revision } = entry;
   const budget = entry.parse();
   const precondition = requireUnchanged(unchanged, { key, revision });
-  if (!isReady(pod) && allowsUnreadyEviction(budget)) return [precondition];
+  if (!isConditionTrue(pod, 'Ready') && allowsUnreadyEviction(budget)) return [precondition];
   decrementBudget(budget, pod.metadata.name ?? '', formatTime(objectTimeMs(deps)));
   return [{ ...precondition, extraOps: [storage.putOp(key, budget)] }];
 }
@@ -137,11 +126,6 @@ async function findMatchingBudgets(
   return found;
 }
 
-const isReady = (pod: KubeObject): boolean =>
-  getObjects(getObject(pod, 'status'), 'conditions').some(
-    (condition) => condition['type'] === 'Ready' && condition['status'] === 'True',
-  );
-
 /**
  * An unready Pod may be evicted if the policy allows it or the PDB is met without it (KEP-3017).
  */
@@ -154,7 +138,7 @@ function allowsUnreadyEviction(budget: KubeObject): boolean {
 }
 
 function decrementBudget(budget: KubeObject, podName: string, now: string): void {
-  const status: JsonObject = isJsonObject(budget['status']) ? budget['status'] : {};
+  const status = getObject(budget, 'status') ?? {};
   const { name = '', generation = 0 } = budget.metadata;
   const observed = status['observedGeneration'];
   if (typeof observed === 'number' && observed < generation) {
@@ -169,24 +153,16 @@ function decrementBudget(budget: KubeObject, podName: string, now: string): void
       0,
     );
   }
-  const disrupted = isJsonObject(status['disruptedPods']) ? status['disruptedPods'] : {};
   budget['status'] = {
     ...status,
     disruptionsAllowed: left - 1,
-    disruptedPods: { ...disrupted, [podName]: now },
+    disruptedPods: { ...getObject(status, 'disruptedPods'), [podName]: now },
   };
 }
 
 function violation(message: string, retryAfterSeconds: number): ApiError {
-  return new ApiError(
-    429,
-    'TooManyRequests',
-    "Cannot evict pod as it would violate the pod's disruption budget.",
-    {
-      details: {
-        causes: [{ reason: 'DisruptionBudget', message }],
-        ...(retryAfterSeconds === 0 ? {} : { retryAfterSeconds }),
-      },
-    },
-  );
+  const summary = "Cannot evict pod as it would violate the pod's disruption budget.";
+  const causes = [{ reason: 'DisruptionBudget', message }];
+  const details = retryAfterSeconds === 0 ? { causes } : { causes, retryAfterSeconds };
+  return new ApiError(429, 'TooManyRequests', summary, { details });
 }

@@ -1,4 +1,5 @@
 // pods/ephemeralcontainers and pods/resize: each changes one part of a pod's spec that a plain update may not.
+import { getObject, getObjects, withFieldsFrom } from '../../apimachinery/field-accessors.js';
 import { forbiddenField, type FieldError } from '../../apimachinery/validation/field-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
@@ -9,21 +10,14 @@ import { formatDiff } from '../../kinds/validation/diff.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { resetAllExcept, resetMetadata } from './status.js';
 
-// Both assertions are safe because the Pod is checked against its schema before any rule runs.
-const specOf = (pod: KubeObject): JsonObject => (pod['spec'] ?? {}) as JsonObject;
-const listOf = (spec: JsonObject, name: string): readonly JsonObject[] =>
-  (spec[name] ?? []) as JsonObject[];
+const specOf = (pod: KubeObject): JsonObject => getObject(pod, 'spec') ?? {};
 
 export const ephemeralContainersRules: UpdateRules = {
   isolate: (next, old) => {
-    const requested = specOf(next)['ephemeralContainers'];
+    const spec = withFieldsFrom(specOf(old), specOf(next), 'ephemeralContainers');
     resetAllExcept(next, old, []);
     resetMetadata(next, old);
-    next['spec'] = {
-      ...specOf(old),
-      ...(requested === undefined ? {} : { ephemeralContainers: requested }),
-    };
-    if (requested === undefined) delete specOf(next)['ephemeralContainers'];
+    next['spec'] = spec;
     dropDisabledFields('Pod', next, old);
   },
   validate: ({ resource }, next, old) =>
@@ -38,9 +32,12 @@ export const ephemeralContainersRules: UpdateRules = {
 function validateExistingUnchanged(next: KubeObject, old: KubeObject): FieldError[] {
   const field = 'spec.ephemeralContainers';
   const now = new Map(
-    listOf(specOf(next), 'ephemeralContainers').map((container) => [container['name'], container]),
+    getObjects(next, 'spec', 'ephemeralContainers').map((container) => [
+      container['name'],
+      container,
+    ]),
   );
-  return listOf(specOf(old), 'ephemeralContainers').flatMap((container) => {
+  return getObjects(old, 'spec', 'ephemeralContainers').flatMap((container) => {
     const name = JSON.stringify(container['name']);
     const updated = now.get(container['name']);
     if (updated === undefined) {

@@ -1,6 +1,5 @@
 // Converts between a workload and its Scale. Built-in kinds use fixed paths for the replicas and
 // the selector, and custom resources use the paths in their CRD.
-import { compareAscending } from '../../../runtime/compare.js';
 import { internalError } from '../../apimachinery/api-error.js';
 import {
   isJsonObject,
@@ -9,6 +8,7 @@ import {
   type KubeObject,
   type ManagedFieldsEntry,
 } from '../../apimachinery/kube-object.js';
+import { formatLabelSelector } from '../../kinds/columns/cells.js';
 import {
   parentManagedFields,
   scaleManagedFields,
@@ -101,39 +101,5 @@ function selectorText(selector: JsonObject[string]): string {
   if (!isJsonObject(selector)) return '';
   const isPlain =
     selector['matchLabels'] === undefined && selector['matchExpressions'] === undefined;
-  const labels = isPlain
-    ? selector
-    : isJsonObject(selector['matchLabels'])
-      ? selector['matchLabels']
-      : {};
-  const parts = Object.entries(labels).map(([key, value]): readonly [string, string] => [
-    key,
-    `${key}=${stringOrEmpty(value)}`,
-  ]);
-  const expressions = Array.isArray(selector['matchExpressions'])
-    ? selector['matchExpressions']
-    : [];
-  for (const expression of isPlain ? [] : expressions) {
-    if (isJsonObject(expression))
-      parts.push([stringOrEmpty(expression['key']), expressionText(expression)]);
-  }
-  return parts
-    .sort(([a], [b]) => compareAscending(a, b))
-    .map(([, text]) => text)
-    .join(',');
-}
-
-function expressionText({ key, operator, values }: JsonObject): string {
-  const name = stringOrEmpty(key);
-  const list = Array.isArray(values) ? values.map(stringOrEmpty).sort().join(',') : '';
-  switch (operator) {
-    case 'In':
-      return `${name} in (${list})`;
-    case 'NotIn':
-      return `${name} notin (${list})`;
-    case 'DoesNotExist':
-      return `!${name}`;
-    default:
-      return name;
-  }
+  return formatLabelSelector(isPlain ? { matchLabels: selector } : selector);
 }

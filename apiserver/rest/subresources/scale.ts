@@ -1,10 +1,10 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
 // parent's replicas and goes through the parent's validation.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
+import { getObject } from '../../apimachinery/field-accessors.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
-import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { cloneJson } from '../../apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { maxPatchedBytes } from '../../patch/json-patch.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { typeOf } from '../../schema/compile-type.js';
@@ -14,7 +14,7 @@ import { applyTo, checkConfiguration } from '../verbs/apply.js';
 import { patchType, readPatch, type PatchType, type PatchBody } from '../verbs/patch-body.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, readBody, ensureNamespaceMatches, toTypedObject } from '../read-body.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
+import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
 import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
@@ -34,7 +34,7 @@ const scaleKind = {
 export async function scale(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   switch (request.verb) {
     case 'get':
-      return reply(scaleOf(await findObject(deps, request), request.resource));
+      return objectReply(200, scaleOf(await findObject(deps, request), request.resource));
     case 'update': {
       const parameters = writeParameters(request.query, 'UpdateOptions');
       const desired = await readBody(deps, request, scaleKind, parameters.fieldValidation);
@@ -46,12 +46,6 @@ export async function scale(deps: RestDeps, request: RestRequest): Promise<RestR
       throw methodNotSupported(request.resource, request.verb);
   }
 }
-
-const reply = (scaled: KubeObject): RestReply => ({
-  type: 'object',
-  code: 200,
-  entry: { bytes: encodeUtf8(stringifyJson(scaled)) },
-});
 
 async function patch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const type = patchType(request, deps.types.isBuiltIn(request.resource.schema));
@@ -109,7 +103,10 @@ async function change(
   const revision =
     written.revision === undefined ? {} : { resourceVersion: String(written.revision) };
   const { object } = written;
-  return reply(scaleOf({ ...object, metadata: { ...object.metadata, ...revision } }, resource));
+  return objectReply(
+    200,
+    scaleOf({ ...object, metadata: { ...object.metadata, ...revision } }, resource),
+  );
 }
 
 function* patchScale(
@@ -139,8 +136,7 @@ function scaleWithSentinel(parent: KubeObject, resource: Resource): KubeObject {
 /** Unset replicas count as 0, because a Scale does not distinguish the two. */
 function replicasOf(desired: KubeObject, resource: Resource): number {
   const { scale: custom } = resource;
-  const spec = isJsonObject(desired['spec']) ? desired['spec'] : {};
-  const replicas = spec['replicas'] ?? 0;
+  const replicas = getObject(desired, 'spec')?.['replicas'] ?? 0;
   if (replicas === noReplicas && custom !== undefined)
     throw badRequest(
       `the spec replicas field ${JSON.stringify(custom.specReplicasPath)} cannot be empty`,

@@ -1,5 +1,6 @@
 // /status updates an object's status. As in kube-apiserver, most built-in kinds also accept some
 // metadata changes here, while custom resources do not.
+import { copyField } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
@@ -16,7 +17,7 @@ export function statusRules(deps: RestDeps, resource: Resource): UpdateRules {
       resetAllExcept(next, old, ['status']);
       const { metadata } = next;
       resetMetadata(next, old);
-      for (const field of writable) setOrDelete(next, field, metadata[field]);
+      for (const field of writable) copyField(next.metadata, metadata, field);
     },
     prepare: ({ context }, next, old) =>
       resource.strategy.prepareForStatusUpdate?.(next, old, context),
@@ -36,19 +37,10 @@ export function resetAllExcept(next: KubeObject, old: KubeObject, fields: readon
 
 /** Resets the metadata to its old value, except for managedFields. */
 export function resetMetadata(next: KubeObject, old: KubeObject): void {
-  const { managedFields } = next.metadata;
+  const { metadata } = next;
   next.metadata = {};
   for (const name in old.metadata)
     if (name !== 'resourceVersion' && name !== 'managedFields')
-      setOrDelete(next, name, old.metadata[name]);
-  setOrDelete(next, 'managedFields', managedFields);
-}
-
-function setOrDelete(
-  { metadata }: KubeObject,
-  name: keyof KubeObject['metadata'] & string,
-  value: KubeObject['metadata'][string],
-): void {
-  if (value === undefined) Reflect.deleteProperty(metadata, name);
-  else metadata[name] = value;
+      copyField(next.metadata, old.metadata, name);
+  copyField(next.metadata, metadata, 'managedFields');
 }

@@ -1,5 +1,6 @@
 // Dispatches subresource requests. Subresources that are views of the parent object are defined by
 // UpdateRules, and the others have their own handlers.
+import { copyField, getObject } from '../../apimachinery/field-accessors.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import { ApiError, methodNotSupported } from '../../apimachinery/api-error.js';
 import { get } from '../verbs/get.js';
@@ -8,15 +9,18 @@ import type { RestRequest, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { update } from '../verbs/update.js';
-import { approvalRules } from './approval.js';
 import { bindPod } from './binding.js';
 import { evict } from './eviction.js';
-import { finalizeRules } from './finalize.js';
 import { connect } from './connect.js';
 import { ephemeralContainersRules, resizeRules } from './pod-resize-ephemeral-containers.js';
 import { scale } from './scale.js';
-import { statusRules } from './status.js';
+import { statusRules, resetAllExcept } from './status.js';
 import { createToken } from './token-request.js';
+import {
+  populateConditionTimestamps,
+  validateApproval,
+} from '../../kinds/certificates/certificate-signing-request.js';
+import { validateNamespaceFinalizers } from '../../kinds/core/namespace.js';
 
 type Handler = (deps: RestDeps, request: RestRequest) => Promise<RestReply>;
 
@@ -67,3 +71,32 @@ async function handleView(
       throw methodNotSupported(request.resource, request.verb);
   }
 }
+
+// certificatesigningrequests/approval: only the conditions change here.
+
+const approvalRules: UpdateRules = {
+  isolate: (next, old) => {
+    resetAllExcept(next, old, ['status']);
+    const status = { ...getObject(old, 'status') };
+    copyField(status, getObject(next, 'status'), 'conditions');
+    next['status'] = status;
+  },
+  prepare: ({ now }, next, old) => {
+    populateConditionTimestamps(next, old, now);
+  },
+  validate: (_write, next, old) => validateApproval(next, old),
+  isMain: false,
+  ownership: 'record',
+};
+
+// namespaces/finalize is the only way to change spec.finalizers. Removing the last one from a
+// terminating namespace deletes the namespace.
+
+const finalizeRules: UpdateRules = {
+  isolate: (next, old) => {
+    resetAllExcept(next, old, ['spec']);
+  },
+  validate: (_write, next) => validateNamespaceFinalizers(next),
+  isMain: false,
+  ownership: 'record',
+};

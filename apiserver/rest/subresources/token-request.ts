@@ -1,20 +1,23 @@
 // serviceaccounts/token issues a ServiceAccount token, optionally bound to a Pod, Secret or Node.
 // The response echoes the request with the token, and nothing is stored.
-import { encodeUtf8 } from '../../../runtime/utf8.js';
-import type { AdmissionRequest } from '../../admission/chain.js';
-import { getObject, getInt, getStrings } from '../../apimachinery/field-accessors.js';
+import {
+  getObject,
+  getInt,
+  getStrings,
+  getOrCreateObject,
+} from '../../apimachinery/field-accessors.js';
 import { conflict, notFound } from '../../apimachinery/api-error.js';
 import {
   invalid,
   invalidObject,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
-import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
+import { admissionRequestOf } from '../admission-request.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
 import { readBody, ensureNamespaceMatches } from '../read-body.js';
-import type { RestRequest, RestReply } from '../rest-request.js';
+import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { boundObjects, findCore, type BoundObjects } from './token-binding.js';
 
@@ -34,10 +37,15 @@ export async function createToken(deps: RestDeps, request: RestRequest): Promise
   const { fieldValidation, isDryRun } = writeParameters(request.query, 'CreateOptions');
   const body = await readBody(deps, request, tokenRequest, fieldValidation);
   ensureNamespaceMatches(request, body);
-  // Safe because the request was checked against its schema.
-  const spec = (body['spec'] ??= {}) as JsonObject;
+  const spec = getOrCreateObject(body, 'spec');
   spec['expirationSeconds'] ??= hourSeconds;
-  const admitted = admissionOf(request, body, isDryRun);
+  const admitted = admissionRequestOf(request, {
+    operation: 'CREATE',
+    object: body,
+    isDryRun,
+    annotate: undefined, // The audit event of a TokenRequest gets no annotations from admission.
+    options: () => toAdmissionOptions('CreateOptions', request.query),
+  });
   await deps.admission.mutate(admitted);
   const { name = '', namespace = '' } = request;
   throwIfError(nameError(body, name), name);
@@ -58,31 +66,8 @@ export async function createToken(deps: RestDeps, request: RestRequest): Promise
   const expiresMs = nowMs + getInt(spec, 'expirationSeconds') * 1000;
   const status = { token, expirationTimestamp: formatTime(expiresMs) };
   const { kind, apiVersion, metadata } = body;
-  const response = { kind, apiVersion, metadata, spec, status };
-  const bytes = encodeUtf8(stringifyJson(response));
-  return { type: 'object', code: 201, entry: { bytes } };
+  return objectReply(201, { kind, apiVersion, metadata, spec, status });
 }
-
-const admissionOf = (
-  { resource, subresource, namespace, name = '', query, user, warn, signal, id }: RestRequest,
-  object: KubeObject,
-  isDryRun: boolean,
-): AdmissionRequest => ({
-  operation: 'CREATE',
-  resource,
-  subresource,
-  namespace,
-  name,
-  object,
-  oldObject: undefined,
-  user,
-  isDryRun,
-  warn,
-  signal,
-  id,
-  preconditions: [],
-  options: () => toAdmissionOptions('CreateOptions', query),
-});
 
 /** The name is optional, but must match the URL if it is set. */
 function nameError({ metadata }: KubeObject, expected: string): FieldError | undefined {

@@ -1,6 +1,7 @@
 // Server-side apply: checks the applied configuration against the URL and merges it into the live
 // object. Ownership is computed in patch/managed-fields/apply.ts.
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
+import { isSet, getString } from '../../apimachinery/field-accessors.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   apiVersionOf,
@@ -28,7 +29,6 @@ import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 
-/** The applied configuration. */
 export interface Configuration {
   readonly value: Json;
   readonly duplicates: readonly string[];
@@ -40,10 +40,8 @@ export function checkConfiguration(request: RestRequest, value: Json, { gvk }: B
     throw badRequest(
       `error decoding YAML: error unmarshaling JSON: while decoding JSON: ${notAMapMessage(value)}`,
     );
-  const metadata = isJsonObject(value['metadata']) ? value['metadata'] : undefined;
-  if (metadata?.['managedFields'] !== undefined && metadata['managedFields'] !== null) {
+  if (isSet(value, 'metadata', 'managedFields'))
     throw badRequest('metadata.managedFields must be nil');
-  }
   const { apiVersion, kind } = value;
   const expected = apiVersionOf(gvk.group, gvk.version);
   if (apiVersion !== expected || kind !== gvk.kind) {
@@ -51,8 +49,8 @@ export function checkConfiguration(request: RestRequest, value: Json, { gvk }: B
     const groupVersion = version.includes('/') ? version : `/${version}`;
     throw badRequest(`invalid object type: ${groupVersion}, Kind=${stringOrEmpty(kind)}`);
   }
-  const name = metadata?.['name'];
-  if (typeof name === 'string' && name !== '' && name !== request.name) {
+  const name = getString(value, 'metadata', 'name');
+  if (name !== '' && name !== request.name) {
     throw badRequest(
       `the name of the object (${name}) does not match the name on the URL (${request.name ?? ''})`,
     );

@@ -36,15 +36,14 @@ export async function removeCollection(
     await yieldBeforeItem(entry.sizeBytes);
     request.signal.throwIfAborted();
     try {
-      const { namespace: entryNamespace, name } = entry;
+      const { namespace, name } = entry;
       // The request has no name, so admission receives an empty one.
-      const removal = {
-        namespace: entryNamespace,
+      await removeObject(deps, request, {
+        namespace,
         name,
         options,
         admissionOverrides: { name: '' },
-      };
-      await removeObject(deps, request, removal);
+      });
       isRemoved[index] = true;
     } catch (error) {
       if (!(error instanceof ApiError && error.reason === 'NotFound')) throw error;

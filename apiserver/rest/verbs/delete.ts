@@ -1,12 +1,14 @@
 // Handles DELETE. The object is removed immediately, or marked as terminating if it has finalizers
 // or a grace period, or is a namespace with content to clean up.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, forbidden, type Status } from '../../apimachinery/api-error.js';
+import { conflict, forbidden, type Status, isNamespaces } from '../../apimachinery/api-error.js';
+import { getObject } from '../../apimachinery/field-accessors.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type KubeObject, type ObjectMeta } from '../../apimachinery/kube-object.js';
+import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { formatTime, parseTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { Mutation, StoredObject, WriteResult } from '../../storage/index.js';
+import { admissionRequestOf } from '../admission-request.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
@@ -59,24 +61,17 @@ export async function removeObject(
   const location = storage.locate(namespace, name);
   return storage.delete(location, writeOptions(request, options), async (current) => {
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
-    const admission = {
-      operation: 'DELETE' as const,
-      resource,
+    const admission = admissionRequestOf(request, {
+      operation: 'DELETE',
       subresource: undefined,
       namespace,
       name,
-      object: undefined,
       oldObject: current.object,
-      user: request.user,
       isDryRun: options.isDryRun,
       options: () => toAdmissionDeleteOptions(options),
-      warn: request.warn,
-      annotate: request.annotate,
-      signal: request.signal,
-      id: request.id,
       preconditions,
       ...admissionOverrides,
-    };
+    });
     await deps.admission.mutate(admission);
     // Check preconditions first, so that validating admission only sees the intended object.
     checkPreconditions(resource, current.object, options);
@@ -108,7 +103,7 @@ function decideRemoval(
   const finalizers = propagationFinalizers(object.metadata.finalizers ?? [], options, resource);
   if (finalizers.length > 0) object.metadata.finalizers = finalizers;
   else delete object.metadata.finalizers;
-  if (isNamespace(resource)) markTerminating(object);
+  if (isNamespaces(resource)) markTerminating(object);
   if (isReadyForRemoval(object)) {
     // Kinds with graceful deletion are returned with a deletionTimestamp even if removed at once.
     const isMarked = wasMarked || resource.strategy.graceSeconds !== undefined;
@@ -171,7 +166,7 @@ function propagationFinalizers(
   const policy =
     propagation ??
     (orphanDependents === undefined ? byDefault : orphanDependents ? 'Orphan' : 'Background');
-  if (policy === undefined || isNamespace(resource)) return [...current];
+  if (policy === undefined || isNamespaces(resource)) return [...current];
   const others = current.filter((name) => name !== orphan && name !== foreground);
   if (policy === 'Background' || isEvent(resource)) return others;
   return [...others, policy === 'Orphan' ? orphan : foreground];
@@ -181,12 +176,8 @@ function propagationFinalizers(
 const isEvent = ({ group, plural }: Resource): boolean =>
   plural === 'events' && (group === '' || group === 'events.k8s.io');
 
-const isNamespace = ({ group, plural }: Resource): boolean =>
-  group === '' && plural === 'namespaces';
-
 function markTerminating(object: KubeObject): void {
-  const status = object['status'];
-  object['status'] = { ...(isJsonObject(status) ? status : {}), phase: 'Terminating' };
+  object['status'] = { ...getObject(object, 'status'), phase: 'Terminating' };
   delete object.metadata.deletionGracePeriodSeconds;
 }
 

@@ -1,4 +1,5 @@
 // The constraints that x-kubernetes-list-type places on a list's items and key properties.
+import { ownValue } from '../../apimachinery/json/json.js';
 import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { propertyPath } from './schema-path.js';
@@ -85,20 +86,14 @@ export function* listItemErrors(list: SchemaNode, path: string): Generator<Field
   const { items } = list;
   if (items === undefined || Array.isArray(items)) return;
   const itemPath = `${path}.items`;
-  if (list[listType] === 'set')
-    yield* checkConstraints(
-      list.type === 'array' ? arraySetItemChecks : setItemChecks,
-      items,
-      itemPath,
-    );
+  const setChecks = list.type === 'array' ? arraySetItemChecks : setItemChecks;
+  if (list[listType] === 'set') yield* checkConstraints(setChecks, items, itemPath);
   if (list[listType] !== 'map') return;
   yield* checkConstraints(mapItemChecks, items, itemPath);
   if (items.type === 'object') yield* checkConstraints(mapListChecks, list, path);
   const required = new Set(items.required);
   for (const key of new Set(keysOf(list))) {
-    const property = Object.hasOwn(items.properties ?? {}, key)
-      ? items.properties?.[key]
-      : undefined;
+    const property = ownValue(items.properties ?? {}, key);
     if (property === undefined) continue;
     const constraints = required.has(key) ? keyChecks : optionalKeyChecks;
     yield* checkConstraints(constraints, property, propertyPath(itemPath, key));

@@ -1,7 +1,11 @@
 // The constraints of a structural schema on each node, by role. Nodes outside junctors must declare
 // their type, and nodes inside them may only validate values.
 import { invalid } from '../../apimachinery/validation/field-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import {
+  type SchemaNode,
+  keepsUnknown,
+  isEmbeddedResource,
+} from '../../apimachinery/schema-node.js';
 import { isKeywordSet, keywordsOf, propertyPath, type SchemaLocation } from './schema-path.js';
 import { constraintBuilders, type Constraint } from './constraint-table.js';
 
@@ -11,8 +15,6 @@ const { requiredIf, forbiddenIf, invalidIf } = constraintBuilders<SchemaNode>();
 
 const isUntyped: NodePredicate = ({ type }) => (type ?? '') === '';
 const isIntOrString: NodePredicate = (node) => node['x-kubernetes-int-or-string'] === true;
-const keepsUnknown: NodePredicate = (node) => node['x-kubernetes-preserve-unknown-fields'] === true;
-const isEmbeddedResource: NodePredicate = (node) => node['x-kubernetes-embedded-resource'] === true;
 const hasProperties: NodePredicate = ({ properties = {} }) => Object.keys(properties).length > 0;
 const hasAdditionalProperties: NodePredicate = ({ additionalProperties }) =>
   additionalProperties !== undefined;

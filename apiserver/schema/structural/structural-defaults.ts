@@ -8,7 +8,11 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import {
+  type SchemaNode,
+  keepsUnknown,
+  isEmbeddedResource,
+} from '../../apimachinery/schema-node.js';
 import { checkValue } from './value-validation/validate.js';
 import { fieldOf } from './value-validation/context.js';
 import { MatchBudget } from '../regex/re2.js';
@@ -45,8 +49,6 @@ interface Location extends LocatedNode {
 type Step = string | undefined;
 
 const resourceFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
-const isEmbeddedResource = (node: SchemaNode): boolean =>
-  node['x-kubernetes-embedded-resource'] === true;
 
 function visit(location: Location, state: ValidationState): void {
   if (shouldStop(state)) return;
@@ -57,24 +59,12 @@ function visit(location: Location, state: ValidationState): void {
   for (const [name, property] of Object.entries(properties)) {
     const start = isEmbeddedResource(node) && resourceFields.has(name) ? [] : undefined;
     const prefix = metadataPath ?? start;
-    visit(
-      {
-        node: property,
-        path: propertyPath(path, name),
-        metadataPath: prefix && appendStep(prefix, name),
-      },
-      state,
-    );
+    const below = prefix && appendStep(prefix, name);
+    visit({ node: property, path: propertyPath(path, name), metadataPath: below }, state);
   }
-  if (items !== undefined)
-    visit(
-      {
-        node: items,
-        path: `${path}.items`,
-        metadataPath: metadataPath && appendStep(metadataPath, undefined),
-      },
-      state,
-    );
+  if (items === undefined) return;
+  const below = metadataPath && appendStep(metadataPath, undefined);
+  visit({ node: items, path: `${path}.items`, metadataPath: below }, state);
 }
 
 /** Metadata has no typed fields below this depth. */
@@ -134,15 +124,14 @@ function metadataProblems(value: Json, within: readonly Step[]): FieldError[] {
 
 /** Returns whether pruning would remove anything. */
 function hasUnknownFields(value: Json, node: SchemaNode = {}): boolean {
-  const keepsUnknown = node['x-kubernetes-preserve-unknown-fields'] === true;
   if (Array.isArray(value))
-    return !keepsUnknown && value.some((item) => hasUnknownFields(item, node.items));
+    return !keepsUnknown(node) && value.some((item) => hasUnknownFields(item, node.items));
   if (!isJsonObject(value)) return false;
   const { additionalProperties, properties = {} } = node;
   return Object.entries(value).some(([name, property = null]) => {
     if (isEmbeddedResource(node) && resourceFields.has(name)) return false;
     const child = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
     if (typeof child === 'object') return hasUnknownFields(property, child);
-    return child === true ? hasUnknownFields(property) : !keepsUnknown;
+    return child === true ? hasUnknownFields(property) : !keepsUnknown(node);
   });
 }

@@ -1,7 +1,7 @@
 // Validates the keywords in a CRD schema. It applies the per-node constraints of
 // keyword-constraints.ts and the restrictions inside server-managed metadata.
 import { maxFieldErrors, type FieldError } from '../../apimachinery/validation/field-error.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
 import {
   unsupportedKeywordConstraints,
   keywordConstraints,
@@ -61,8 +61,6 @@ interface VisitedNode extends LocatedNode {
 }
 
 const { forbiddenIf } = constraintBuilders<SchemaNode>();
-const isEmbeddedResource = (node: SchemaNode): boolean =>
-  node['x-kubernetes-embedded-resource'] === true;
 
 const noEmbeddedResource = forbiddenIf(
   'x-kubernetes-embedded-resource',
@@ -104,12 +102,8 @@ function pushChildren(
 ): void {
   const { node, path, metaChecks } = visited;
   const { additionalProperties, items, properties = {} } = node;
-  const add = (
-    child: SchemaNode,
-    childPath: string,
-    childChecks: VisitedNode['metaChecks'],
-  ): void => {
-    pending.push({ node: child, path: childPath, metaChecks: childChecks });
+  const add = (child: SchemaNode, childPath: string, checks: VisitedNode['metaChecks']): void => {
+    pending.push({ node: child, path: childPath, metaChecks: checks });
   };
   for (const name of Object.keys(properties))
     add(properties[name] ?? {}, propertyPath(path, name), metaChecks ?? checksByField?.get(name));

@@ -15,11 +15,12 @@ import {
 } from '../../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
 import { validateDns1035Label } from '../../apimachinery/validation/names.js';
-import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
 import { objectMeta } from '../compile-type.js';
 import { findDecodeError } from '../decode-error.js';
 import { identityOf } from '../unique-items.js';
 import { uniformNode } from './uniform-node.js';
+import { join } from './value-validation/context.js';
 import { checkValue } from './value-validation/validate.js';
 
 /** Returns all errors, stopping soon after maxFieldErrors. `path` is '' for a whole object. */
@@ -43,8 +44,6 @@ export function validateCustomResource(
   });
   return errors;
 }
-
-const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 
 /** Returns false to stop the traversal. */
 type Visitor = (value: Json, node: SchemaNode, path: string) => boolean;
@@ -90,7 +89,7 @@ function createTraversal(matches: (node: SchemaNode) => boolean): Traversal {
   return visit;
 }
 
-const visitEmbedded = createTraversal((node) => node['x-kubernetes-embedded-resource'] === true);
+const visitEmbedded = createTraversal(isEmbeddedResource);
 const visitDistinctLists = createTraversal(
   ({ 'x-kubernetes-list-type': type }) => type === 'set' || type === 'map',
 );
@@ -179,14 +178,10 @@ export function validateEmbeddedResource(resource: JsonObject, path: string): Fi
   const { apiVersion, kind, metadata } = resource;
   const errors = [...absenceErrors(apiVersion, join(path, 'apiVersion'))];
   errors.push(...absenceErrors(kind, join(path, 'kind')));
-  if (typeof apiVersion === 'string' && apiVersion.split('/').length > 2)
-    errors.push(
-      invalid(
-        join(path, 'apiVersion'),
-        apiVersion,
-        `unexpected GroupVersion string: ${apiVersion}`,
-      ),
-    );
+  if (typeof apiVersion === 'string' && apiVersion.split('/').length > 2) {
+    const detail = `unexpected GroupVersion string: ${apiVersion}`;
+    errors.push(invalid(join(path, 'apiVersion'), apiVersion, detail));
+  }
   if (typeof kind === 'string' && kind !== '') {
     const problems = validateDns1035Label(kind.toLowerCase());
     if (problems.length > 0) {

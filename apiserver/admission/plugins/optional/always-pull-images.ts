@@ -15,13 +15,11 @@ export const alwaysPullImages = (): AdmissionPlugin => ({
       parent[field] = always;
   },
   validate: (request) => {
-    for (const { parent, field, pathPrefix, list, index } of pullPolicyFields(
-      podWithNewImages(request),
-    )) {
+    for (const { parent, field, path } of pullPolicyFields(podWithNewImages(request))) {
       const policy = getString(parent, field);
       if (policy === always) continue;
       const message = `Unsupported value: ${quote(policy)}: supported values: ${quote(always)}`;
-      throw admissionForbidden(request, `spec.${list}[${index}].${pathPrefix}${field}: ${message}`);
+      throw admissionForbidden(request, `${path}.${field}: ${message}`);
     }
   },
 });
@@ -41,10 +39,8 @@ function podWithNewImages(request: AdmissionRequest): KubeObject | undefined {
 interface PullPolicyField {
   readonly parent: JsonObject;
   readonly field: string;
-  /** With `index` and `pathPrefix`, gives the path of `parent`, such as `spec.volumes[0].image.` */
-  readonly list: string;
-  readonly index: number;
-  readonly pathPrefix: '' | 'image.';
+  /** The path of `parent`, such as `spec.volumes[0].image`. */
+  readonly path: string;
 }
 
 const lists = ['initContainers', 'containers', 'ephemeralContainers'];
@@ -52,7 +48,7 @@ const lists = ['initContainers', 'containers', 'ephemeralContainers'];
 const containerPolicyFields = (pod: KubeObject): readonly PullPolicyField[] =>
   lists.flatMap((list) =>
     getObjects(pod, 'spec', list).map((parent, index): PullPolicyField => {
-      return { parent, field: 'imagePullPolicy', list, index, pathPrefix: '' };
+      return { parent, field: 'imagePullPolicy', path: `spec.${list}[${index}]` };
     }),
   );
 
@@ -60,8 +56,8 @@ function pullPolicyFields(pod: KubeObject | undefined): readonly PullPolicyField
   if (pod === undefined) return [];
   const volumes = getObjects(pod, 'spec', 'volumes').flatMap((volume, index): PullPolicyField[] => {
     const parent = getObject(volume, 'image');
-    const location = { list: 'volumes', index, pathPrefix: 'image.' } as const;
-    return parent === undefined ? [] : [{ parent, field: 'pullPolicy', ...location }];
+    const path = `spec.volumes[${index}].image`;
+    return parent === undefined ? [] : [{ parent, field: 'pullPolicy', path }];
   });
   return [...containerPolicyFields(pod), ...volumes];
 }

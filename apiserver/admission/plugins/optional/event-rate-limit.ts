@@ -1,7 +1,8 @@
 // The EventRateLimit plugin. Limits the rate of Event writes per server, namespace, user, or source
 // and object. Excess requests get 429, and the event recorder drops or delays them.
 import { getObjects, getInt, getString } from '../../../apimachinery/field-accessors.js';
-import { ApiError } from '../../../apimachinery/api-error.js';
+import { ApiError, formatAggregate } from '../../../apimachinery/api-error.js';
+import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Clock } from '../../../../runtime/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
@@ -44,15 +45,14 @@ export function eventRateLimit(
         return buckets.take(key, nowMs) ? [] : [`limit reached on type ${type} for key ${key}`];
       });
       if (reached.length === 0) return;
-      const message = reached.length === 1 ? reached.join() : `[${reached.join(', ')}]`;
-      throw new ApiError(429, 'TooManyRequests', `Too many requests: ${message}`);
+      throw new ApiError(429, 'TooManyRequests', `Too many requests: ${formatAggregate(reached)}`);
     },
   };
 }
 
 function parseLimit(limit: JsonObject, index: number) {
   const type = getString(limit, 'type');
-  const keyOf = Object.hasOwn(keyFunctions, type) ? keyFunctions[type] : undefined;
+  const keyOf = ownValue(keyFunctions, type);
   const [perSecond, burst, cacheSize] = ['qps', 'burst', 'cacheSize'].map((field) =>
     getInt(limit, field),
   ) as [number, number, number]; // Safe because three field names are mapped.

@@ -105,13 +105,8 @@ function handleWebhookError(
 }
 
 /** Builds the ImageReview spec, or returns undefined if the request does not set Pod images. */
-function buildReviewSpec({
-  resource,
-  subresource,
-  operation,
-  namespace = '',
-  object,
-}: AdmissionRequest): JsonObject | undefined {
+function buildReviewSpec(request: AdmissionRequest): JsonObject | undefined {
+  const { resource, subresource, operation, namespace = '', object } = request;
   const isPod = resource.group === '' && resource.plural === 'pods' && object !== undefined;
   if (!isPod || (operation !== 'CREATE' && operation !== 'UPDATE')) return undefined;
   if (subresource !== undefined && subresource !== 'ephemeralcontainers') return undefined;

@@ -2,9 +2,7 @@
 // NamespaceLifecycle, it also rejects deletes.
 import { notFound } from '../../../apimachinery/api-error.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import type { EntryGetter } from '../../listers.js';
-
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
+import { type EntryGetter, namespaces } from '../../listers.js';
 
 export const namespaceExists = (getEntry: EntryGetter): AdmissionPlugin => ({
   name: 'NamespaceExists',

@@ -2,10 +2,8 @@
 import { ApiError } from '../../../apimachinery/api-error.js';
 import type { LocalClient } from '../../../apimachinery/local-client-types.js';
 import type { AdmissionPlugin } from '../../chain.js';
-import type { EntryGetter } from '../../listers.js';
+import { type EntryGetter, namespaces } from '../../listers.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
-
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 
 export const namespaceAutoProvision = (
   getEntry: EntryGetter,

@@ -1,7 +1,7 @@
 // The OwnerReferencesPermissionEnforcement plugin. Changing ownerReferences can get an object
 // garbage-collected, so it requires permission to delete the object. Setting blockOwnerDeletion
 // delays the owner's deletion, so it requires permission to update the owner's finalizers.
-import type { Authorizer } from '../../../auth/authorization/authorizer.js';
+import type { Authorizer, ResourceAttributes } from '../../../auth/authorization/authorizer.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import { quote } from '../../../apimachinery/api-error.js';
 import { equalJson } from '../../../apimachinery/json/json.js';
@@ -11,16 +11,7 @@ import { admissionForbidden } from '../../plugin-helpers.js';
 import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
 
 type Owners = readonly OwnerReference[];
-/** The verb and resource of an authorization check. */
-interface AccessCheck {
-  readonly verb: 'delete' | 'update';
-  readonly group: string;
-  readonly version: string;
-  readonly plural: string;
-  readonly subresource: string;
-  readonly namespace: string;
-  readonly name: string;
-}
+type AccessCheck = ResourceAttributes & { readonly verb: 'delete' | 'update' };
 
 export const ownerReferences = (
   authorizer: Authorizer,
@@ -69,17 +60,12 @@ export const ownerReferences = (
 
 const allResources = { group: '*', version: '*', plural: '*', name: '*' };
 
-const deleteCheck = ({
-  resource,
-  subresource = '',
-  namespace = '',
-  name,
-}: AdmissionRequest): AccessCheck => {
+function deleteCheck(request: AdmissionRequest): AccessCheck {
+  const { resource, subresource = '', namespace = '', name } = request;
   const { group, version, plural } = resource;
   return { verb: 'delete', group, version, plural, subresource, namespace, name };
-};
+}
 
-/** Returns the references on which blockOwnerDeletion is newly set. */
 function newlyBlockingOwners(owners: Owners, before: Owners): Owners {
   const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean =>
     blockOwnerDeletion === true;

@@ -5,21 +5,19 @@ import {
   getOrCreateObject,
   getStringMap,
 } from '../../../apimachinery/field-accessors.js';
-import { notFound, quote } from '../../../apimachinery/api-error.js';
+import { quote } from '../../../apimachinery/api-error.js';
 import { ownValue, setKey } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
   validateLabelValue,
   validateQualifiedName,
 } from '../../../apimachinery/validation/names.js';
-import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import type { EntryGetter } from '../../listers.js';
-import { matchObject, admissionForbidden, unclassifiedError } from '../../plugin-helpers.js';
+import { matchObject, admissionForbidden, readNamespace } from '../../plugin-helpers.js';
 
 type Labels = Readonly<Record<string, string>>;
 
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const annotation = 'scheduler.alpha.kubernetes.io/node-selector';
 
 /**
@@ -35,14 +33,14 @@ export function podNodeSelector(
       ([name, raw]) => [name, parseSelector(raw)],
     ),
   );
+  const clusterDefault = selectors.get('clusterDefaultNodeSelector') ?? {};
   /** Returns the namespace's node selector. Throws if the Pod's selector conflicts with it. */
   const resolveSelector = async (request: AdmissionRequest, pod: KubeObject): Promise<Labels> => {
     const podSelector = getObject(pod, 'spec', 'nodeSelector') ?? {};
-    const required = await getNamespaceSelector(
-      request,
-      getEntry,
-      selectors.get('clusterDefaultNodeSelector'),
-    );
+    const required = await readNamespace(request, getEntry, ({ metadata }) => {
+      const raw = metadata.annotations?.[annotation];
+      return raw === undefined ? clusterDefault : parseSelector(raw);
+    });
     if (
       Object.entries(required).some(
         ([key, value]) => (ownValue(podSelector, key) ?? value) !== value,
@@ -78,23 +76,6 @@ export function podNodeSelector(
         );
     },
   };
-}
-
-async function getNamespaceSelector(
-  { namespace = '', preconditions }: AdmissionRequest,
-  getEntry: EntryGetter,
-  clusterDefault: Labels = {},
-): Promise<Labels> {
-  const entry = await getEntry(namespaces, namespace);
-  if (entry === undefined) throw notFound(namespaces, namespace);
-  preconditions.push(requireUnchanged(entry));
-  const raw = entry.metadata.annotations?.[annotation];
-  if (raw === undefined) return clusterDefault;
-  try {
-    return parseSelector(raw);
-  } catch (error) {
-    throw unclassifiedError(error);
-  }
 }
 
 /** Parses a selector of the form `a=b,c=d`. Throws if it is invalid. */

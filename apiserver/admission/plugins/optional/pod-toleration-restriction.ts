@@ -2,7 +2,6 @@
 // allowlist. Both come from the namespace's annotations, or else from the plugin configuration.
 import { getObjects, getOrCreateObject, isSet } from '../../../apimachinery/field-accessors.js';
 import { computeQosClass } from '../../../kinds/core/pod/pod-resources.js';
-import { notFound } from '../../../apimachinery/api-error.js';
 import { parseJson } from '../../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -10,10 +9,14 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
-import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { type EntryGetter, memoizeByEntry } from '../../listers.js';
-import { matchObject, admissionForbidden, unclassifiedError } from '../../plugin-helpers.js';
+import {
+  matchObject,
+  admissionForbidden,
+  unclassifiedError,
+  readNamespace,
+} from '../../plugin-helpers.js';
 import { checkConfigurationKind } from './configuration.js';
 import {
   isSuperset,
@@ -26,7 +29,6 @@ type Tolerations = readonly JsonObject[];
 /** Bounds the work, because tolerations are compared pairwise. */
 const maxTolerations = 250;
 
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const memoryPressure = {
   key: 'node.kubernetes.io/memory-pressure',
   operator: 'Exists',
@@ -49,19 +51,6 @@ export function podTolerationRestriction(
     defaults: parseTolerations([...getObjects(configuration, 'default')]),
     allowed: parseTolerations([...getObjects(configuration, 'whitelist')]),
   };
-  const getNamespaceSettings = async ({
-    namespace = '',
-    preconditions,
-  }: AdmissionRequest): Promise<TolerationSettings> => {
-    const entry = await getEntry(namespaces, namespace);
-    if (entry === undefined) throw notFound(namespaces, namespace);
-    preconditions.push(requireUnchanged(entry));
-    try {
-      return readNamespaceSettings(entry);
-    } catch (error) {
-      throw unclassifiedError(error);
-    }
-  };
   const checkAllowlist = (pod: KubeObject, { allowed }: TolerationSettings): void => {
     const scope = allowed === undefined ? 'cluster' : 'namespace';
     if (
@@ -76,7 +65,7 @@ export function podTolerationRestriction(
     mutate: async (request) => {
       const pod = podOf(request);
       if (pod === undefined) return;
-      const settings = await getNamespaceSettings(request);
+      const settings = await readNamespace(request, getEntry, readNamespaceSettings);
       mergeTolerations(
         pod,
         request.operation === 'CREATE' ? (settings.defaults ?? clusterSettings.defaults ?? []) : [],
@@ -85,7 +74,8 @@ export function podTolerationRestriction(
     },
     validate: async (request) => {
       const pod = podOf(request);
-      if (pod !== undefined) checkAllowlist(pod, await getNamespaceSettings(request));
+      if (pod !== undefined)
+        checkAllowlist(pod, await readNamespace(request, getEntry, readNamespaceSettings));
     },
   };
 }

@@ -23,6 +23,8 @@ import {
   type Control,
   type PodView,
   type Violation,
+  reportUses,
+  pluralize,
 } from './pod-view.js';
 
 const toSet = (list: string): ReadonlySet<string> => new Set(list.split(' '));
@@ -69,14 +71,14 @@ function appArmor(pod: PodView): Violation | undefined {
   if (!hasSetters(setters) && annotations.length === 0) return undefined;
   const subjects = [
     ...(hasSetters(setters) ? [formatSetters(setters)] : []),
-    ...(annotations.length > 0 ? [`annotation${annotations.length === 1 ? '' : 's'}`] : []),
+    ...(annotations.length > 0 ? [pluralize('annotation', annotations)] : []),
   ];
   const values = [
     ...(hasSetters(setters) ? ['"Unconfined"'] : []),
     ...annotations.map(([name, value]) => `"${name}=${JSON.stringify(value)}"`).sort(),
   ];
   return {
-    title: `forbidden AppArmor profile${values.length === 1 ? '' : 's'}`,
+    title: pluralize('forbidden AppArmor profile', values),
     detail: `${subjects.join(' and ')} must not set AppArmor profile type to ${values.join(', ')}`,
   };
 }
@@ -115,15 +117,8 @@ function hostPorts({ containers }: PodView): Violation | undefined {
       .map((port) => getInt(port, 'hostPort'))
       .filter((port) => port !== 0)
       .map(String);
-  const offenders = containers.filter((container) => portsOf(container).length > 0);
-  const ports = sortedUnique(offenders.flatMap(portsOf));
-  const verb = offenders.length === 1 ? 'uses' : 'use';
-  return offenders.length === 0
-    ? undefined
-    : {
-        title: 'hostPort',
-        detail: `${formatNames('container', offenders)} ${verb} hostPort${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`,
-      };
+  const wording = { title: 'hostPort', subject: 'container', noun: 'hostPort' };
+  return reportUses(wording, containers, portsOf, (ports) => ports.join(', '));
 }
 
 /**
@@ -143,15 +138,8 @@ function probeAndLifecycleHosts({ containers }: PodView): Violation | undefined 
         getString(handler, 'tcpSocket', 'host'),
       ])
       .filter((host) => host !== '');
-  const offenders = containers.filter((container) => hostsOf(container).length > 0);
-  const hosts = sortedUnique(offenders.flatMap(hostsOf));
-  const verb = offenders.length === 1 ? 'uses' : 'use';
-  return offenders.length === 0
-    ? undefined
-    : {
-        title: 'probe or lifecycle host',
-        detail: `${formatNames('container', offenders)} ${verb} probe or lifecycle host${hosts.length === 1 ? '' : 's'} ${joinQuoted(hosts)}`,
-      };
+  const title = 'probe or lifecycle host';
+  return reportUses({ title, subject: 'container', noun: title }, containers, hostsOf);
 }
 
 /** Builds a check that forbids a value in the securityContext of the Pod or any container. */
@@ -180,9 +168,7 @@ function selinux(pod: PodView, version: number): Violation | undefined {
   const contexts = [pod.securityContext, ...setters.containers.map(securityContextOf)];
   const forbidden = sortedUnique(contexts.flatMap(typeOf));
   const problems = [
-    ...(forbidden.length > 0
-      ? [`type${forbidden.length === 1 ? '' : 's'} ${joinQuoted(forbidden)}`]
-      : []),
+    ...(forbidden.length > 0 ? [`${pluralize('type', forbidden)} ${joinQuoted(forbidden)}`] : []),
     ...['user', 'role']
       .filter((field) => contexts.some((context) => hasOption(context, field)))
       .map((field) => `${field} may not be set`),
@@ -219,12 +205,8 @@ function seccompAnnotations({ annotations, containers }: PodView): Violation | u
     return isAllowed || value.startsWith('localhost/') ? [] : [`${name}=${JSON.stringify(value)}`];
   });
   const all = sortedUnique(offenders);
-  return all.length === 0
-    ? undefined
-    : {
-        title: 'seccompProfile',
-        detail: `forbidden annotation${all.length === 1 ? '' : 's'} ${all.join(', ')}`,
-      };
+  const detail = `forbidden ${pluralize('annotation', all)} ${all.join(', ')}`;
+  return all.length === 0 ? undefined : { title: 'seccompProfile', detail };
 }
 
 export const checkProcMount = forbidInSecurityContext(
@@ -248,11 +230,7 @@ export const baseline: readonly Control[] = [
       'securityContext.privileged=true',
     ),
   },
-  {
-    name: 'procMount',
-    relaxedForUserNamespaceAt: 'baseline',
-    find: checkProcMount,
-  },
+  { name: 'procMount', relaxedForUserNamespaceAt: 'baseline', find: checkProcMount },
   { name: 'selinux', find: selinux },
   {
     name: 'seccomp',

@@ -40,11 +40,9 @@ export const isStricter = (a: Standard, b: Standard): boolean =>
  */
 export function resolveStandards(namespaceLabels: Labels, defaults: Labels = {}): Standards {
   const labels = { ...defaults, ...namespaceLabels };
-  const [enforce, audit, warn] = [
-    parseStandard(labels, 'enforce'),
-    parseStandard(labels, 'audit'),
-    parseStandard(labels, 'warn'),
-  ];
+  const enforce = parseStandard(labels, 'enforce');
+  const audit = parseStandard(labels, 'audit');
+  const warn = parseStandard(labels, 'warn');
   const inheritsEnforce =
     namespaceLabels[`${podSecurityLabelPrefix}warn`] === undefined &&
     isLevel(namespaceLabels[`${podSecurityLabelPrefix}enforce`] ?? '') &&

@@ -1,7 +1,7 @@
 // The PodSecurity plugin. Rejects Pods that violate the enforce level of their namespace, and
 // applies the warn and audit levels to Pods and to workload resources.
+import { qualifiedName } from '../../../apimachinery/api-error.js';
 import { getObject, semanticDeepEqual, valueAt } from '../../../apimachinery/field-accessors.js';
-import { forbidden } from '../../../apimachinery/api-error.js';
 import { invalidObject } from '../../../apimachinery/validation/field-error.js';
 import {
   isJsonObject,
@@ -9,8 +9,14 @@ import {
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
 import { runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
-import { memoizeByEntry, type EntryGetter, type NamespaceIterator } from '../../listers.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
+import {
+  memoizeByEntry,
+  type EntryGetter,
+  type NamespaceIterator,
+  namespaces,
+} from '../../listers.js';
+import { admissionForbidden } from '../../plugin-helpers.js';
 import {
   formatPolicyLabels,
   isStricter,
@@ -23,7 +29,6 @@ import type { Violation } from './pod-view.js';
 import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
 import { andThen, type MaybePromise } from '../../../../runtime/maybe-promise.js';
 
-const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const pods = { group: '', version: 'v1', plural: 'pods' };
 
 /** The usual path of the Pod template in a workload resource. */
@@ -54,9 +59,8 @@ export function podSecurity(
       const { resource, namespace, object } = request;
       if (object === undefined) return undefined;
       if (resource.plural === 'namespaces')
-        return validateNamespace(request, object, { iterateNamespace, settings });
-      const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
-      const podOrTemplate = valueAt(object, templatePaths[name] ?? []);
+        return validateNamespace(request, object, iterateNamespace, settings);
+      const podOrTemplate = valueAt(object, templatePaths[qualifiedName(resource)] ?? []);
       if (namespace === undefined || !isJsonObject(podOrTemplate)) return undefined;
       const exemption = settings.findExemption(request, podOrTemplate);
       if (exemption !== undefined) {
@@ -111,10 +115,12 @@ async function enforceStandard(
 ): Promise<void> {
   const violations = await runNowOrIncrementally(findViolations(pod, standard));
   request.annotate?.('pod-security.kubernetes.io/enforce-policy', formatStandard(standard));
-  if (violations.length === 0) return;
-  const message = `violates PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`;
-  throw forbidden(request.resource, displayName(request), message);
+  if (violations.length > 0)
+    throw admissionForbidden(request, `violates ${describe(standard, violations)}`);
 }
+
+const describe = (standard: Standard, violations: readonly Violation[]): string =>
+  `PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`;
 
 async function auditStandard(
   request: AdmissionRequest,
@@ -126,16 +132,13 @@ async function auditStandard(
   if (violations.length > 0)
     request.annotate(
       'pod-security.kubernetes.io/audit-violations',
-      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`,
+      `would violate ${describe(standard, violations)}`,
     );
 }
 
 async function warn(request: AdmissionRequest, pod: JsonObject, standard: Standard): Promise<void> {
   const violations = await runNowOrIncrementally(findViolations(pod, standard));
-  if (violations.length > 0)
-    request.warn(
-      `would violate PodSecurity ${JSON.stringify(formatStandard(standard))}: ${formatViolations(violations)}`,
-    );
+  if (violations.length > 0) request.warn(`would violate ${describe(standard, violations)}`);
 }
 
 /**
@@ -145,10 +148,8 @@ async function warn(request: AdmissionRequest, pod: JsonObject, standard: Standa
 async function validateNamespace(
   request: AdmissionRequest,
   namespace: KubeObject,
-  {
-    iterateNamespace,
-    settings,
-  }: { readonly iterateNamespace: NamespaceIterator; readonly settings: PodSecuritySettings },
+  iterateNamespace: NamespaceIterator,
+  settings: PodSecuritySettings,
 ): Promise<void> {
   const { labels = {}, name = '' } = namespace.metadata;
   const before = request.oldObject?.metadata.labels ?? {};

@@ -27,9 +27,9 @@ export function toPodView(pod: JsonObject | undefined): PodView {
     annotations: getStringMap(pod, 'metadata', 'annotations'),
     spec,
     securityContext: getObject(spec, 'securityContext') ?? {},
-    containers: ['initContainers', 'containers', 'ephemeralContainers'].flatMap((field) => [
-      ...getObjects(spec, field),
-    ]),
+    containers: ['initContainers', 'containers', 'ephemeralContainers'].flatMap((field) =>
+      getObjects(spec, field),
+    ),
     isWindows: getString(spec, 'os', 'name') === 'windows',
     usesUserNamespace: getOptionalBool(spec, 'hostUsers') === false,
   };
@@ -57,16 +57,32 @@ export interface Control {
 export const joinQuoted = (values: Iterable<string>): string =>
   [...values].map((value) => JSON.stringify(value)).join(', ');
 
-/** Deduplicates and sorts the values. */
 export const sortedUnique = (values: Iterable<string>): readonly string[] =>
   [...new Set(values)].sort();
 
 export const namesOf = (items: readonly JsonObject[]): readonly string[] =>
   items.map((item) => getString(item, 'name'));
 
+export const pluralize = (noun: string, items: readonly unknown[]): string =>
+  items.length === 1 ? noun : `${noun}s`;
+
 /** Formats named items as `container "a"` or `containers "a", "b"`. */
 export const formatNames = (noun: string, items: readonly JsonObject[]): string =>
-  `${noun}${items.length === 1 ? '' : 's'} ${joinQuoted(namesOf(items))}`;
+  `${pluralize(noun, items)} ${joinQuoted(namesOf(items))}`;
+
+/** Reports the items in which `findValues` finds any: `container "a" uses hostPorts 80, 81`. */
+export function reportUses(
+  { title, subject, noun }: Readonly<Record<'title' | 'subject' | 'noun', string>>,
+  items: readonly JsonObject[],
+  findValues: (item: JsonObject) => readonly string[],
+  formatValues: (values: readonly string[]) => string = joinQuoted,
+): Violation | undefined {
+  const offenders = items.filter((item) => findValues(item).length > 0);
+  if (offenders.length === 0) return undefined;
+  const values = sortedUnique(offenders.flatMap(findValues));
+  const uses = `${offenders.length === 1 ? 'uses' : 'use'} ${pluralize(noun, values)}`;
+  return { title, detail: `${formatNames(subject, offenders)} ${uses} ${formatValues(values)}` };
+}
 
 /** Records whether the Pod itself sets a value, and which containers do. */
 export interface Setters {

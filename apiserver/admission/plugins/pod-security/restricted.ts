@@ -23,6 +23,7 @@ import {
   type Control,
   type PodView,
   type Violation,
+  reportUses,
 } from './pod-view.js';
 
 /** Since 1.25, Windows Pods are exempt from Linux-only checks. */
@@ -54,18 +55,15 @@ function capabilities({ containers }: PodView): Violation | undefined {
       !getStrings(securityContextOf(container), 'capabilities', 'drop').includes('ALL'),
   );
   const adding = containers.filter((container) => added(container).length > 0);
-  const problems = [
-    ...(notDroppingAll.length > 0
-      ? [
-          `${formatNames('container', notDroppingAll)} must set securityContext.capabilities.drop=["ALL"]`,
-        ]
-      : []),
-    ...(adding.length > 0
-      ? [
-          `${formatNames('container', adding)} must not include ${joinQuoted(sortedUnique(adding.flatMap(added)))} in securityContext.capabilities.add`,
-        ]
-      : []),
-  ];
+  const problems: string[] = [];
+  if (notDroppingAll.length > 0)
+    problems.push(
+      `${formatNames('container', notDroppingAll)} must set securityContext.capabilities.drop=["ALL"]`,
+    );
+  if (adding.length > 0)
+    problems.push(
+      `${formatNames('container', adding)} must not include ${joinQuoted(sortedUnique(adding.flatMap(added)))} in securityContext.capabilities.add`,
+    );
   return problems.length === 0
     ? undefined
     : { title: 'unrestricted capabilities', detail: problems.join('; ') };
@@ -82,15 +80,9 @@ function volumes({ spec }: PodView): Violation | undefined {
     Object.keys(volume).filter(
       (field) => field !== 'name' && isSet(volume, field) && !volumeTypes.has(field),
     );
-  const offenders = getObjects(spec, 'volumes').filter((volume) => typesOf(volume).length > 0);
-  const types = sortedUnique(offenders.flatMap(typesOf));
-  const verb = offenders.length === 1 ? 'uses' : 'use';
-  return offenders.length === 0
-    ? undefined
-    : {
-        title: 'restricted volume types',
-        detail: `${formatNames('volume', offenders)} ${verb} restricted volume type${types.length === 1 ? '' : 's'} ${joinQuoted(types)}`,
-      };
+  const noun = 'restricted volume type';
+  const wording = { title: 'restricted volume types', subject: 'volume', noun };
+  return reportUses(wording, getObjects(spec, 'volumes'), typesOf);
 }
 
 function nonRoot(pod: PodView): Violation | undefined {

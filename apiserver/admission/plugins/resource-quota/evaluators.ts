@@ -1,6 +1,7 @@
 // Quota evaluators, which compute an object's usage. Pods, Services, PVCs and ResourceClaims have
 // their own entries in `evaluators`. All other resources use object counts.
 import { qualifiedName } from '../../../apimachinery/api-error.js';
+import { ownValue } from '../../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type JsonObject,
@@ -101,8 +102,7 @@ export function getQuotaEvaluator(resource: Resource): QuotaEvaluator | undefine
   const cached = cache.get(resource);
   if (cached !== undefined) return cached;
   const name = qualifiedName(resource);
-  const evaluator =
-    (Object.hasOwn(evaluators, name) && evaluators[name]) || objectCountEvaluator(name);
+  const evaluator = ownValue(evaluators, name) ?? objectCountEvaluator(name);
   cache.set(resource, evaluator);
   return evaluator;
 }

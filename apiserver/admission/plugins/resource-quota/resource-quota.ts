@@ -1,12 +1,17 @@
 // The ResourceQuota plugin. Rejects writes that would exceed a quota of the namespace. The new
 // usage is committed together with the object, and only if the quotas are unchanged since this
 // check.
-import { forbidden } from '../../../apimachinery/api-error.js';
 import { compareUtf8 } from '../../../apimachinery/utf8-compare.js';
-import { addQuantities, formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
+import {
+  addQuantities,
+  formatQuantity,
+  type Quantity,
+  zeroQuantity,
+} from '../../../apimachinery/quantity.js';
 import type { WritePrecondition } from '../../../storage/preconditions.js';
-import { displayName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import type { ListerSnapshot, EntryLister } from '../../listers.js';
+import { admissionForbidden } from '../../plugin-helpers.js';
 import { quotaPrecondition } from './usage-tracker.js';
 import { checkQuotaCoverage, type LimitedResource } from './limited-resources.js';
 import { getQuotaEvaluator, type UsageList, type QuotaEvaluator } from './evaluators.js';
@@ -71,26 +76,18 @@ function enforceQuotas(
   limited: readonly LimitedResource[],
 ): void {
   const { object, oldObject } = request;
-  const newUsage = object && new ObjectUsage(evaluator, object, epochMs);
+  if (object === undefined) return;
+  const newUsage = new ObjectUsage(evaluator, object, epochMs);
   const oldUsage = oldObject && new ObjectUsage(evaluator, oldObject, epochMs);
   // An update that does not increase usage needs no covering quota.
-  if (
-    limited.length > 0 &&
-    newUsage !== undefined &&
-    usageIncrease(newUsage.usage, oldUsage?.usage).size > 0
-  ) {
-    const message = checkQuotaCoverage(
-      request.resource,
-      newUsage,
-      evaluator,
-      entries.map(getQuota),
-      limited,
-    );
-    if (message !== undefined) throw forbidden(request.resource, displayName(request), message);
+  if (limited.length > 0 && usageIncrease(newUsage.usage, oldUsage?.usage).size > 0) {
+    const quotas = entries.map(getQuota);
+    const message = checkQuotaCoverage(request.resource, newUsage, evaluator, quotas, limited);
+    if (message !== undefined) throw admissionForbidden(request, message);
   }
   for (const entry of entries) {
-    const message = newUsage && checkQuota(getQuota(entry), evaluator, newUsage, oldUsage);
-    if (message !== undefined) throw forbidden(request.resource, displayName(request), message);
+    const message = checkQuota(getQuota(entry), evaluator, newUsage, oldUsage);
+    if (message !== undefined) throw admissionForbidden(request, message);
   }
 }
 
@@ -116,13 +113,10 @@ function checkQuota(
     .sort(compareUtf8);
   if (exceeded.length === 0) return undefined;
   const format = (usage: UsageList): string =>
-    exceeded.map((name) => `${name}=${formatQuantity(usage.get(name) ?? zero)}`).join(',');
+    exceeded.map((name) => `${name}=${formatQuantity(usage.get(name) ?? zeroQuantity)}`).join(',');
   return `exceeded quota: ${quota.name}, requested: ${format(requested)}, used: ${format(quota.used)}, limited: ${format(quota.hard)}`;
 }
 
-const zero: Quantity = { nano: 0n, format: 'DecimalSI' };
-
-/** Returns the increases in usage from `before` to `after`. */
 function usageIncrease(after: UsageList, before?: UsageList): UsageList {
   const requested: UsageList = new Map();
   for (const [name, quantity] of after) {
@@ -138,5 +132,8 @@ function exceedsHardLimit(
   requested: Quantity | undefined,
 ): boolean {
   if (requested === undefined) return false;
-  return addQuantities(used.get(name) ?? zero, requested).nano > (hard.get(name) ?? zero).nano;
+  return (
+    addQuantities(used.get(name) ?? zeroQuantity, requested).nano >
+    (hard.get(name) ?? zeroQuantity).nano
+  );
 }

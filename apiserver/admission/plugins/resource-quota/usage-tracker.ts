@@ -1,7 +1,7 @@
 // Tracks ResourceQuota usage. Every write of an object updates status.used of its namespace's
 // quotas in the same transaction. Usage therefore stays correct after the initial count, and a
 // write during a recount changes the quota, which invalidates that count.
-import { formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
+import { formatQuantity, type Quantity, zeroQuantity } from '../../../apimachinery/quantity.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
 import type { Resource } from '../../../kinds/resource.js';
 import { getOrCreateObject } from '../../../apimachinery/field-accessors.js';
@@ -84,7 +84,6 @@ interface CountedWrite {
   readonly evaluator: QuotaEvaluator;
   readonly before: ObjectUsage | undefined;
   readonly after: ObjectUsage | undefined;
-  /** The key of the object that is written. */
   readonly key: string;
   readonly quotaCodec: Codec;
 }
@@ -146,15 +145,13 @@ function usageDelta(quota: Quota, write: CountedWrite): UsageList {
   if (names.size === 0) return change;
   const [oldUsage, newUsage] = [write.before?.forQuota(quota), write.after?.forQuota(quota)];
   for (const name of names) {
-    const quantity = newUsage?.get(name) ?? zero;
+    const quantity = newUsage?.get(name) ?? zeroQuantity;
     const nano = quantity.nano - (oldUsage?.get(name)?.nano ?? 0n);
     if (nano !== 0n)
-      change.set(name, { ...(newUsage?.get(name) ?? oldUsage?.get(name) ?? zero), nano });
+      change.set(name, { ...(newUsage?.get(name) ?? oldUsage?.get(name) ?? zeroQuantity), nano });
   }
   return change;
 }
-
-const zero: Quantity = { nano: 0n, format: 'DecimalSI' };
 
 /** Clamps the sum at zero. The quota controller corrects any earlier drift. */
 function addClamped(used: Quantity, change: Quantity): Quantity {

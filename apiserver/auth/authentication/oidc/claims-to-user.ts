@@ -30,7 +30,6 @@ type Variables = Parameters<typeof evaluateAuthExpression>[1];
 
 interface Token {
   readonly claims: JsonObject;
-  /** The variables for CEL expressions. */
   readonly variables: Variables;
 }
 

@@ -3,7 +3,7 @@
 import { compile, CompileError, type CompiledExpression } from '../../../cel/environment.js';
 import { listOf, mapOf, types, type Type } from '../../../cel/checker/types.js';
 import { isSameType } from '../../../cel/checker/type-params.js';
-import type { Expression } from '../../../cel/parser/ast.js';
+import { type Expression, getAstChildren } from '../../../cel/parser/ast.js';
 import { parse } from '../../../cel/parser/parser.js';
 import { Source } from '../../../cel/parser/source.js';
 import {
@@ -58,16 +58,13 @@ export function compileExpression(
   return undefined;
 }
 
-/** Returns true if the expression reads the named claim. */
 export function usesClaim(text: string, claim: string): boolean {
   const parsed = parse(new Source(text));
   if (!('expression' in parsed)) return false;
-  const stack: (Expression | undefined)[] = [parsed.expression];
-  while (stack.length > 0) {
-    const node = stack.pop();
-    if (node === undefined) continue;
+  const stack = [parsed.expression];
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     if (readsClaim(node, claim)) return true;
-    stack.push(...childNodes(node));
+    stack.push(...getAstChildren(node));
   }
   return false;
 }
@@ -82,23 +79,3 @@ function readsClaim(node: Expression, claim: string): boolean {
 
 const isClaims = (operand: Expression | undefined): boolean =>
   operand?.type === 'identifier' && operand.name === 'claims';
-
-function childNodes(node: Expression): readonly (Expression | undefined)[] {
-  switch (node.type) {
-    case 'literal':
-    case 'identifier':
-      return [];
-    case 'select':
-      return [node.operand];
-    case 'call':
-      return [node.target, ...node.args];
-    case 'list':
-      return node.items;
-    case 'map':
-      return node.entries.flatMap(({ key, value }) => [key, value]);
-    case 'object':
-      return node.fields.map(({ value }) => value);
-    case 'loop':
-      return [node.range, node.start, node.condition, node.step, node.result];
-  }
-}

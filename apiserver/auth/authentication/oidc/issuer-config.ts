@@ -1,5 +1,4 @@
 // Parses and validates the `issuer` of a JWT authenticator: its URLs, CA bundle and audiences.
-import { X509Certificate } from 'node:crypto';
 import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import {
   invalid,
@@ -8,6 +7,7 @@ import {
 } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { pemBlocks } from '../../../apimachinery/pem.js';
+import { isCertificate } from '../../../kinds/validation/certificate-data.js';
 import { DuplicateChecker } from './duplicate-checker.js';
 
 export interface IssuerConfig {
@@ -97,14 +97,6 @@ const fieldChecks = {
   ],
 } satisfies Readonly<Record<string, readonly FieldCheck[]>>;
 
-function isCertificate(pem: string): boolean {
-  try {
-    return new X509Certificate(pem).raw.length > 0;
-  } catch {
-    return false;
-  }
-}
-
 /** Parses the issuer and appends validation errors to `errors`. */
 export function parseIssuerConfig(
   context: IssuerContext,
@@ -116,15 +108,11 @@ export function parseIssuerConfig(
     const value = getString(issuer, name);
     if (value === '') return value;
     const displayValue = name === 'certificateAuthority' ? '<omitted>' : value;
-    for (const [isInvalid, message] of fieldChecks[name])
-      if (isInvalid(value, context))
-        errors.push(
-          invalid(
-            `${field}.${name}`,
-            displayValue,
-            typeof message === 'string' ? message : message(value, context),
-          ),
-        );
+    for (const [isInvalid, message] of fieldChecks[name]) {
+      if (!isInvalid(value, context)) continue;
+      const detail = typeof message === 'string' ? message : message(value, context);
+      errors.push(invalid(`${field}.${name}`, displayValue, detail));
+    }
     return value;
   };
   if (getString(issuer, 'url') === '') errors.push(required(`${field}.url`));

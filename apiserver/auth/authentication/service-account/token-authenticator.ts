@@ -9,6 +9,7 @@ import { TtlCache } from '../../../../runtime/ttl-cache.js';
 import { getBoundObjectState, type FindObject } from '../bound-object-lookup.js';
 import { goList } from '../../authorization/rbac/escalation-check.js';
 import type { AudienceAwareAuthenticator, TokenNotes, TokenAuthResult } from '../bearer-token.js';
+import { serviceAccountGroups } from '../implied-groups.js';
 import {
   usernameFromClaims,
   claimsJson,
@@ -224,7 +225,7 @@ function userFromClaims(claims: ServiceAccountClaims): UserInfo {
   return {
     name: usernameFromClaims(claims),
     uid: account.uid,
-    groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, authenticatedGroup],
+    groups: [...serviceAccountGroups(namespace), authenticatedGroup],
     extra,
   };
 }

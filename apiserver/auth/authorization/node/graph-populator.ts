@@ -1,7 +1,6 @@
 // Populates the node authorizer's graph from the watch caches and keeps it up to date.
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
-import { startInformer } from '../../../storage/informer.js';
-import type { AuthorizerInformerDeps } from '../rbac/rbac-authorizer.js';
+import { type AuthorizerInformerDeps, watchResource } from '../rbac/rbac-authorizer.js';
 import type { NodeGraph } from './node-graph.js';
 
 type GraphUpdater = (graph: NodeGraph, path: string, object: KubeObject | undefined) => void;
@@ -27,23 +26,13 @@ const updaters: Readonly<Record<string, GraphUpdater>> = {
 /** Starts the informers and resolves when they have synced. */
 export async function populateNodeGraph(
   graph: NodeGraph,
-  { resources, caches, signal }: AuthorizerInformerDeps,
+  deps: AuthorizerInformerDeps,
 ): Promise<void> {
   const syncs = Object.entries(updaters).map(([kind, update]) => {
     const [plural = '', ...group] = kind.split('.');
-    const cache = () => {
-      const resource = resources.find(group.join('.'), 'v1', plural);
-      return resource && caches.for(resource);
-    };
-    const informer = startInformer({
-      cache,
-      clock: caches.clock,
-      signal,
-      onChange: ({ path, after }) => {
-        update(graph, path, after?.read());
-      },
+    return watchResource(deps, group.join('.'), plural, ({ path, after }) => {
+      update(graph, path, after?.read());
     });
-    return informer.synced;
   });
   await Promise.all(syncs);
 }

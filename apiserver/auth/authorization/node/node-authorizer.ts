@@ -4,13 +4,15 @@
 import { emptyResolvedRules } from '../always-allow-deny.js';
 import type { AuthorizerInformerDeps } from '../rbac/rbac-authorizer.js';
 import { ruleAllows } from '../rbac/policy-rule.js';
-import type {
-  Attributes,
-  Authorizer,
-  Decision,
-  ResolvedRules,
-  PolicyRule,
-  RuleResolver,
+import {
+  type Attributes,
+  type Authorizer,
+  type Decision,
+  type ResolvedRules,
+  type PolicyRule,
+  type RuleResolver,
+  allowed,
+  noOpinion,
 } from '../authorizer.js';
 import { quote, qualifiedName } from '../../../apimachinery/api-error.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
@@ -19,9 +21,6 @@ import { populateNodeGraph } from './graph-populator.js';
 import { nodeNameOfUser } from './identity.js';
 import { NodeGraph } from './node-graph.js';
 import { nodeRulesByResource, type NodeRequest } from './rules.js';
-
-const allowed: Decision = { allowed: true, reason: '' };
-const noOpinion: Decision = { allowed: false, reason: '' };
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();
@@ -61,13 +60,8 @@ export class NodeAuthorizer implements Authorizer, RuleResolver {
   }
 
   rulesOf(user: UserInfo): ResolvedRules {
-    const isNode = nodeNameOfUser(user) !== undefined;
-    return isNode
-      ? {
-          ...emptyResolvedRules,
-          missing: 'node authorizer does not support user rule resolution',
-          hasMore: true,
-        }
-      : emptyResolvedRules;
+    if (nodeNameOfUser(user) === undefined) return emptyResolvedRules;
+    const missing = 'node authorizer does not support user rule resolution';
+    return { rules: [], missing, hasMore: true };
   }
 }

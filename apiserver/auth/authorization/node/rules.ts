@@ -1,20 +1,14 @@
 // The Node authorizer's rules for node-related resources. The first rule that matches the verb and
 // subresource decides, based on its conditions. If no rule matches, the request is not allowed.
 // Resources that are not listed here fall under the static rules for all nodes.
-import { requiresFieldValue, type LazySelectors } from '../request-selectors.js';
+import type { ResourceAttributes } from '../authorizer.js';
+import { requiresFieldValue } from '../request-selectors.js';
 import type { NodeGraph } from './node-graph.js';
 
 /** A resource request from the kubelet of `node`. */
-export interface NodeRequest {
+export interface NodeRequest extends ResourceAttributes {
   readonly node: string;
   readonly verb: string;
-  /** The resource name without its API group. */
-  readonly plural: string;
-  readonly subresource: string;
-  /** The namespace and the name are empty if the request has none. */
-  readonly namespace: string;
-  readonly name: string;
-  readonly selection?: LazySelectors | undefined;
   readonly graph: NodeGraph;
 }
 

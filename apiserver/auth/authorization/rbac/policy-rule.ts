@@ -1,4 +1,5 @@
 // Parses the rules of a Role or ClusterRole and matches them against requests.
+import { isString } from '../../../../runtime/fields.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Attributes, PolicyRule } from '../authorizer.js';
 
@@ -69,7 +70,6 @@ const readRule = (rule: JsonObject): PolicyRule => ({
 });
 
 const none: readonly string[] = [];
-const isString = (item: Json): item is string => typeof item === 'string';
 function toStrings(value: Json | undefined): readonly string[] {
   if (!Array.isArray(value) || value.length === 0) return none;
   return value.every(isString) ? value : value.filter(isString);

@@ -1,9 +1,8 @@
 // The RBAC authorizer. It keeps an index of roles and bindings up to date with informers, so that a
 // decision does not read the store.
+import { formatAggregate } from '../../../apimachinery/api-error.js';
 import type { ResourceRegistry } from '../../../kinds/resource-registry.js';
-import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { mastersGroup, type UserInfo } from '../../../apimachinery/user-info.js';
-import type { StoredEntry } from '../../../storage/cache/entry.js';
 import type { WatchCacheManager } from '../../../storage/cache/watch-cache-manager.js';
 import { startInformer, type InformerEvent } from '../../../storage/informer.js';
 import { chargeIteration, runNowOrIncrementally } from '../../../../runtime/scheduler/yield.js';
@@ -50,6 +49,20 @@ export interface AuthorizerInformerDeps {
   readonly signal: AbortSignal;
 }
 
+/** Starts an informer for a v1 resource, and resolves when it has synced. */
+export function watchResource(
+  { resources, caches, signal }: AuthorizerInformerDeps,
+  group: string,
+  plural: string,
+  onChange: (event: InformerEvent) => void,
+): Promise<void> {
+  const cache = () => {
+    const resource = resources.find(group, 'v1', plural);
+    return resource && caches.for(resource);
+  };
+  return startInformer({ cache, clock: caches.clock, signal, onChange }).synced;
+}
+
 export class RbacAuthorizer implements Authorizer, RuleResolver {
   readonly #index = new RbacIndex();
   /** Pending until all roles and bindings have synced, and undefined afterwards. */
@@ -61,7 +74,7 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
       this.#index.setRole(path, after);
     };
     const onBindingChange = ({ path, after }: InformerEvent): void => {
-      this.#index.setBinding(path, readEntry(after));
+      this.#index.setBinding(path, after?.read());
     };
     const kinds = {
       clusterroles: onRoleChange,
@@ -69,14 +82,9 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
       clusterrolebindings: onBindingChange,
       rolebindings: onBindingChange,
     };
-    const syncs = Object.entries(kinds).map(([plural, onChange]) => {
-      const { resources, caches, signal } = deps;
-      const cache = () => {
-        const resource = resources.find(rbacGroup, 'v1', plural);
-        return resource && caches.for(resource);
-      };
-      return startInformer({ cache, clock: caches.clock, signal, onChange }).synced;
-    });
+    const syncs = Object.entries(kinds).map(([plural, onChange]) =>
+      watchResource(deps, rbacGroup, plural, onChange),
+    );
     this.#syncing = Promise.all(syncs).then(() => {
       this.#syncing = undefined;
     });
@@ -183,8 +191,6 @@ export class RbacAuthorizer implements Authorizer, RuleResolver {
 
 const kindOf = ({ kind }: RoleRef): string => kind.toLowerCase();
 
-const readEntry = (entry: StoredEntry | undefined): KubeObject | undefined => entry?.read();
-
 function allowedBy(matched: MatchedGrant): Decision {
   const { role, binding } = matched.grant;
   const [namespace = '', name] = binding.split('/');
@@ -205,12 +211,8 @@ export function formatMissingRoles(
   roles: readonly RoleRef[],
   formatKind: (role: RoleRef) => string,
 ): string {
-  const messages = [
-    ...new Set(
-      roles
-        .slice(0, maxMissingRolesListed)
-        .map((role) => `${formatKind(role)}.${rbacGroup} ${JSON.stringify(role.name)} not found`),
-    ),
-  ];
-  return messages.length <= 1 ? messages.join() : `[${messages.join(', ')}]`;
+  const messages = roles
+    .slice(0, maxMissingRolesListed)
+    .map((role) => `${formatKind(role)}.${rbacGroup} ${JSON.stringify(role.name)} not found`);
+  return formatAggregate([...new Set(messages)]);
 }

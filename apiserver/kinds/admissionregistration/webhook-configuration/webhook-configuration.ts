@@ -41,7 +41,7 @@ const fullyQualifiedName = stopAtFirstError(
   ),
 );
 
-const reviewVersions = allOf(
+export const reviewVersions = allOf(
   eachItem((version, ctx) => {
     if (isRepeated(version, ctx)) ctx.invalid('', version, 'duplicate version');
     else dns1035Label(version, ctx);

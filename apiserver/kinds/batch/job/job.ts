@@ -3,7 +3,14 @@
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
 import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
-import { column, workloadWideColumns, scalarOr, withNameAndAge } from '../../columns/cells.js';
+import {
+  column,
+  workloadWideColumns,
+  scalarOr,
+  withNameAndAge,
+  findCondition,
+  scalarAt,
+} from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import { defaultLabelsFromTemplate, templateDefaults } from '../../core/pod/defaults.js';
 import { workloadWarnings } from '../../core/pod/warnings.js';
@@ -39,9 +46,10 @@ import {
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import { checkSelectorMatchesTemplate } from '../../validation/template-selector.js';
 import { labelSelector } from '../../validation/value-validators.js';
-import { formatJobCompletions, formatJobDuration, formatJobStatus } from './columns.js';
 import { jobSpec } from './job-spec.js';
+import { hasJobCondition, getJobStatus } from './job-status-transitions.js';
 import { validateJobStatusUpdate } from './job-status.js';
+import { humanDuration } from '../../columns/duration.js';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
@@ -178,13 +186,7 @@ const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
 const allowsTemplateUpdate = (old: KubeObject): boolean =>
   getBool(old, 'spec', 'suspend') &&
   getInt(old, 'status', 'active') === 0 &&
-  (!isSet(old, 'status', 'startTime') || isConditionTrue(old, 'Suspended'));
-
-const isConditionTrue = (job: KubeObject, type: string): boolean =>
-  getObjects(job, 'status', 'conditions').some(
-    (condition) =>
-      getString(condition, 'type') === type && getString(condition, 'status') === 'True',
-  );
+  (!isSet(old, 'status', 'startTime') || hasJobCondition(getJobStatus(old), 'Suspended'));
 
 /**
  * Returns a copy of a Pod spec whose containers have the resources of their counterparts in
@@ -256,3 +258,29 @@ export const job: Kind = {
   validateStatusUpdate: validateJobStatusUpdate,
   warnings: workloadWarnings,
 };
+
+// Formats the Status, Completions and Duration columns of a Job.
+
+function formatJobStatus(job: JsonObject): string {
+  const hasCondition = (type: string): boolean =>
+    scalarAt(findCondition(job, type), 'status') === 'True';
+  if (hasCondition('Complete')) return 'Complete';
+  if (hasCondition('Failed')) return 'Failed';
+  if (isSet(job, 'metadata', 'deletionTimestamp')) return 'Terminating';
+  return ['Suspended', 'FailureTarget', 'SuccessCriteriaMet'].find(hasCondition) ?? 'Running';
+}
+
+function formatJobCompletions(job: JsonObject): string {
+  const succeeded = getInt(job, 'status', 'succeeded');
+  if (isSet(job, 'spec', 'completions'))
+    return `${succeeded}/${getInt(job, 'spec', 'completions')}`;
+  const parallelism = getInt(job, 'spec', 'parallelism');
+  return parallelism > 1 ? `${succeeded}/1 of ${parallelism}` : `${succeeded}/1`;
+}
+
+function formatJobDuration(job: JsonObject, nowMs: number): string {
+  const start = scalarAt(job, 'status', 'startTime');
+  if (start === '') return '';
+  const end = scalarAt(job, 'status', 'completionTime');
+  return humanDuration((end === '' ? nowMs : Date.parse(end)) - Date.parse(start));
+}

@@ -38,10 +38,7 @@ export const eventComponent = (event: JsonObject): string =>
 
 function eventSource(event: JsonObject): string {
   const source = objectAt(event, isSet(event, 'source') ? 'source' : 'deprecatedSource');
-  const component =
-    scalarAt(source, 'component') ||
-    scalarAt(event, 'reportingComponent') ||
-    scalarAt(event, 'reportingController');
+  const component = scalarAt(source, 'component') || reporter(event);
   const instance = scalarAt(source, 'host') || scalarAt(event, 'reportingInstance');
   return instance === '' ? component : `${component}, ${instance}`;
 }

@@ -1,6 +1,7 @@
 // Checks for the string formats that a CRD schema may use, as listed by kube-openapi's strfmt and
 // apiextensions. As in kube-apiserver, other formats are not checked.
 import { parseCidr, parseIp } from '../../../apimachinery/ip.js';
+import { ownValue } from '../../../apimachinery/json/json.js';
 import {
   validateDns1123Label,
   validateDns1123Subdomain,
@@ -106,6 +107,5 @@ const formats: Readonly<Record<string, Check>> = {
   uuid5: uuid('5', '[89ab]'),
 };
 
-/** Returns the check for a format, or undefined if the format is not checked. */
-export const formatCheck = (name: string): Check | undefined =>
-  Object.hasOwn(formats, name) ? formats[name] : undefined;
+/** Returns undefined if the format is not checked. */
+export const formatCheck = (name: string): Check | undefined => ownValue(formats, name);

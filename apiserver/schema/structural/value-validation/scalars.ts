@@ -5,7 +5,7 @@ import {
   tooLong,
   type FieldError,
 } from '../../../apimachinery/validation/field-error.js';
-import type { Json } from '../../../apimachinery/kube-object.js';
+import { type Json, isJsonNumber } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { enumOf } from './enums.js';
 import { formatCheck } from './formats.js';
@@ -81,25 +81,22 @@ export function checkNumber(
     errors.push(
       pathlessError(`Checked value must be of type integer with format int32 in ${path}`),
     );
-  if (isNumber(multipleOf) && multipleOf <= 0) {
+  if (isJsonNumber(multipleOf) && multipleOf <= 0) {
     const detail = `factor MultipleOf declared for ${path} must be positive: ${multipleOf}`;
     errors.push(invalidValue(path, multipleOf, detail));
-  } else if (isNumber(multipleOf) && !isMultiple(value, multipleOf))
+  } else if (isJsonNumber(multipleOf) && !isMultiple(value, multipleOf))
     report(`should be a multiple of ${multipleOf}`);
-  if (isNumber(maximum)) {
+  if (isJsonNumber(maximum)) {
     const isExclusive = node['exclusiveMaximum'] === true;
     if (isExclusive ? value >= maximum : value > maximum)
       report(`should be less than ${isExclusive ? '' : 'or equal to '}${maximum}`);
   }
-  if (isNumber(minimum)) {
+  if (isJsonNumber(minimum)) {
     const isExclusive = node['exclusiveMinimum'] === true;
     if (isExclusive ? value <= minimum : value < minimum)
       report(`should be greater than ${isExclusive ? '' : 'or equal to '}${minimum}`);
   }
 }
-
-const isNumber = (value: unknown): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint';
 
 const fitsInBits = (value: number | bigint, bits: number): boolean =>
   value >= -(2 ** (bits - 1)) && value < 2 ** (bits - 1);

@@ -8,7 +8,7 @@ import {
   getString,
   getStrings,
 } from '../../../../apimachinery/field-accessors.js';
-import { ApiError, quote } from '../../../../apimachinery/api-error.js';
+import { ApiError, quote, formatAggregate } from '../../../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../../apimachinery/kube-object.js';
 import { getEntryOrThrow, type NodeRuleContext, type NodeRule } from './types.js';
 import { yieldBeforeItem } from '../../../../../runtime/scheduler/yield.js';
@@ -25,10 +25,8 @@ export const checkToken: NodeRule = async (context) => {
   if (hasProjectedToken(pod, audience)) return;
   const missing = await searchCsiAudiences(context, pod, audience);
   if (missing === undefined) return;
-  if (missing.length > 0) {
-    const message = missing.length === 1 ? missing.join('') : `[${missing.join(', ')}]`;
-    throw deny(`error validating audience ${quote(audience)}: ${message}`);
-  }
+  if (missing.length > 0)
+    throw deny(`error validating audience ${quote(audience)}: ${formatAggregate(missing)}`);
   if (!(await isAudienceAuthorized(context, audience)))
     throw deny(
       `audience ${quote(audience)} not found in pod spec volume, ${request.user.name} is not authorized to request tokens for this audience`,
@@ -115,10 +113,8 @@ async function resolveVolumeSource(
   if (pvcName === '') return volume;
   const pvc = await getEntryOrThrow(context, 'persistentvolumeclaims', `${namespace}/${pvcName}`);
   const volumeName = getString(pvc.read(), 'spec', 'volumeName');
-  return getObject(
-    (await getEntryOrThrow(context, 'persistentvolumes', volumeName)).read(),
-    'spec',
-  );
+  const bound = await getEntryOrThrow(context, 'persistentvolumes', volumeName);
+  return getObject(bound.read(), 'spec');
 }
 
 /** Checks whether an administrator has granted the node this audience through the authorizer. */
