@@ -149,12 +149,9 @@ function decodeString(value: AttributeValue): string {
   throw new Error('unsupported string type');
 }
 
-/** Returns the subjectAltName from the requested extensions. */
-function findSubjectAltNames({
-  certificationRequestInfo,
-}: CertificationRequest): Buffer | undefined {
+function findSubjectAltNames(csr: CertificationRequest): Buffer | undefined {
   const { Extensions } = loadAsn1('@peculiar/asn1-x509');
-  for (const { type, values } of certificationRequestInfo.attributes) {
+  for (const { type, values } of csr.certificationRequestInfo.attributes) {
     if (type !== oids.extensionRequest) continue;
     const extensions = parse(values[0] ?? new ArrayBuffer(0), Extensions);
     const extension = extensions.find(({ extnID }) => extnID === oids.subjectAltName);

@@ -4,6 +4,7 @@
 import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isRecord } from '../../runtime/fields.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
 import { ensureDirectory } from '../../store/index.js';
@@ -211,13 +212,10 @@ export async function readFileIfExists(path: string): Promise<string | undefined
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
-    if (isObject(error) && error['code'] === 'ENOENT') return undefined;
+    if (isRecord(error) && error['code'] === 'ENOENT') return undefined;
     throw error;
   }
 }
-
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null;
 
 async function writeNamedPair(directory: string, name: string, pair: KeyPair): Promise<void> {
   await Promise.all([

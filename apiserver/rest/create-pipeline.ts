@@ -10,7 +10,6 @@ import type { Mutation } from '../storage/index.js';
 import { WriteAdmissionRequest } from './admission-request.js';
 import { recordWrite } from './managed-fields.js';
 import { ensureNamespaceMatches } from './read-body.js';
-import { restoreStatusZeros } from './status-zeros.js';
 import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.js';
 import type { WriteContext } from './write-context.js';
 import {
@@ -19,6 +18,7 @@ import {
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
+  restoreStatusZeros,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
 

@@ -21,13 +21,13 @@ import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
 import type { WriteContext } from './write-context.js';
-import { restoreStatusZeros } from './status-zeros.js';
 import {
   addPreconditions,
   allocate,
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
+  restoreStatusZeros,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
 

@@ -90,14 +90,8 @@ export const createWebhookConverter =
       const outcome = error instanceof InvalidConversionError ? 'returned' : 'failed:';
       // kube-apiserver also returns this as a 500 without a reason.
       const { apiVersion: sourceVersion = '', kind = '' } = objects[0] ?? {};
-      throw new ApiError(
-        500,
-        '',
-        `conversion webhook for ${sourceVersion}, Kind=${kind} ${outcome} ${detail}`,
-        {
-          cause: error,
-        },
-      );
+      const message = `conversion webhook for ${sourceVersion}, Kind=${kind} ${outcome} ${detail}`;
+      throw new ApiError(500, '', message, { cause: error });
     }
   };
 

@@ -1,20 +1,19 @@
 // Checks the kind and apiVersion of a webhook response. Like Go's client, it defaults missing
 // values to the expected ones, so a denial without a kind is still a denial.
 import { quote } from '../apimachinery/api-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  type GroupVersionKind,
+} from '../apimachinery/kube-object.js';
 import { getString } from '../apimachinery/field-accessors.js';
-
-export interface ResponseKind {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-}
 
 /** The versions that the review API groups have. */
 const versions = ['v1', 'v1beta1'];
 
 /** Throws if the response has another kind or version. */
-export function checkResponseKind(response: Json, expected: ResponseKind): JsonObject {
+export function checkResponseKind(response: Json, expected: GroupVersionKind): JsonObject {
   // Go decodes null as the zero value.
   if (response === null) return {};
   if (!isJsonObject(response))

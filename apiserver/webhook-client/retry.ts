@@ -29,20 +29,13 @@ export async function callWithRetry(
   client: WebhookClient,
   endpoint: WebhookEndpoint,
   body: string,
-  {
-    clock,
-    signal,
-    fairnessKey,
-    timeoutMs,
-    initialDelayMs = 500,
-    onAttempt,
-    onGiveUp,
-  }: RetryOptions,
+  options: RetryOptions,
 ): Promise<Json> {
+  const { clock, signal, fairnessKey, timeoutMs, initialDelayMs = 500 } = options;
   for (let attempt = 1; ; attempt++) {
     const startMs = clock.monotonic();
     const report = (result: CallResult): void => {
-      onAttempt?.(result, (clock.monotonic() - startMs) / 1000);
+      options.onAttempt?.(result, (clock.monotonic() - startMs) / 1000);
     };
     try {
       const response = await client.call(endpoint, body, timeoutMs, signal, fairnessKey);
@@ -52,7 +45,7 @@ export async function callWithRetry(
       const result = resultOf(error, signal);
       report(result);
       if (attempt === maxAttempts || signal.aborted || !isRetryable(error)) {
-        onGiveUp?.(result);
+        options.onGiveUp?.(result);
         throw error;
       }
     }

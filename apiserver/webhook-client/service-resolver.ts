@@ -83,14 +83,9 @@ async function resolveClientConfig(
   const override = lookup.overrides[`${namespace}/${name}`];
   if (override !== undefined) {
     const address = hostAndPort(override);
-    return {
-      url,
-      address,
-      names: [dnsName, address.host],
-      caBundle,
-      // An override is verified only if the webhook has a CA bundle.
-      skipsVerification: caBundle === undefined,
-    };
+    // An override is verified only if the webhook has a CA bundle.
+    const skipsVerification = caBundle === undefined;
+    return { url, address, names: [dnsName, address.host], caBundle, skipsVerification };
   }
   const address = await resolveService({ namespace, name, port }, lookup).catch(withUrl(url));
   return { url, address, names: [dnsName], caBundle, skipsVerification: false };

@@ -24,6 +24,10 @@ export const overload = (id: string, signatureText: string, run: Implementation)
   run,
 });
 
+/** Declares an overload for the type checker. The interpreter implements it directly. */
+export const declareOnly = (id: string, signature: string): Overload =>
+  overload(id, signature, () => null);
+
 export interface Environment {
   readonly variables: ReadonlyMap<string, Type>;
   readonly functions: ReadonlyMap<string, readonly Overload[]>;

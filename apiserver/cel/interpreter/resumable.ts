@@ -30,13 +30,9 @@ export class ResumableEvaluation {
     try {
       return runFrame(new Frame(this.#values, slots, this.#maxCost), run);
     } catch (error) {
-      if (error instanceof Paused)
-        this.#frame = new Frame(
-          this.#values,
-          this.#program.resumable.slots,
-          this.#maxCost,
-          new ResumeState(),
-        );
+      if (!(error instanceof Paused)) throw error;
+      const { resumable } = this.#program;
+      this.#frame = new Frame(this.#values, resumable.slots, this.#maxCost, new ResumeState());
       throw error;
     }
   }

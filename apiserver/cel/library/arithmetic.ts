@@ -1,23 +1,26 @@
 // The arithmetic, concatenation, logical, comparison and membership operators.
-import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
+import {
+  overload,
+  type Library,
+  type Overload,
+  type CelResult,
+  declareOnly,
+} from '../checker/declarations.js';
 import { concatLists } from '../interpreter/collections.js';
 import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
 import {
   CelError,
   Uint,
   checkedInt,
-  isUint,
-  uintOverflow,
   type CelMap,
   type Duration,
   type CelList,
   type Timestamp,
   type CelValue,
+  checkedUint,
 } from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { checkedDuration, checkedTimestamp } from '../interpreter/time-parsing.js';
-
-const checkedUint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 
 type IntegerOp = (a: bigint, b: bigint) => bigint;
 
@@ -30,25 +33,12 @@ const uintOverload = (id: string, run: IntegerOp): Overload =>
 const doubleOverload = (id: string, run: (a: number, b: number) => number): Overload =>
   overload(`${id}_double`, '(double, double) -> double', run);
 
-const withZeroCheck =
-  (message: string, run: IntegerOp) =>
-  (a: bigint, b: bigint): bigint | CelError =>
-    b === 0n ? new CelError(message) : run(a, b);
-
-const divide = withZeroCheck('division by zero', (a, b) => a / b);
-const modulo = withZeroCheck('modulus by zero', (a, b) => a % b);
-const checkRange = (value: bigint | CelError, check: (value: bigint) => CelResult): CelResult =>
-  value instanceof CelError ? value : check(value);
-
-const integerOverloads = (
-  id: string,
-  run: (a: bigint, b: bigint) => bigint | CelError,
-): readonly Overload[] => [
+const divisionOverloads = (id: string, byZero: string, run: IntegerOp): readonly Overload[] => [
   overload(`${id}_int64`, '(int, int) -> int', (a: bigint, b: bigint) =>
-    checkRange(run(a, b), checkedInt),
+    b === 0n ? new CelError(byZero) : checkedInt(run(a, b)),
   ),
   overload(`${id}_uint64`, '(uint, uint) -> uint', (a: Uint, b: Uint) =>
-    checkRange(run(a.value, b.value), checkedUint),
+    b.value === 0n ? new CelError(byZero) : checkedUint(run(a.value, b.value)),
   ),
 ];
 
@@ -91,10 +81,6 @@ const hasKey = (key: CelValue, map: CelMap): CelResult => {
 
 const concatBytes = (a: Uint8Array, b: Uint8Array): Uint8Array =>
   new Uint8Array(Buffer.concat([a, b]));
-
-/** Declares an overload for the type checker. The interpreter implements it directly. */
-const declareOnly = (id: string, signature: string): Overload =>
-  overload(id, signature, () => null);
 
 export const operatorLibrary: Library = {
   'cel.@mapInsert': [
@@ -162,8 +148,11 @@ export const operatorLibrary: Library = {
     intOverload('multiply', (a, b) => a * b),
     uintOverload('multiply', (a, b) => a * b),
   ],
-  '_/_': [doubleOverload('divide', (a, b) => a / b), ...integerOverloads('divide', divide)],
-  '_%_': integerOverloads('modulo', modulo),
+  '_/_': [
+    doubleOverload('divide', (a, b) => a / b),
+    ...divisionOverloads('divide', 'division by zero', (a, b) => a / b),
+  ],
+  '_%_': divisionOverloads('modulo', 'modulus by zero', (a, b) => a % b),
   '-_': [
     overload('negate_double', '(double) -> double', (a: number) => -a),
     overload('negate_int64', '(int) -> int', (a: bigint) => checkedInt(-a)),

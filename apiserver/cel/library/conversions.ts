@@ -13,13 +13,13 @@ import {
   Uint,
   checkedInt,
   intOverflow,
-  isUint,
   uintOverflow,
   type Duration,
   type CelMap,
   type CelList,
   type Timestamp,
   type CelValue,
+  checkedUint,
 } from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
@@ -36,7 +36,6 @@ import {
 } from '../interpreter/time-parsing.js';
 
 const identity = (value: CelValue): CelResult => value;
-const checkedUint = (value: bigint): CelResult => (isUint(value) ? new Uint(value) : uintOverflow);
 /**
  * Excludes both ends of the int64 range, because a double there may have been rounded into range.
  */

@@ -1,5 +1,5 @@
 // The index operators for lists and maps, and the library of optional values.
-import { overload, type Library, type Overload, type CelResult } from '../checker/declarations.js';
+import { overload, type Library, type CelResult, declareOnly } from '../checker/declarations.js';
 import { ArrayList } from '../interpreter/collections.js';
 import {
   CelError,
@@ -67,9 +67,6 @@ const isZero = (value: CelValue): boolean => {
   if (value instanceof Timestamp) return value.nanos === zeroTimeNanos;
   return (value instanceof CelList || value instanceof CelMap) && value.size === 0;
 };
-
-const declareOnly = (id: string, signature: string): Overload =>
-  overload(id, signature, () => null);
 
 export const indexLibrary: Library = {
   '_[_]': [

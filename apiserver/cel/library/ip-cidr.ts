@@ -82,9 +82,8 @@ function parseCidrValue(text: string): CidrValue | CelError {
 }
 
 const isNotError = (value: unknown): boolean => !(value instanceof CelError);
-const network = (text: string): Cidr | undefined => parseCidr(text);
 const isWithin = (text: string) => {
-  const cidr = network(text);
+  const cidr = parseCidr(text);
   return ({ address }: IpValue): boolean => cidr !== undefined && cidrContains(cidr, address);
 };
 const inAnyCidr = (...cidrs: readonly string[]) => {

@@ -8,9 +8,8 @@ import {
   CelList,
   Uint,
   checkedInt,
-  isUint,
-  uintOverflow,
   type CelValue,
+  checkedUint,
 } from '../interpreter/values.js';
 import { chargeTraversal } from '../interpreter/frame.js';
 import { checkListSize } from '../interpreter/limits.js';
@@ -18,14 +17,14 @@ import { checkedDuration } from '../interpreter/time-parsing.js';
 
 const orderedTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 
-/** Declares one overload per comparable item type, all with the same implementation. */
+/** Declares one overload per comparable item type. By default, it returns an item. */
 const comparableListOverloads = (
   name: string,
-  result: (type: string) => string,
   run: (list: CelList) => CelResult,
+  resultType?: string,
 ): readonly Overload[] =>
   orderedTypes.map((type) =>
-    overload(`list_${type}_${name}`, `list<${type}>.() -> ${result(type)}`, run),
+    overload(`list_${type}_${name}`, `list<${type}>.() -> ${resultType ?? type}`, run),
   );
 
 const isSorted = (list: CelList): CelResult => {
@@ -48,6 +47,9 @@ const extreme =
     return best === undefined ? new CelError(`${name} called on empty list`) : best;
   };
 
+const min = extreme('min', (order) => order < 0);
+const max = extreme('max', (order) => order > 0);
+
 function sum(list: CelList): CelResult {
   let total: CelValue = 0n;
   let isFirst = true;
@@ -64,10 +66,8 @@ function addValues(first: CelValue, second: CelValue): CelResult {
   if (typeof first === 'number' && typeof second === 'number') return first + second;
   if (first instanceof Duration && second instanceof Duration)
     return checkedDuration(first.nanos + second.nanos);
-  if (first instanceof Uint && second instanceof Uint) {
-    const total = first.value + second.value;
-    return isUint(total) ? new Uint(total) : uintOverflow;
-  }
+  if (first instanceof Uint && second instanceof Uint)
+    return checkedUint(first.value + second.value);
   // Safe because int is the only remaining type that can be summed.
   return checkedInt((first as bigint) + (second as bigint));
 }
@@ -91,17 +91,9 @@ const lastIndexOf = (list: CelList, value: CelValue): CelResult => {
 };
 
 export const listLibrary: Library = {
-  isSorted: comparableListOverloads('is_sorted', () => 'bool', isSorted),
-  min: comparableListOverloads(
-    'min',
-    (type) => type,
-    extreme('min', (order) => order < 0),
-  ),
-  max: comparableListOverloads(
-    'max',
-    (type) => type,
-    extreme('max', (order) => order > 0),
-  ),
+  isSorted: comparableListOverloads('is_sorted', isSorted, 'bool'),
+  min: comparableListOverloads('min', min),
+  max: comparableListOverloads('max', max),
   sum: Object.entries(zeros).map(([type, zero]) =>
     overload(`list_${type}_sum`, `list<${type}>.() -> ${type}`, (list: CelList) =>
       list.size === 0 ? zero : sum(list),

@@ -102,13 +102,13 @@ export const namedFormatLibrary: Library = {
     ),
   ],
   ...Object.fromEntries(
-    Object.keys(checks).map((formatName) => [
-      `format.${formatName}`,
+    Object.keys(checks).map((name) => [
+      `format.${name}`,
       [
         overload(
-          `format.${formatName}`,
+          `format.${name}`,
           '() -> kubernetes.NamedFormat',
-          () => new NamedFormatValue(formatName),
+          () => new NamedFormatValue(name),
         ),
       ],
     ]),

@@ -1,4 +1,5 @@
 // Implements `string.format`, as in `"%s is %.2f".format([…])`, and its compile-time validation.
+import { ownValue } from '../../apimachinery/json/json.js';
 import { runtimeTypeName, type Type } from '../checker/types.js';
 import { CelError, Uint, type CelValue } from '../interpreter/values.js';
 import { typeOfValue } from '../interpreter/runtime-type-check.js';
@@ -14,8 +15,7 @@ const clausePattern = /%(?:\.(\d+))?([^]?)/g;
 const maxPrecision = 100;
 
 interface Clause {
-  /** The names of the types that the clause accepts. If undefined, it accepts any type. */
-  readonly acceptedTypes?: readonly string[];
+  readonly acceptedTypes: readonly string[];
   readonly typeErrorMessage: string;
   readonly render: (value: CelValue, precision: number | undefined) => FormatResult;
 }
@@ -108,11 +108,10 @@ const clauses: Readonly<Record<string, Clause>> = {
 const formatTypeError = (typeErrorMessage: string, type: string): CelError =>
   new CelError(`error during formatting: ${typeErrorMessage}, was given ${type}`);
 
-/** Returns the clause for a verb, or an error if the verb is missing or unknown. */
 const findClause = (verb: string): Clause | CelError => {
   if (verb === '') return new CelError('unexpected end of string');
   return (
-    (Object.hasOwn(clauses, verb) ? clauses[verb] : undefined) ??
+    ownValue(clauses, verb) ??
     new CelError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`)
   );
 };
@@ -136,8 +135,7 @@ export function formatString(pattern: string, values: readonly CelValue[]): Form
     const clause = findClause(verb);
     if (clause instanceof CelError) return clause;
     const type = runtimeTypeName(typeOfValue(value));
-    if (clause.acceptedTypes?.includes(type) === false)
-      return formatTypeError(clause.typeErrorMessage, type);
+    if (!clause.acceptedTypes.includes(type)) return formatTypeError(clause.typeErrorMessage, type);
     const digits = precision === undefined ? undefined : Math.min(maxPrecision, Number(precision));
     const formatted = clause.render(value, digits);
     if (formatted instanceof CelError) return formatted;
@@ -163,13 +161,11 @@ export function validateFormatString(
     const clause = findClause(verb);
     if (clause instanceof CelError) return clause;
     const name = runtimeTypeName(type);
-    if (name !== 'dyn' && clause.acceptedTypes?.includes(name) === false)
+    if (name !== 'dyn' && !clause.acceptedTypes.includes(name))
       return { message: formatTypeError(clause.typeErrorMessage, name).message, argIndex };
     argIndex++;
   }
-  return argTypes.length > argIndex
-    ? {
-        message: `too many arguments supplied to string.format (expected ${argIndex}, got ${argTypes.length})`,
-      }
-    : undefined;
+  const counts = `expected ${argIndex}, got ${argTypes.length}`;
+  const message = `too many arguments supplied to string.format (${counts})`;
+  return argTypes.length > argIndex ? { message } : undefined;
 }

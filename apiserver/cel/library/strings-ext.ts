@@ -37,15 +37,11 @@ const lastIndexOf = (text: string, search: string, from?: bigint): CelResult => 
   );
 };
 
-const substring = (text: string, start: bigint, end?: bigint): CelResult => {
+const substring = (text: string, start: bigint, requestedEnd?: bigint): CelResult => {
   const size = BigInt(codePointLength(text));
-  if (end === undefined) return substringTo(text, start, size, size);
-  return start > end
-    ? new CelError(`invalid substring range. start: ${start}, end: ${end}`)
-    : substringTo(text, start, end, size);
-};
-
-const substringTo = (text: string, start: bigint, end: bigint, size: bigint): CelResult => {
+  if (requestedEnd !== undefined && start > requestedEnd)
+    return new CelError(`invalid substring range. start: ${start}, end: ${requestedEnd}`);
+  const end = requestedEnd ?? size;
   if (start < 0n || start > size) return outOfRange(start);
   if (end > size) return outOfRange(end);
   return text.slice(toUtf16Index(text, Number(start)), toUtf16Index(text, Number(end)));
@@ -110,9 +106,6 @@ const escapes: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-const changeCase = (text: string, pattern: RegExp, change: (letters: string) => string): string =>
-  text.replace(pattern, change);
-
 export const stringExtLibrary: Library = {
   charAt: [overload('string_char_at_int', 'string.(int) -> string', charAt)],
   indexOf: [
@@ -141,12 +134,12 @@ export const stringExtLibrary: Library = {
   ],
   lowerAscii: [
     overload('string_lower_ascii', 'string.() -> string', (text: string) =>
-      changeCase(text, /[A-Z]+/g, (letters) => letters.toLowerCase()),
+      text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
     ),
   ],
   upperAscii: [
     overload('string_upper_ascii', 'string.() -> string', (text: string) =>
-      changeCase(text, /[a-z]+/g, (letters) => letters.toUpperCase()),
+      text.replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
     ),
   ],
   trim: [overload('string_trim', 'string.() -> string', trim)],

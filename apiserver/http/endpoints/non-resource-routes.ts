@@ -4,11 +4,14 @@ import express, { type Request, type Response } from 'express';
 import type { RequestContext, Reply } from '../request-context.js';
 import { authorizationError } from '../../auth/authorization/authorizer.js';
 import { isAdministrator } from '../../auth/authorization/impersonation.js';
-import { objectHistoryReply, type ObjectHistoryDeps } from './object-history.js';
+import {
+  objectHistoryReply,
+  type ObjectHistoryDeps,
+  revisionAtTimeReply,
+} from './object-history.js';
 import { dumpReply } from '../flow-control/debug-dump.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { inspectReply } from './inspect.js';
-import { revisionAtTimeReply } from './revision-at-time.js';
 import type { MetricsDeps } from '../metrics/endpoint.js';
 import { jsonReply } from '../response/json-body.js';
 import { notFoundReply } from '../response/util.js';

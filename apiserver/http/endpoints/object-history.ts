@@ -5,7 +5,7 @@
 import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { requireAuthorized } from '../../auth/authorization/impersonation.js';
-import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-error.js';
+import { ApiError, badRequest, noSuchResource, gone } from '../../apimachinery/api-error.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { ApiDeps } from '../../api-deps.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
@@ -15,6 +15,7 @@ import type { RequestContext, Output, Reply } from '../request-context.js';
 import { checkResourceScope } from './resource-routes.js';
 import { parseRequestInfo, type ResourceInfo } from '../filters/request-info.js';
 import { yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
+import { jsonReply } from '../response/json-body.js';
 
 export interface ObjectHistoryDeps {
   readonly deps: ApiDeps;
@@ -117,3 +118,30 @@ async function streamHistory(
     output.end();
   }
 }
+
+// Serves /inspect/v1/moment: the range of retained revisions and, with ?time=2026-01-02T03:04:05Z,
+// the revision at that time.
+
+export async function revisionAtTimeReply(
+  context: RequestContext,
+  { deps, timeline }: ObjectHistoryDeps,
+): Promise<Reply> {
+  const { revision, compactRevision } = await mapStoreErrors(deps.store.status());
+  const oldest = Math.max(1, compactRevision);
+  const range = { revision, oldest, oldestTime: toIsoString(timeline.timeOf(oldest)) };
+  const time = context.query.get('time');
+  if (time === null) return jsonReply(context, range);
+  const timeMs = Date.parse(time);
+  if (Number.isNaN(timeMs)) throw badRequest(`invalid time ${JSON.stringify(time)}`);
+  const revisionAtTime = timeline.revisionAt(timeMs);
+  if (revisionAtTime === undefined)
+    throw gone(
+      `this server has recorded times only since ${toIsoString(timeline.beginMs) ?? 'now'}: specify a revision instead, ${oldest} or later`,
+    );
+  if (revisionAtTime < oldest)
+    throw gone(`the history at that time has been compacted: the oldest revision is ${oldest}`);
+  return jsonReply(context, { ...range, then: revisionAtTime });
+}
+
+const toIsoString = (timeMs: number | undefined): string | undefined =>
+  timeMs === undefined ? undefined : new Date(timeMs).toISOString();

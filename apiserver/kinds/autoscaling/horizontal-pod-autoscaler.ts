@@ -22,7 +22,6 @@ import {
   getString,
 } from '../../apimachinery/field-accessors.js';
 import type { Kind } from '../kind.js';
-import { mutateAsV2, validateAsV2 } from './validate-as-v2.js';
 import { hpaColumns, hpaV1Columns } from './columns.js';
 import { hpaDefaults } from './defaults.js';
 import { metricTypes, hpaToStored, hpaToV1, metricSourceField } from './v1-conversion.js';
@@ -37,6 +36,31 @@ import {
   quantityNotNegative,
   stringWhere,
 } from '../validation/value-validators.js';
+import type { FieldError } from '../../apimachinery/validation/field-error.js';
+
+// Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
+// fields in annotations, which would otherwise go unchecked.
+
+const isV1 = (hpa: KubeObject): boolean => hpa.apiVersion === 'autoscaling/v1';
+const asV2 = (hpa: KubeObject): KubeObject => (isV1(hpa) ? hpaToStored(hpa) : hpa);
+
+/** Wraps a function that mutates a v2 HPA, so that it also accepts v1. */
+const mutateAsV2 =
+  (mutate: (hpa: KubeObject, old: KubeObject) => unknown) =>
+  (hpa: KubeObject, old = hpa): void => {
+    const v2 = asV2(hpa);
+    mutate(v2, asV2(old));
+    if (v2 === hpa) return;
+    const changed = hpaToV1(v2);
+    for (const field of ['spec', 'status']) copyField(hpa, changed, field);
+    copyField(hpa.metadata, changed.metadata, 'annotations');
+  };
+
+/** Wraps a function that validates a v2 HPA, so that it also accepts v1. */
+const validateAsV2 =
+  (validate: (hpa: KubeObject, old: KubeObject) => FieldError[]) =>
+  (hpa: KubeObject, old = hpa): FieldError[] =>
+    validate(asV2(hpa), asV2(old));
 
 const crossVersionReference = objectValidator({
   kind: mustBeNonEmpty(pathSegment),

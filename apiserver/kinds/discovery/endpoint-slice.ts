@@ -1,7 +1,7 @@
 // Strategy for EndpointSlice.
 import { ownValue } from '../../apimachinery/json/json.js';
 import { validateIpv4, validateIpv6 } from '../../apimachinery/ip.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, itemDefaults } from '../validation/defaults.js';
@@ -18,7 +18,6 @@ import {
   mustBeNonEmpty,
   unique,
 } from '../validation/validators.js';
-import { endpointSliceFromV1beta1 } from './v1beta1-conversion.js';
 import {
   getObjects,
   isSet,
@@ -38,6 +37,24 @@ import {
   subdomain,
 } from '../validation/value-validators.js';
 import { nonSpecialIp } from '../core/service/special-addresses.js';
+
+// Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
+// field.
+
+/** Moves the zone out of each endpoint's `topology`, in place. */
+function endpointSliceFromV1beta1(slice: KubeObject): KubeObject {
+  if (slice.apiVersion !== 'discovery.k8s.io/v1beta1') return slice;
+  for (const endpoint of getObjects(slice, 'endpoints')) {
+    const topology: Record<string, string> = { ...asStringMap(endpoint['topology']) };
+    const { 'topology.kubernetes.io/zone': zone, ...others } = topology;
+    delete endpoint['topology'];
+    if (others['kubernetes.io/hostname'] === endpoint['nodeName'])
+      delete others['kubernetes.io/hostname'];
+    if (Object.keys(others).length > 0) endpoint['deprecatedTopology'] = others;
+    if (zone !== undefined) endpoint['zone'] = zone;
+  }
+  return slice;
+}
 
 const ipValidator = (...familyChecks: readonly FieldValidator[]): FieldValidator =>
   stopAtFirstError(ip, canonicalIp, allOf(...familyChecks, nonSpecialIp));

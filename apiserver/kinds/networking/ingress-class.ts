@@ -1,4 +1,5 @@
 // Strategy for IngressClass, which names an Ingress controller and its parameters.
+import { qualifiedName } from '../../apimachinery/api-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, objectAt, scalarAt, withNameAndAge } from '../columns/cells.js';
 import { typedObjectReference } from './ingress.js';
@@ -30,9 +31,8 @@ const spec = objectValidator({ controller: mustBeNonEmpty(maxBytes(250), domainP
 function formatParameters(ingressClass: JsonObject): string {
   if (!isSet(ingressClass, 'spec', 'parameters')) return '<none>';
   const reference = objectAt(ingressClass, 'spec', 'parameters');
-  const group = scalarAt(reference, 'apiGroup');
-  const kind = scalarAt(reference, 'kind');
-  return `${group === '' ? kind : `${kind}.${group}`}/${scalarAt(reference, 'name')}`;
+  const kind = { group: scalarAt(reference, 'apiGroup'), plural: scalarAt(reference, 'kind') };
+  return `${qualifiedName(kind)}/${scalarAt(reference, 'name')}`;
 }
 
 /** Rejects changes to `spec.controller`. A removed value is reported as '' rather than null. */

@@ -116,11 +116,7 @@ const spec = objectValidator(
   },
 );
 
-const status = objectValidator({
-  loadBalancer: {
-    ingress: eachItem(loadBalancerIngress),
-  },
-});
+const status = objectValidator({ loadBalancer: { ingress: eachItem(loadBalancerIngress) } });
 
 const classAnnotation = 'kubernetes.io/ingress.class';
 

@@ -3,11 +3,31 @@ import { atMost100Percent, intOrPercent } from '../validation/int-or-percent.js'
 import { column, integerColumn, stringCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { createValidator, objectValidator } from '../validation/validators.js';
-import { isSet } from '../../apimachinery/field-accessors.js';
+import { isSet, asStringMap, getObjects } from '../../apimachinery/field-accessors.js';
 import { validateStatusConditions } from '../validation/meta-conditions.js';
 import { statusCountersValidator, withStatus } from '../validation/status.js';
 import { labelSelector } from '../validation/value-validators.js';
-import { budgetFromV1beta1 } from './v1beta1-conversion.js';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+
+// Converts PodDisruptionBudgets that old clusters stored as policy/v1beta1. An empty selector
+// selects no Pods in v1beta1, and all Pods in v1. kube-apiserver expresses the meaning of the other
+// version with a label that no Pod has.
+
+const key = 'pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match';
+
+/** Converts the selector in place. */
+function budgetFromV1beta1(budget: KubeObject): KubeObject {
+  const { apiVersion, spec } = budget;
+  if (apiVersion !== 'policy/v1beta1' || !isJsonObject(spec)) return budget;
+  const { selector } = spec;
+  if (!isJsonObject(selector) || Object.keys(asStringMap(selector['matchLabels'])).length > 0)
+    return budget;
+  const [first, second] = getObjects(selector, 'matchExpressions');
+  if (first === undefined) spec['selector'] = { matchExpressions: [{ key, operator: 'Exists' }] };
+  else if (second === undefined && first['key'] === key && first['operator'] === 'DoesNotExist')
+    spec['selector'] = {};
+  return budget;
+}
 
 const podCount = [intOrPercent, atMost100Percent];
 

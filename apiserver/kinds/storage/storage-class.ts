@@ -3,6 +3,7 @@ import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { validateQualifiedName } from '../../apimachinery/validation/names.js';
 import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.js';
+import { defaultStorageClassAnnotations } from '../default-class.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
 import { defaults, whenEmpty } from '../validation/defaults.js';
@@ -105,10 +106,7 @@ export const storageClass: Kind = {
   shortNames: ['sc'],
   returnsDeletedObject: true,
   columns: [
-    classNameColumn(
-      'storageclass.kubernetes.io/is-default-class',
-      'storageclass.beta.kubernetes.io/is-default-class',
-    ),
+    classNameColumn(...defaultStorageClassAnnotations),
     column('Provisioner', 'Provisioner that creates the volumes.', 'provisioner'),
     column(
       'ReclaimPolicy',

@@ -15,9 +15,15 @@ import { admissionRequestOf } from '../admission-request.js';
 import { findObject } from '../verbs/get.js';
 import { withRequestChanges, type RestRequest, type RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
-import { readBoolean } from '../query-options.js';
+import { readBoolean, readInteger } from '../query-options.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
-import { checkLogOptions } from './log-options.js';
+import {
+  forbiddenField,
+  invalid,
+  invalidObject,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
+import { timeError } from '../../apimachinery/time.js';
 
 const loadTargets = loadOnDemand(() => import('./proxy-targets.js'));
 
@@ -144,4 +150,29 @@ function connectionOptions(request: RestRequest): KubeObject {
   if (query.has('command')) options['command'] = query.getAll('command');
   if (query.has('ports')) options['ports'] = query.getAll('ports').join().split(',').map(Number);
   return options;
+}
+
+/** Validates PodLogOptions. Throws 400 for an unparsable value and 422 for an invalid one. */
+function checkLogOptions(podName: string, query: URLSearchParams): void {
+  const sinceSeconds = readInteger(query, 'sinceSeconds');
+  const sinceTime = query.get('sinceTime');
+  const parseError = sinceTime ? timeError(sinceTime) : undefined;
+  if (parseError !== undefined) throw badRequest(parseError);
+  const tailLines = readInteger(query, 'tailLines');
+  const limitBytes = readInteger(query, 'limitBytes');
+
+  const errors: FieldError[] = [];
+  if (tailLines !== undefined && tailLines < 0)
+    errors.push(invalid('tailLines', tailLines, 'must be greater than or equal to 0'));
+  if (limitBytes !== undefined && limitBytes < 1)
+    errors.push(invalid('limitBytes', limitBytes, 'must be greater than 0'));
+  if (sinceSeconds !== undefined && sinceTime !== null)
+    errors.push(
+      forbiddenField('[]', 'at most one of `sinceTime` or `sinceSeconds` may be specified'),
+    );
+  else if (sinceSeconds !== undefined && sinceSeconds < 1)
+    errors.push(invalid('sinceSeconds', sinceSeconds, 'must be greater than 0'));
+  // Its feature gate, PodLogsQuerySplitStreams, is off.
+  if (query.has('stream')) errors.push(forbiddenField('stream', 'may not be specified'));
+  if (errors.length > 0) throw invalidObject({ group: '', kind: 'PodLogOptions' }, podName, errors);
 }

@@ -5,8 +5,25 @@
 // limits the characters that the search may read.
 import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
-import { ReadLimitedString, ReadLimitError } from './read-limited-string.js';
 import { patternSize, maxPatternSize } from './pattern-size.js';
+
+// A string that limits how many characters may be read. Finding all matches of `.*b|a` in a string
+// of a's rescans to the end for each match, so 100,000 characters would take minutes.
+class ReadLimitError extends Error {}
+
+class ReadLimitedString extends String {
+  #remainingReads: number;
+
+  constructor(text: string, maxReads: number) {
+    super(text);
+    this.#remainingReads = maxReads;
+  }
+
+  override charCodeAt(index: number): number {
+    if (--this.#remainingReads < 0) throw new ReadLimitError();
+    return super.charCodeAt(index);
+  }
+}
 
 export class PatternError extends Error {}
 

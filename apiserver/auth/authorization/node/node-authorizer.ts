@@ -2,7 +2,7 @@
 // Lease, the objects that its Pods reference, and the resources that every node needs. The
 // NodeRestriction admission plugin checks the content of its writes.
 import { emptyResolvedRules } from '../always-allow-deny.js';
-import type { AuthorizerInformerDeps } from '../rbac/rbac-authorizer.js';
+import { type AuthorizerInformerDeps, watchResource } from '../rbac/rbac-authorizer.js';
 import { ruleAllows } from '../rbac/policy-rule.js';
 import {
   type Attributes,
@@ -17,10 +17,10 @@ import {
 import { quote, qualifiedName } from '../../../apimachinery/api-error.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
-import { populateNodeGraph } from './graph-populator.js';
 import { nodeNameOfUser } from './identity.js';
 import { NodeGraph } from './node-graph.js';
 import { nodeRulesByResource, type NodeRequest } from './rules.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.js';
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();
@@ -64,4 +64,37 @@ export class NodeAuthorizer implements Authorizer, RuleResolver {
     const missing = 'node authorizer does not support user rule resolution';
     return { rules: [], missing, hasMore: true };
   }
+}
+
+// Populates the node authorizer's graph from the watch caches and keeps it up to date.
+
+type GraphUpdater = (graph: NodeGraph, path: string, object: KubeObject | undefined) => void;
+
+/** Returns the handler for a resource that names its node in `spec.nodeName`. */
+const nodeNameUpdater =
+  (plural: string): GraphUpdater =>
+  (graph, path, object) => {
+    graph.setNodeScopedObject(`${plural}/${path}`, object);
+  };
+
+const updaters: Readonly<Record<string, GraphUpdater>> = {
+  pods: (graph, path, pod) => {
+    graph.setPod(path, pod);
+  },
+  persistentvolumes: (graph, path, volume) => {
+    graph.setVolume(path, volume);
+  },
+  'volumeattachments.storage.k8s.io': nodeNameUpdater('volumeattachments'),
+  'resourceslices.resource.k8s.io': nodeNameUpdater('resourceslices'),
+};
+
+/** Starts the informers and resolves when they have synced. */
+async function populateNodeGraph(graph: NodeGraph, deps: AuthorizerInformerDeps): Promise<void> {
+  const syncs = Object.entries(updaters).map(([kind, update]) => {
+    const [plural = '', ...group] = kind.split('.');
+    return watchResource(deps, group.join('.'), plural, ({ path, after }) => {
+      update(graph, path, after?.read());
+    });
+  });
+  await Promise.all(syncs);
 }

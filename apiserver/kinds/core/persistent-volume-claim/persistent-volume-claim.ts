@@ -6,11 +6,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
-import {
-  compareQuantities,
-  formatQuantity,
-  parseQuantity,
-} from '../../../apimachinery/quantity.js';
+import { compareQuantities, formatQuantity, zeroQuantity } from '../../../apimachinery/quantity.js';
 import {
   column,
   scalarAt,
@@ -56,8 +52,6 @@ import {
   getStorageClassName,
   formatVolumePhase,
 } from './columns.js';
-
-const zeroQuantity = parseQuantity('0');
 
 const annotatedClass = (pvc: JsonObject): Json | undefined =>
   getObject(pvc, 'metadata', 'annotations')?.[storageClassAnnotation];
@@ -135,7 +129,7 @@ const checkSize: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const [after, before] = [asQuantity(requested), asQuantity(oldRequested)];
   const capacity =
     asQuantity(getObject(ctx.old, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
-  if (after === undefined || before === undefined || capacity === undefined) return;
+  if (after === undefined || before === undefined) return;
   if (compareQuantities(after, before) < 0 && compareQuantities(after, capacity) <= 0)
     ctx.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
 };

@@ -3,12 +3,94 @@ import type { Kind } from '../../kind.js';
 import { createValidator, createUpdateValidator } from '../../validation/validators.js';
 import { allocateService, serviceAllocations, type ServiceRanges } from './allocation.js';
 import { serviceColumns } from './columns.js';
-import { serviceDefaults } from './defaults.js';
 import { checkServiceStatus } from './load-balancer.js';
 import { prepareServiceCreate, prepareServiceUpdate } from './prepare.js';
 import { AddressRange, PortRange } from './allocator-ranges.js';
 import { checkServiceUpdate, service } from './validation.js';
-import { serviceWarnings } from './warnings.js';
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { isSet, getString, getStrings } from '../../../apimachinery/field-accessors.js';
+import { isExternalName, isHeadless, getServiceSpec } from './type-predicates.js';
+import {
+  defaultObject,
+  defaults,
+  itemDefaults,
+  omitEmpty,
+  defaultIf,
+  whenEmpty,
+} from '../../validation/defaults.js';
+import * as svc from './type-predicates.js';
+
+// Defaults for Services. Values that depend on the old object are set in prepare.ts.
+
+const affinitySeconds = 10_800;
+
+const affinityDefaults = defaultObject({
+  clientIP: defaultObject({ timeoutSeconds: affinitySeconds }),
+});
+
+const serviceDefaults = defaults({
+  spec: defaultObject({
+    sessionAffinity: whenEmpty('None'),
+    sessionAffinityConfig: (config, { sessionAffinity }) => {
+      if (sessionAffinity === 'None') return undefined;
+      return sessionAffinity === 'ClientIP' ? affinityDefaults(config) : config;
+    },
+    type: whenEmpty('ClusterIP'),
+    ports: itemDefaults({
+      protocol: whenEmpty('TCP'),
+      targetPort: whenEmpty(({ port }) => port ?? 0),
+      nodePort: omitEmpty,
+    }),
+    externalTrafficPolicy: defaultIf(svc.isExternallyAccessible, whenEmpty('Cluster')),
+    internalTrafficPolicy: defaultIf(svc.needsClusterIp, 'Cluster'),
+    allocateLoadBalancerNodePorts: defaultIf(svc.isLoadBalancer, true),
+  }),
+  status: defaults({
+    loadBalancer: defaults({
+      ingress: itemDefaults({
+        ipMode: defaultIf((ingress) => getString(ingress, 'ip') !== '', 'VIP'),
+      }),
+    }),
+  }),
+});
+
+// Warns about deprecated Service fields, and about fields that are ignored for the Service's type
+// or because it is headless.
+
+const legacyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
+
+function serviceWarnings(service: KubeObject): string[] {
+  const spec = getServiceSpec(service);
+  const warnings = ignoredFields(spec);
+  if (getString(spec, 'trafficDistribution') === 'PreferClose')
+    warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
+  if (isSet(service, 'metadata', 'annotations', legacyHintsAnnotation))
+    warnings.unshift(
+      `annotation ${legacyHintsAnnotation} is deprecated, please use service.kubernetes.io/topology-mode instead`,
+    );
+  return warnings;
+}
+
+function ignoredFields(spec: JsonObject): string[] {
+  const hasExternalIps = getStrings(spec, 'externalIPs').length > 0;
+  if (isExternalName(spec))
+    return hasExternalIps ? ['spec.externalIPs is ignored when spec.type is "ExternalName"'] : [];
+  const warnings: string[] = [];
+  if (hasExternalIps && !isHeadless(spec))
+    warnings.push(
+      'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
+    );
+  if (isHeadless(spec)) {
+    if (getString(spec, 'loadBalancerIP') !== '')
+      warnings.push('spec.loadBalancerIP is ignored for headless services');
+    if (hasExternalIps) warnings.push('spec.externalIPs is ignored for headless services');
+    if (getString(spec, 'sessionAffinity') === 'ClientIP')
+      warnings.push('spec.SessionAffinity is ignored for headless services');
+  }
+  if (getString(spec, 'externalName') !== '')
+    warnings.push('spec.externalName is ignored when spec.type is not "ExternalName"');
+  return warnings;
+}
 
 export interface ServiceKindOptions {
   /** One or two CIDRs of different IP families. The first determines the default family. */
