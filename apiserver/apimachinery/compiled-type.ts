@@ -66,7 +66,6 @@ export interface MapType {
   readonly valueType: Type | undefined;
   /** Whether null values are pruned, as in a custom resource map that is not nullable. */
   readonly dropsNulls?: boolean;
-  /** The default values of a struct's fields. */
   readonly defaults: ReadonlyMap<string, Default>;
   /** The fields of a built-in struct that are serialized even when they are unset. */
   readonly zeros: readonly { readonly name: string; readonly value: Json }[];

@@ -25,11 +25,9 @@ export const struct = (name: string, fields: Readonly<Record<string, Shape>>): S
   fields,
 });
 
-/** Declares string fields. */
 export const stringFields = (...names: readonly string[]): Readonly<Record<string, Shape>> =>
   Object.fromEntries(names.map((name) => [name, 'string']));
 
-/** Returns the apiVersions for versions of the group apiserver.config.k8s.io. */
 export const configApiVersions = (...versions: readonly string[]): readonly string[] =>
   versions.map((version) => `apiserver.config.k8s.io/${version}`);
 

@@ -89,7 +89,6 @@ export function parseCidr(text: string): Cidr | undefined {
   return bits <= (address.family === 4 ? 32 : 128) ? { address, bits } : undefined;
 }
 
-/** First and last address of a CIDR. */
 export function cidrRange({ address, bits }: Cidr): { first: bigint; last: bigint } {
   const hostBits = BigInt((address.family === 4 ? 32 : 128) - bits);
   const first = (address.value >> hostBits) << hostBits;

@@ -68,7 +68,6 @@ class ProgramError extends CompileError {
 
 export interface CompiledExpression {
   readonly type: Type;
-  /** The variables that the expression references. */
   readonly referencedVariables: ReadonlySet<string>;
   readonly maxCost: number;
   /** Starts an evaluation. `values` is keyed by variable name. */

@@ -235,7 +235,6 @@ export class RequestContext {
     this.#onReply?.(reply);
   }
 
-  /** Runs `task` once the reply is known. */
   onReply(task: (reply: Reply) => void): void {
     const earlier = this.#onReply;
     this.#onReply =

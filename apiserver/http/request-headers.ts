@@ -24,7 +24,6 @@ export function declaredBytes({ headers }: HttpRequest): number | undefined {
   return headers['transfer-encoding'] === undefined ? 0 : undefined;
 }
 
-/** Returns the combined size of the URL and the header values. */
 export function requestHeaderBytes({ url = '', headers }: HttpRequest): number {
   let bytes = url.length;
   for (const name in headers) bytes += headers[name]?.length ?? 0;

@@ -68,7 +68,6 @@ export interface BuiltInKindsOptions extends ServiceKindOptions {
    * The CRD strategy. It is injected because it lives in crd/, which depends on this directory.
    */
   readonly customResourceDefinition: Kind;
-  /** Whether StorageVersionMigrations are served. */
   readonly storageMigration?: boolean;
   /** Whether containers may be privileged. The default is true. */
   readonly allowPrivileged?: boolean;

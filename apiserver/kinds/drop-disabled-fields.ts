@@ -79,7 +79,6 @@ const pvcFields: readonly GatedField[] = [
 const leaseFields: readonly GatedField[] = [gatedField('strategy'), gatedField('preferredHolder')];
 const csiDriverFields: readonly GatedField[] = [gatedField('preventPodSchedulingIfMissing')];
 
-/** The list-valued fields of a device attribute. */
 const listAttributeFields = ['bools', 'ints', 'strings', 'versions'];
 const devices: GatedField['parents'] = (spec) => getObjects(spec, 'devices');
 const resourceSliceFields: readonly GatedField[] = [

@@ -25,7 +25,6 @@ export function jsonKind(value: Json): string {
   return typeof value === 'bigint' ? 'number' : typeof value;
 }
 
-/** Checks that a merge patch or strategic merge patch is an object. */
 export function requireObjectPatch(value: Json, type: 'merge' | 'strategic'): JsonObject {
   if (isJsonObject(value)) return value;
   // Go decodes null as an empty map.

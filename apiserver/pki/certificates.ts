@@ -77,7 +77,6 @@ function getSigner(ca: KeyPair): Signer {
   return signer;
 }
 
-/** Creates a self-signed CA. */
 export function createCa(commonName: string, validity: Validity): KeyPair {
   const keys = generateKeys();
   const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };

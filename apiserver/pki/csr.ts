@@ -16,7 +16,6 @@ export interface CertificateRequest {
   readonly publicKey: Buffer;
   /** The value of the subjectAltName extension. */
   readonly subjectAltNames: Buffer | undefined;
-  /** The types of the SANs in the request. */
   readonly sanTypes: ReadonlySet<SanType>;
 }
 

@@ -9,7 +9,6 @@ const encodeLength = (bytes: number): number[] => {
   return [0x80 | digits.length, ...digits];
 };
 
-/** Encodes a tag, a length and the content. */
 export function tagged(tag: number, ...content: readonly Der[]): Der {
   const body = Buffer.concat(content);
   return Buffer.concat([Uint8Array.of(tag, ...encodeLength(body.length)), body]);

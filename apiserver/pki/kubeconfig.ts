@@ -11,7 +11,6 @@ export interface KubeconfigOptions {
   readonly url: string;
   /** The CA bundle that verifies the server, in PEM. */
   readonly authority: string;
-  /** The name of the user entry. */
   readonly user: string;
   readonly client: KeyPair;
   /** The context's default namespace. */

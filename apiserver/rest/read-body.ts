@@ -128,7 +128,6 @@ export function ensureNamespaceMatches(
   }
 }
 
-/** Checks that a subresource body names the parent object in the URL. */
 export function checkParentName({ name }: RestRequest, object: KubeObject, kind: string): void {
   if (object.metadata.name !== name)
     throw badRequest(`name in URL does not match name in ${kind} object`);

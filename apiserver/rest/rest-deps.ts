@@ -32,7 +32,6 @@ export interface RestDeps {
     audiences: readonly string[] | undefined,
     client: string,
   ) => Promise<TokenReviewResult>;
-  /** Issues ServiceAccount tokens. */
   readonly accountTokens: ServiceAccountTokens;
   /** A watch without timeoutSeconds lasts one to two times this long. */
   readonly minWatchTimeoutMs: number;

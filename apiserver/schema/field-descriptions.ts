@@ -23,7 +23,6 @@ const commonDescriptions: Readonly<Record<string, string>> = {
   status: `Most recently observed status. Populated by the system. Read-only. ${conventions}#spec-and-status`,
 };
 
-/** Descriptions for the list types of custom resources. */
 export const listDescriptions = {
   type: (listKind: string, kind: string): string => `${listKind} is a list of ${kind}`,
   items: (plural: string): string => `List of ${plural}. ${conventions}`,

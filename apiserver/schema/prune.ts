@@ -40,7 +40,6 @@ export function prune(value: Json, type: Type, options: PruneOptions = {}): Prun
   return walk;
 }
 
-/** Formats the message for a duplicate field. */
 export const duplicateFieldMessage = (path: string): string =>
   `duplicate field ${JSON.stringify(path)}`;
 

@@ -69,7 +69,6 @@ export async function listAllocated(
   return new Set([...names, ...ports.map(String)]);
 }
 
-/** Returns the suffixes of all keys under a prefix. */
 export async function listKeySuffixes(
   store: KeyValueStore,
   prefix: string,

@@ -25,7 +25,6 @@ export const markStale = (value: Uint8Array): void => {
 
 export const isStaleEncryption = (value: Uint8Array): boolean => stale.has(value);
 
-/** Marks a value that could not be decrypted. */
 export const markUndecryptable = (value: Uint8Array, note: DecryptionFailure): void => {
   failures.set(value, note);
 };

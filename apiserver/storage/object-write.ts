@@ -160,7 +160,6 @@ export class ObjectWrite {
     return { type: 'put', object: current.object, preconditions: outcome.preconditions };
   }
 
-  /** Encodes the object and runs the hooks. */
   async #prepare(mutation: Mutation): Promise<Attempt> {
     const { rules, storageVersion } = this.#deps;
     const after = mutation.type === 'put' ? mutation.object : undefined;

@@ -43,7 +43,6 @@ export class Timeline {
     );
   }
 
-  /** Records that the store has reached this revision. */
   reached(revision: number): void {
     if (revision < this.revision) this.#forgetAfter(revision);
     const last = this.#samples.at(-1);

@@ -40,7 +40,6 @@ export interface ObjectLocation {
   readonly lockKey: string;
 }
 
-/** An object as it was read from the store. */
 export interface StoredObject {
   readonly object: KubeObject;
   readonly revision: number;
@@ -94,7 +93,6 @@ export interface WriteResult {
   readonly revision: number | undefined;
 }
 
-/** A change that is about to be committed. */
 export interface PendingChange {
   readonly location: ObjectLocation;
   /** Undefined for a creation. */

@@ -26,7 +26,6 @@ export const isResponseTooLarge = (error: unknown): boolean =>
   error instanceof Error &&
   (error instanceof ResponseTooLargeError || isResponseTooLarge(error.cause));
 
-/** Returns the maximum response size for a request of `requestBytes`. */
 export const maxResponseBytes = (requestBytes: number): number =>
   baseResponseBytes + bytesPerRequestByte * requestBytes;
 

@@ -4,7 +4,6 @@ import { sleep, type Clock } from '../../runtime/clock.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { WebhookClient, WebhookEndpoint } from './webhook-client.js';
 
-/** The outcome of one attempt. */
 export type CallResult = 'success' | 'canceled' | 'timeout' | 'error';
 
 export interface RetryOptions {
@@ -14,7 +13,6 @@ export interface RetryOptions {
   readonly fairnessKey?: string;
   /** The timeout of each attempt. */
   readonly timeoutMs: number;
-  /** The delay before the first retry. */
   readonly initialDelayMs?: number;
   readonly onAttempt?: (result: CallResult, seconds: number) => void;
   /** Called when the call fails and will not be retried. */

@@ -23,7 +23,6 @@ export interface WebhookEndpoint extends WebhookTlsConfig {
   readonly url: string;
   /** The address to connect to. For a Service, it is one of the endpoints. */
   readonly address: { readonly host: string; readonly port: number };
-  /** Additional request headers. */
   readonly headers?: RequestHeaders;
   /** How many more JSON values the response may have than the request. */
   readonly maxExtraValues?: number;

@@ -46,7 +46,6 @@ export class PolicyEvaluation {
     return this.#run(program, this.#values);
   }
 
-  /** Runs a messageExpression. */
   message(program: CompiledExpression | string): Promise<CelResult> {
     this.#messageValues ??= this.#withVariables(withoutAuthorizer(this.#inputs));
     return this.#run(program, this.#messageValues);

@@ -36,7 +36,6 @@ export const validatingPolicies = (deps: ValidatingPolicyDeps): AdmissionPlugin 
 interface Violation extends BoundPolicy<ValidatingPolicy> {
   readonly message: string;
   readonly reason: string;
-  /** The index of the validation that failed. */
   readonly index?: number;
   /**
    * If set, the request is denied regardless of validationActions. 'policy' means that the error is

@@ -66,7 +66,6 @@ export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
 const toStrings = (values: Json | undefined): string[] =>
   Array.isArray(values) ? values.filter((value) => typeof value === 'string') : [];
 
-/** Validates the LabelSelector at the path `field`. */
 export function validateLabelSelector(selector: Json | undefined, field: string): FieldError[] {
   if (!isJsonObject(selector)) return [];
   const errors: FieldError[] = [];

@@ -97,7 +97,6 @@ export const validateDns1123Subdomain: NameCheck = (value) =>
 export const validateDns1123SubdomainWithUnderscore: NameCheck = (value) =>
   checkFormat(value, underscoreSubdomainShape, 253);
 export const validateDns1035Label: NameCheck = (value) => checkFormat(value, label1035Shape, 63);
-/** Validates the reason of a metav1.Condition. */
 export const validateConditionReason: NameCheck = (value) =>
   checkFormat(value, conditionReasonShape);
 export const validateWildcardDns1123Subdomain: NameCheck = (value) =>

@@ -7,7 +7,6 @@ export type FindObject = (
   path: string,
 ) => StoredEntry | Promise<StoredEntry | undefined> | undefined;
 
-/** The UID and deletion state of a bound object. */
 export interface BoundObjectState {
   readonly uid: string;
   readonly deletionTimestamp: string | undefined;

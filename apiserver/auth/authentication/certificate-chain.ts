@@ -45,7 +45,6 @@ const isIssuedBy = (
   nowMs <= Date.parse(issuer.validTo) &&
   certificate.verify(issuer.publicKey);
 
-/** Parses every certificate of a PEM bundle. */
 export const parsePemCertificates = (pem: string): readonly X509Certificate[] =>
   (pem.match(pemCertificate) ?? []).map((block) => new X509Certificate(block));
 

@@ -79,7 +79,6 @@ export const emptyRule: PolicyRule = {
   nonResourceURLs: [],
 };
 
-/** The rules that allow everything. */
 export const fullAuthority: readonly PolicyRule[] = [
   { ...emptyRule, verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
   { ...emptyRule, verbs: ['*'], nonResourceURLs: ['*'] },

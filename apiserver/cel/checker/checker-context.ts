@@ -73,7 +73,6 @@ export class CheckerContext {
     return type;
   }
 
-  /** Records a type error and returns the error type. */
   reportError(offset: number, message: () => string): Type {
     this.#issues.add(offset, message);
     return types.error;

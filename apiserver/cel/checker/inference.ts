@@ -20,7 +20,6 @@ const acceptsNull = (type: Type): boolean =>
   type.kind === 'abstract' ||
   (type.kind === 'simple' && nullable.has(type.name));
 
-/** Returns true for a type variable, `dyn` or `any`. */
 const isOpen = (type: Type): boolean => type.kind === 'parameter' || isDynOrAny(type);
 
 export class Inference {
@@ -36,7 +35,6 @@ export class Inference {
   #steps = 0;
   #variables = 0;
 
-  /** Returns a fresh type variable. */
   variable(): TypeVariable {
     return this.variables(1)(0);
   }

@@ -5,7 +5,6 @@ export class LoopVariables<T> {
   /** A stack of values per name, with the innermost last. */
   readonly #bindings = new Map<string, T[]>();
 
-  /** Runs `work` with the variables in scope. */
   within<R>(variables: readonly (readonly [string, T])[], work: () => R): R {
     for (const [name, value] of variables) {
       const stack = this.#bindings.get(name);

@@ -72,7 +72,6 @@ export const abstractType = (name: string, ...of: readonly Type[]): Type => ({
 });
 export const optionalOf = (value: Type): Type => abstractType('optional_type', value);
 
-/** Returns true for `dyn` and `any`. */
 export const isDynOrAny = (type: Type): boolean =>
   type.kind === 'simple' && (type.name === 'dyn' || type.name === 'any');
 
@@ -98,7 +97,6 @@ export const runtimeTypeName = (type: Type): string => {
   }
 };
 
-/** Formats a type for an error message. */
 export function formatCelType(type: Type): string {
   switch (type.kind) {
     case 'simple':

@@ -16,7 +16,6 @@ export interface ArgEstimate {
 export interface CallEstimate {
   /** The cost of the call, including its arguments. */
   readonly cost: SizeRange;
-  /** The size of the result. */
   readonly size?: SizeRange | undefined;
 }
 

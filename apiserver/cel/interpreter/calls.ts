@@ -35,7 +35,6 @@ const logical =
     return isBoolean(left) && isBoolean(right) ? !shortCircuit : noSuchOverload;
   };
 
-/** Builds a method whose receiver is an optional value. */
 const optionalMethod =
   (use: (value: Optional, other: Evaluator, frame: Frame) => CelResult): LazyOperator =>
   (first, second) =>

@@ -232,7 +232,6 @@ class MapAccumulator extends EntryMap {
   readonly entries = new Map<string, readonly [CelValue, CelValue]>();
 }
 
-/** The work units charged per map insertion. */
 const workUnitsPerInsert = 10;
 
 function compileMapInsert(

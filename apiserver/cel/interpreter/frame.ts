@@ -40,7 +40,6 @@ export interface CachedResult {
   readonly cost: number;
 }
 
-/** The saved progress of a comprehension. */
 export interface LoopState {
   readonly items: Iterator<readonly [CelResult, CelResult]>;
   /** The item being processed, or undefined between iterations. */

@@ -83,7 +83,6 @@ export interface Comprehension extends Positioned {
 export type Expression =
   Literal | Identifier | Select | Call | ListLiteral | MapLiteral | ObjectLiteral | Comprehension;
 
-/** Lists the direct children of an AST node. */
 export function getAstChildren(expression: Expression): readonly Expression[] {
   switch (expression.type) {
     case 'literal':

@@ -11,7 +11,6 @@ const reserved: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Returns true if `name` is a valid variable name. */
 export const isIdentifier = (name: string): boolean =>
   /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) &&
   !reserved.has(name) &&

@@ -68,7 +68,6 @@ const leaves: Readonly<Record<string, Leaf>> = {
   string: { type: types.string, minBytes: 2 },
 };
 
-/** The CEL types of string formats. */
 const formats: Readonly<Record<string, Leaf>> = {
   byte: { type: types.bytes, minBytes: 2 },
   duration: { type: types.duration, minBytes: 3, maxSize: 32 },

@@ -132,7 +132,6 @@ function createRouteTable(deps: NonResourceDeps): Readonly<Record<string, RouteH
   return routes;
 }
 
-/** Paths that the core routes serve. */
 const corePaths = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version'];
 
 /**

@@ -8,7 +8,6 @@ import { protobufStatusReply } from '../response/protobuf-response.js';
 import { jsonToYaml } from '../response/yaml-body.js';
 import { StoreError } from '../../../store/index.js';
 
-/** Logs a server-side failure. */
 export type FailureLog = (
   message: 'request failed' | 'response failed',
   error: unknown,

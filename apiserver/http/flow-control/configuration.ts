@@ -20,7 +20,6 @@ export interface FlowControlConfig {
   readonly schemas: readonly FlowSchema[];
 }
 
-/** The PriorityLevelConfigurations and FlowSchemas of a cluster. */
 export interface FlowObjects {
   readonly levels: readonly KubeObject[];
   readonly schemas: readonly FlowSchema[];

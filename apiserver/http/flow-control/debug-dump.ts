@@ -91,7 +91,6 @@ export function dumpReply(context: RequestContext, flowControl: FlowController):
   }
 }
 
-/** Formats a table, padding each column to its widest cell. */
 function formatTable<T>(columns: Columns<T>, rows: readonly T[]): string {
   const names = Object.keys(columns);
   const cells = [

@@ -29,7 +29,6 @@ export interface FlowSchema {
   readonly uid: string | undefined;
   readonly level: string;
   readonly precedence: number;
-  /** Returns the flow distinguisher of a request. */
   readonly distinguish: (user: UserInfo, info: RequestInfo) => string;
   readonly matches: (user: UserInfo, info: RequestInfo) => boolean;
 }
@@ -59,7 +58,6 @@ const distinguishers: Readonly<Record<string, FlowSchema['distinguish']>> = {
   ByNamespace: (_user, info) => (info.type === 'resource' ? info.namespace : ''),
 };
 
-/** Compares schemas by matchingPrecedence, then by name. */
 export const compareFlowSchemas = (a: FlowSchema, b: FlowSchema): number =>
   a.precedence - b.precedence || (a.name < b.name ? -1 : 1);
 

@@ -25,7 +25,6 @@ export interface MetricsDeps {
   /** Returns the number of stored objects by `plural.group`. */
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditDropped: () => number;
-  /** Returns the authentication and authorization metrics. */
   readonly authMetrics: () => readonly MetricSource[];
   /** Undefined if the store runs in another process. */
   readonly node: MemberApi | undefined;

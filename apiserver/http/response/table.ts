@@ -32,7 +32,6 @@ export interface TableOptions {
   readonly subresource?: string | undefined;
 }
 
-/** Parses the `includeObject` query parameter. */
 export function parseIncludeObject(value: string | null): IncludeObject {
   if (value === null || value === '' || value === 'Metadata') return 'Metadata';
   if (value === 'None' || value === 'Object') return value;

@@ -64,7 +64,6 @@ const asObjects = (value: Json | undefined): JsonObject[] =>
 const undefinedIfEmpty = (list: Json[]): Json[] | undefined =>
   list.length === 0 ? undefined : list;
 
-/** Drops null and undefined fields. */
 const omitNil = (fields: JsonObject): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null));
 
@@ -173,7 +172,6 @@ function behaviorAnnotation(behavior: JsonObject | undefined): JsonObject | unde
   );
 }
 
-/** Converts a v2 HPA to v1. */
 export function hpaToV1(stored: KubeObject): KubeObject {
   const spec = getObject(stored, 'spec');
   const status = getObject(stored, 'status');
@@ -274,7 +272,6 @@ function statusToV2(status: JsonObject, readAnnotation: AnnotationReader): JsonO
   });
 }
 
-/** The nesting depth of the fields in `spec.behavior`. */
 const behaviorDepth = 4;
 
 /**

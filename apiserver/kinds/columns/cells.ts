@@ -98,7 +98,6 @@ export function labelsCell(path: string): (object: JsonObject) => string {
   };
 }
 
-/** Returns a cell that shows the LabelSelector at a path. */
 export function selectorCell(path: string, whenEmpty = '<none>'): (object: JsonObject) => string {
   const names = path.split('.');
   return (object) => formatLabelSelector(objectAt(object, ...names)) || whenEmpty;
@@ -198,7 +197,6 @@ export function podTemplateColumns(
 export const readyReplicasCell = (item: JsonObject): string =>
   `${getInt(item, 'status', 'readyReplicas')}/${getInt(item, 'spec', 'replicas')}`;
 
-/** Columns for kinds that maintain a number of Pod replicas. */
 export const replicaColumns: readonly Column[] = withNameAndAge(
   integerColumn('Desired', 'Desired number of replicas.', 'spec.replicas'),
   integerColumn('Current', 'Current number of replicas.', 'status.replicas'),

@@ -36,7 +36,6 @@ const podScopes = [
 const scopes = new Set([...podScopes, 'PriorityClass', 'VolumeAttributesClass']);
 const computeNames = /^(?:pods|cpu|memory|(?:requests|limits)\.(?:cpu|memory))$/;
 
-/** Returns true if a quota with this scope may track the resource. */
 function isValidForScope(scope: string, resource: string): boolean {
   if (scope === 'BestEffort') return resource === 'pods';
   if (scope === 'VolumeAttributesClass')

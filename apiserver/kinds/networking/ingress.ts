@@ -42,7 +42,6 @@ import {
 import { loadBalancerAddresses } from '../core/service/columns.js';
 import { loadBalancerIngress, notIp } from '../core/service/load-balancer.js';
 
-/** Validates a TypedLocalObjectReference. */
 export const typedObjectReference = objectValidator({
   apiGroup: ifSet(subdomain),
   kind: mustBeNonEmpty(pathSegment),

@@ -32,7 +32,6 @@ import { stringFormat, qualifiedName } from '../validation/value-validators.js';
 const maxParametersBytes = 256 * 1024;
 const maxParameters = 512;
 
-/** Validates the parameters that are passed to a storage driver. */
 export const storageParameters: FieldValidator = (value, ctx) => {
   const entries = Object.entries(asStringMap(value));
   if (entries.length > maxParameters) {

@@ -66,7 +66,6 @@ export function canonicalResourceList(list: Json | undefined): Json | undefined 
   return list;
 }
 
-/** Adds the entries of `other` that `list` does not have. */
 export function addMissingResources(list: JsonObject, other: JsonObject = {}): JsonObject {
   for (const [name, value] of Object.entries(other))
     if (value !== undefined && !Object.hasOwn(list, name)) setKey(list, name, value);

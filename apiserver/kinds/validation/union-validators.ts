@@ -22,7 +22,6 @@ export const notBoth =
     if (fields.every((field) => isSet(object, field))) ctx.forbidden(fields[0], detail);
   };
 
-/** Forbids each of the fields. */
 export const noneOf =
   (fields: readonly string[], detail: string): ObjectValidator =>
   (object, ctx) => {

@@ -225,7 +225,6 @@ export function evenIfUnset<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<S
   };
 }
 
-/** Validates every item of a list. */
 export function eachItem<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const item = toValidator(spec);
   return skipsAbsent((value, ctx) => {

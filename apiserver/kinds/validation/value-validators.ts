@@ -16,7 +16,6 @@ import { allOf, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './valid
 import { asStringMap } from '../../apimachinery/field-accessors.js';
 import { isNegative, asQuantity } from './quantities.js';
 
-/** Builds a string validator from a function that returns error messages. */
 export function stringFormat(check: names.NameCheck): FieldValidator {
   const validator: FieldValidator = (value, ctx) => {
     if (ctx.isFull) return;
@@ -124,7 +123,6 @@ export const maxItems = (max: number): FieldValidator =>
     if (Array.isArray(value) && value.length > max) ctx.tooMany('', value.length, max);
   });
 
-/** Validates the name under which a CSI driver registers. */
 export const csiDriverName = allOf(
   mustBeNonEmpty(),
   maxBytes(63),

@@ -45,7 +45,6 @@ export function hasPath(set: FieldSet, path: Path): boolean {
   return isMember(nodeAt(set, path));
 }
 
-/** Returns the subset under one path element. */
 export function childSet(set: FieldSet, element: string): FieldSet {
   return set[element] ?? emptySet;
 }
@@ -204,7 +203,6 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
   });
 }
 
-/** Returns the number of paths in the set. */
 export const countPaths = (set: FieldSet): number =>
   childElements(set).reduce(
     (sum, element) => sum + Number(isMember(set[element])) + countPaths(childSet(set, element)),

@@ -107,7 +107,6 @@ function add(
   managers.set(managerId(writer), createManager(writer, time, fields, reusableEntry));
 }
 
-/** Returns the manager with a different field set. */
 export function withFields(manager: Manager, fields: FieldSet): Manager {
   return fields === manager.fields ? manager : createManager(manager, manager.time, fields);
 }

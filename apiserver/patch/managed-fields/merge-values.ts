@@ -86,7 +86,6 @@ function mergeLists(list: ListType, live: readonly Json[], applied: readonly Jso
   return result.finish();
 }
 
-/** An item that is in both lists. */
 interface SharedItem {
   /**
    * Its indexes in the live list. If the key is duplicated, the applied item replaces all of them.

@@ -87,7 +87,6 @@ export function sortElements(elements: readonly string[]): string[] {
     .map(({ element }) => element);
 }
 
-/** An element with its parsed sort key. */
 interface SortableElement {
   readonly element: string;
   readonly kind: number;

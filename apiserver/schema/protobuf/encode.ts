@@ -33,7 +33,6 @@ export function encodeObject(object: JsonObject): Encoded | undefined {
   return name === undefined ? undefined : { apiVersion, kind, message: encodeAs(name, object) };
 }
 
-/** Wraps an encoded object in its envelope. */
 export const bodyOf = (object: Encoded): Uint8Array => writeBody(object).bytes();
 
 /**

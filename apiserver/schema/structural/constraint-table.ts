@@ -13,7 +13,6 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 export type Constraint<Node = SchemaNode> = (node: Node, path: string) => FieldError | undefined;
 type CreateError = (field: string, detail: string, value: Json) => FieldError;
 
-/** Returns the constraint builders for a node type. */
 export function constraintBuilders<Node extends object>() {
   type FieldName = keyof Node & string;
   const valueOf = (node: Node, name: FieldName): Json => node[name] ?? null;

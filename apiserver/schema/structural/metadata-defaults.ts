@@ -14,7 +14,6 @@ export function prunedDefault(value: Json, node: SchemaNode): Json {
   return pruned;
 }
 
-/** Prunes the schema of an embedded resource's metadata. */
 export function prunedMetadata(node: SchemaNode): SchemaNode {
   const value = cloneJson((node.default ?? null) as Json); // Safe because a schema is JSON.
   prune(value, objectMeta());

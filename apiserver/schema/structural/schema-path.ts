@@ -76,7 +76,6 @@ function isIntOrStringAnyOf(node: SchemaNode): boolean {
 const hasOnlyType = (type: string, node: SchemaNode = {}): boolean =>
   node.type === type && keywordsOf(node).length === 1;
 
-/** Keywords that are only documentation. */
 const docKeywords: ReadonlySet<string> = new Set(['example', 'externalDocs']);
 
 /** Returns the keywords that are set. '', false and empty lists count as unset. */

@@ -29,7 +29,6 @@ export function structuralErrors(schema: SchemaNode, path: string): FieldError[]
 
 const patternsAdvice = 'the patterns of a schema must not be so many, or so large';
 
-/** Sorts errors by field and message. */
 export const sorted = (errors: readonly FieldError[]): FieldError[] =>
   errors
     .map((error) => ({ error, line: `${error.field}: ${error.message}` }))

@@ -20,7 +20,6 @@ export interface PodView {
   readonly usesUserNamespace: boolean;
 }
 
-/** Builds the view of a Pod or Pod template. */
 export function toPodView(pod: JsonObject | undefined): PodView {
   const spec = getObject(pod, 'spec') ?? {};
   return {

@@ -23,7 +23,6 @@ export function getIssuerClaim(claims: Json): string {
   return stringOrEmpty(issuer);
 }
 
-/** The zero value of Go's time.Time. */
 const goZeroTimeMs = Date.parse('0001-01-01T00:00:00Z');
 
 /**

@@ -41,7 +41,6 @@ const requireRelated: NodeCheck = ({ graph, node, plural, namespace, name }) => 
     : `no relationship found between node '${node}' and this object`;
 };
 
-/** Requires the object to have the same name as the node. */
 const requireNodeName =
   (kind: string): NodeCheck =>
   ({ node, name }) =>

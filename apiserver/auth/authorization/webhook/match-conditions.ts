@@ -27,7 +27,6 @@ const selector: SchemaNode = {
 };
 const resourceFields = 'namespace verb group version resource subresource name';
 
-/** The schema of a SubjectAccessReview spec. */
 const spec: SchemaNode = {
   type: 'object',
   properties: {

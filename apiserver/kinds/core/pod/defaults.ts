@@ -81,7 +81,6 @@ const podSpecDefaults = defaultObject({
   resources: defaults(resourceDefaults),
 });
 
-/** Defaults for the PodTemplateSpec of a workload. */
 export const templateDefaults = defaults({ metadata: {}, spec: podSpecDefaults });
 
 /** Returns a copy of the template's labels, or undefined if it has none. */

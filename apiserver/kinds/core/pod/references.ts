@@ -68,7 +68,6 @@ function visitVolumeReferences(
     add('persistentvolumeclaims', ephemeralPvcName(volume, podName));
 }
 
-/** Returns the name of the PVC that is created for a generic ephemeral volume. */
 export const ephemeralPvcName = (volume: JsonObject, podName: string): string =>
   `${podName}-${getString(volume, 'name')}`;
 

@@ -40,7 +40,6 @@ const withDerivedScope = <Scope>(
 
 type ItemsByName = ReadonlyMap<string, JsonObject>;
 
-/** Indexes the items of the spec's lists by name. */
 const indexByName =
   (...lists: readonly string[]) =>
   (spec: SpecScope): ItemsByName => {

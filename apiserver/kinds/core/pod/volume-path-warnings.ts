@@ -30,7 +30,6 @@ const charactersPerComparison = 10;
 const maxSources = 100;
 const fileSourceFields = new Set(['configMap', 'secret', 'downwardAPI', 'projected']);
 
-/** Returns the warnings for all volumes of a Pod spec. */
 export function overlappingPathWarnings(spec: JsonObject): string[] {
   const warnings: string[] = [];
   const budget = { comparisons: maxComparisons };

@@ -21,7 +21,6 @@ import {
 import { between, dnsLabel, stringFormat, stringWhere } from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 
-/** Error messages for the union of volume sources. */
 export const volumeSourceMessages = {
   none: 'must specify a volume type',
   more: 'may not specify more than 1 volume type',

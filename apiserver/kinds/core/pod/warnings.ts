@@ -49,7 +49,6 @@ export const workloadWarnings = (workload: KubeObject, old: KubeObject | undefin
     ? []
     : templateWarnings(getObject(workload, 'spec', 'template'), 'spec.template');
 
-/** Warns about the Pod template at `path`. */
 export function templateWarnings(template: JsonObject | undefined, path: string): string[] {
   return template === undefined
     ? []

@@ -56,7 +56,6 @@ const lists = [
   { field: 'ipFamilies', singular: 'IP family', plural: 'IP families' },
 ];
 
-/** Checks that `ipFamilyPolicy` is consistent with the number of cluster IPs and families. */
 export function checkIpFamilyPolicy(
   spec: JsonObject,
   old: JsonObject | undefined,
