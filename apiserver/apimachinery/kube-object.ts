@@ -73,3 +73,10 @@ export const isJsonNumber = (value: unknown): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
 export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+/** Returns the name that Go's JSON decoder uses for a value's type in errors. */
+export function jsonKind(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  if (typeof value === 'boolean') return 'bool';
+  return typeof value === 'bigint' ? 'number' : typeof value;
+}

@@ -7,12 +7,12 @@ import {
   equalJson,
   maxManagedFieldsDepth,
   stringifyJson,
+  ownValue,
 } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import * as pointer from './json-pointer.js';
-import { getOwnProperty } from './managed-fields/safe-properties.js';
-import { jsonKind, inapplicablePatchError } from './patch-errors.js';
+import { inapplicablePatchError } from './patch-errors.js';
 
 export const maxJsonPatchOperations = 10_000;
 /**
@@ -94,13 +94,13 @@ function readOperations(patch: Json): readonly Operation[] {
       op: stringProperty(item, 'op') ?? 'unknown',
       path: stringProperty(item, 'path'),
       from: stringProperty(item, 'from'),
-      value: getOwnProperty(item, 'value') ?? null,
+      value: ownValue(item, 'value') ?? null,
     };
   });
 }
 
 function stringProperty(item: JsonObject, key: string): string | undefined {
-  const value = getOwnProperty(item, key) ?? undefined;
+  const value = ownValue(item, key) ?? undefined;
   if (value === undefined || typeof value === 'string') return value;
   throw undecodable(value, `struct field jsonPatchOp.${key} of type string`);
 }

@@ -1,12 +1,8 @@
 // JSON Pointer (RFC 6901) as kube-apiserver's JSON Patch library interprets it: text before the
 // first `/` is ignored, negative array indexes count from the end, and a missing property is not an
 // error.
+import { ownValue, setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import {
-  deleteOwnProperty,
-  getOwnProperty,
-  setOwnProperty,
-} from './managed-fields/safe-properties.js';
 
 export type Container = JsonObject | Json[];
 
@@ -38,7 +34,7 @@ const unescapeSegment = (segment: string): string =>
   segment.replaceAll('~1', '/').replaceAll('~0', '~');
 
 function tryRead(container: Container, key: string): Json | undefined {
-  if (!Array.isArray(container)) return getOwnProperty(container, key);
+  if (!Array.isArray(container)) return ownValue(container, key);
   const index = parseIndex(key);
   return index === undefined ? undefined : container.at(index);
 }
@@ -48,18 +44,18 @@ function tryRead(container: Container, key: string): Json | undefined {
  * @throws PointerError if an array index is out of range.
  */
 export function read({ container, key }: PointerLocation): Json | undefined {
-  if (isJsonObject(container)) return getOwnProperty(container, key);
+  if (isJsonObject(container)) return ownValue(container, key);
   return container[existingIndex(container, key)];
 }
 
 export function insert({ container, key }: PointerLocation, value: Json): void {
-  if (isJsonObject(container)) setOwnProperty(container, key, value);
+  if (isJsonObject(container)) setKey(container, key, value);
   else if (key === '-') container.push(value);
   else container.splice(boundedIndex(key, container.length + 1), 0, value);
 }
 
 export function overwrite({ container, key }: PointerLocation, value: Json): void {
-  if (isJsonObject(container)) setOwnProperty(container, key, value);
+  if (isJsonObject(container)) setKey(container, key, value);
   else container[existingIndex(container, key)] = value;
 }
 
@@ -68,9 +64,9 @@ export function remove({ container, key }: PointerLocation): void {
     container.splice(existingIndex(container, key), 1);
     return;
   }
-  if (getOwnProperty(container, key) === undefined)
+  if (ownValue(container, key) === undefined)
     throw new PointerError(`Unable to remove nonexistent key: ${key}: missing value`);
-  deleteOwnProperty(container, key);
+  Reflect.deleteProperty(container, key);
 }
 
 const existingIndex = (array: readonly Json[], key: string): number =>

@@ -1,13 +1,9 @@
 // JSON Merge Patch (RFC 7386): null removes a property, objects are merged, and everything else is
 // replaced. Neither argument is mutated; the result shares structure with both.
 import { badRequest } from '../apimachinery/api-error.js';
+import { ownValue, setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
-import {
-  deleteOwnProperty,
-  getOwnProperty,
-  setOwnProperty,
-} from './managed-fields/safe-properties.js';
 
 /**
  * Applies a merge patch.
@@ -30,10 +26,9 @@ export function* mergeValue(
     if (++progress.members % entriesPerStep === 0) yield;
     const change = patch[key];
     if (change === undefined) continue;
-    if (change === null) deleteOwnProperty(result, key);
-    else if (!isJsonObject(change)) setOwnProperty(result, key, change);
-    else
-      setOwnProperty(result, key, yield* mergeValue(getOwnProperty(result, key), change, progress));
+    if (change === null) Reflect.deleteProperty(result, key);
+    else if (!isJsonObject(change)) setKey(result, key, change);
+    else setKey(result, key, yield* mergeValue(ownValue(result, key), change, progress));
   }
   return result;
 }

@@ -1,7 +1,7 @@
 // Patch errors with kube-apiserver's status codes and messages: 400 for a malformed patch, 422 for
 // one that does not apply to the object, and 500 for one that is invalid for the type.
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
 
 /** Returns kube-apiserver's generic 422 error. The reason is logged but not sent to the client. */
 export function inapplicablePatchError(reason: string, cause: Error = new Error(reason)): ApiError {
@@ -16,13 +16,6 @@ export function inapplicablePatchError(reason: string, cause: Error = new Error(
 /** Returns a 500 error without a reason, as kube-apiserver does for errors it does not classify. */
 export function unclassifiedError(text: string): ApiError {
   return new ApiError(500, '', text);
-}
-
-/** Returns the name that Go's JSON decoder uses for a value's type in errors. */
-export function jsonKind(value: Json): string {
-  if (Array.isArray(value)) return 'array';
-  if (typeof value === 'boolean') return 'bool';
-  return typeof value === 'bigint' ? 'number' : typeof value;
 }
 
 export function requireObjectPatch(value: Json, type: 'merge' | 'strategic'): JsonObject {

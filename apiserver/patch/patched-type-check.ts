@@ -1,13 +1,13 @@
 // Checks that an object still matches its type after a strategic merge patch. kube-apiserver
 // detects mismatches when it converts the result to a Go struct, and the messages match: "cannot
 // restore map from string".
+import { ownValue } from '../apimachinery/json/json.js';
 import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { entriesPerStep, type Incremental } from '../apimachinery/incremental.js';
 import { redactIfSecret } from '../apimachinery/redacted.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 import { goKind, goType, goValue } from './managed-fields/go-format.js';
-import { getOwnProperty } from './managed-fields/safe-properties.js';
 
 /**
  * Checks the patched object. Values that it shares with `target` are skipped as already valid.
@@ -57,7 +57,7 @@ class TypeChecker {
       const type = map.isStruct ? map.fields.get(name)?.type : map.valueType;
       const fieldValue = value[name];
       if (type === undefined || fieldValue === undefined) continue;
-      const mismatch = yield* this.value(fieldValue, getOwnProperty(before, name), type);
+      const mismatch = yield* this.value(fieldValue, ownValue(before, name), type);
       if (mismatch !== undefined) return mismatch;
     }
     return undefined;

@@ -2,10 +2,10 @@
 // the map itself; `$setElementOrder/NAME` and `$deleteFromPrimitiveList/NAME` apply to its list
 // NAME.
 import { badRequest } from '../apimachinery/api-error.js';
+import { ownValue } from '../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
 import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.js';
 import { goKind, goValue } from './managed-fields/go-format.js';
-import { deleteOwnProperty, getOwnProperty } from './managed-fields/safe-properties.js';
 import { unclassifiedError } from './patch-errors.js';
 
 export interface FieldPatch {
@@ -47,18 +47,18 @@ export function* parseFieldPatches(patch: JsonObject): Incremental<Map<string, F
 
 /** Returns the map that a `$patch` directive substitutes, or undefined if there is no directive. */
 export function applyPatchDirective(patch: JsonObject): JsonObject | undefined {
-  const directive = getOwnProperty(patch, '$patch');
+  const directive = ownValue(patch, '$patch');
   if (directive === undefined) return undefined;
   if (directive === 'delete') return {};
   if (directive !== 'replace') throw unknownDirective(patch);
   const rest = { ...patch };
-  deleteOwnProperty(rest, '$patch');
+  Reflect.deleteProperty(rest, '$patch');
   return rest;
 }
 
 export const unknownDirective = (patch: JsonObject): Error =>
   unclassifiedError(
-    `unknown patch type: ${formatGoString(getOwnProperty(patch, '$patch'))} in map: ${goValue(patch)}`,
+    `unknown patch type: ${formatGoString(ownValue(patch, '$patch'))} in map: ${goValue(patch)}`,
   );
 
 /**
@@ -71,7 +71,7 @@ export function* applyRetainKeys(
   changes: ReadonlyMap<string, FieldPatch>,
 ): Incremental<JsonObject> {
   const result = { ...target };
-  const keys = getOwnProperty(patch, '$retainKeys');
+  const keys = ownValue(patch, '$retainKeys');
   if (keys === undefined) return result;
   const retainedKeys = new Set<Json>();
   yield* forEachIncrementally(Array.isArray(keys) ? keys : [], (name) => {
@@ -82,7 +82,7 @@ export function* applyRetainKeys(
   if (!Array.isArray(keys) || [...changes].some(setsUnretainedKey))
     throw badRequest('invalid patch format of retainKeys');
   for (const name of Object.keys(target))
-    if (!retainedKeys.has(name)) deleteOwnProperty(result, name);
+    if (!retainedKeys.has(name)) Reflect.deleteProperty(result, name);
   return result;
 }
 

@@ -1,10 +1,10 @@
 // Merges lists in a strategic merge patch. Objects are identified by their merge key, and scalars
 // by value. A key can have several items: a Service may list port 53 for both UDP and TCP.
 import { badRequest } from '../apimachinery/api-error.js';
+import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { forEachIncrementally, type Incremental } from '../apimachinery/incremental.js';
 import { goType, goValue } from './managed-fields/go-format.js';
-import { getOwnProperty } from './managed-fields/safe-properties.js';
 import { formatGoString, unknownDirective } from './strategic-merge-directives.js';
 import { unclassifiedError, inapplicablePatchError } from './patch-errors.js';
 
@@ -99,7 +99,7 @@ function* parseItems(items: readonly Json[], key: string): Incremental<ParsedIte
 }
 
 const directiveOf = (item: Json): Json | undefined =>
-  isJsonObject(item) ? getOwnProperty(item, '$patch') : undefined;
+  isJsonObject(item) ? ownValue(item, '$patch') : undefined;
 
 /**
  * Orders the items in `desiredOrder` as it specifies. Every other item stays before the first of
@@ -162,7 +162,7 @@ function identityOf(item: Json, key: string): Json {
     throw unclassifiedError(
       `expected a map[string]interface {}, but received a ${formatGoType(item)}`,
     );
-  const identity = getOwnProperty(item, key);
+  const identity = ownValue(item, key);
   if (identity !== undefined) return identity;
   throw unclassifiedError(`map: ${goValue(item)} does not contain declared merge key: ${key}`);
 }

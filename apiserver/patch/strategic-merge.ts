@@ -1,6 +1,7 @@
 // Strategic merge patch: a merge patch guided by the object's type, which says which lists are
 // merged by key. Keys that start with `$` are directives, for changes that merging cannot express.
 import { entityTooLarge } from '../apimachinery/api-error.js';
+import { ownValue, setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import {
   forEachIncrementally,
@@ -8,11 +9,6 @@ import {
   type Incremental,
 } from '../apimachinery/incremental.js';
 import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
-import {
-  deleteOwnProperty,
-  getOwnProperty,
-  setOwnProperty,
-} from './managed-fields/safe-properties.js';
 import { unclassifiedError } from './patch-errors.js';
 import { assertPatchedType } from './patched-type-check.js';
 import { assertOrdered, mergeList, formatGoType, type MergeItem } from './strategic-merge-list.js';
@@ -61,17 +57,12 @@ function* mergeMap(
   if (changes.size > entriesPerStep) yield;
   const result = yield* applyRetainKeys(target, patch, changes);
   for (const [name, change] of changes)
-    if (change.order !== undefined) checkOrder(type, name, change, getOwnProperty(result, name));
+    if (change.order !== undefined) checkOrder(type, name, change, ownValue(result, name));
   for (const [name, change] of changes) {
     if (++progress.processedFields % entriesPerStep === 0) yield;
-    const value = yield* mergeField(
-      getOwnProperty(result, name),
-      change,
-      fieldOf(type, name),
-      progress,
-    );
-    if (value === undefined) deleteOwnProperty(result, name);
-    else setOwnProperty(result, name, value);
+    const value = yield* mergeField(ownValue(result, name), change, fieldOf(type, name), progress);
+    if (value === undefined) Reflect.deleteProperty(result, name);
+    else setKey(result, name, value);
   }
   return result;
 }
@@ -154,7 +145,7 @@ function sizeOf(value: Json, max: number): number {
 /** Prepares a value that has no counterpart in the target: drops nulls and maps with `$patch`. */
 function* stripDeletions(value: Json, progress: PatchProgress): Incremental<Json | undefined> {
   if (isJsonObject(value))
-    return getOwnProperty(value, '$patch') === undefined
+    return ownValue(value, '$patch') === undefined
       ? yield* stripMapDeletions(value, progress)
       : undefined;
   if (!Array.isArray(value)) return value;
@@ -172,7 +163,7 @@ function* stripMapDeletions(map: JsonObject, progress: PatchProgress): Increment
   for (const name of Object.keys(map)) {
     if (++progress.processedFields % entriesPerStep === 0) yield;
     const value = yield* stripDeletions(map[name] ?? null, progress);
-    if (value !== undefined && value !== null) setOwnProperty(result, name, value);
+    if (value !== undefined && value !== null) setKey(result, name, value);
   }
   return result;
 }

@@ -1,10 +1,9 @@
 // Computes the patch of a client-side apply. The patch sets what the manifest changes in the live
 // object, removes what the previous manifest had and this one lacks, and leaves the rest alone.
-import { equalJson } from '../apimachinery/json/json.js';
+import { equalJson, ownValue, setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { runToCompletion } from '../apimachinery/incremental.js';
 import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
-import { getOwnProperty, setOwnProperty } from './managed-fields/safe-properties.js';
 import { applyStrategicMergePatch } from './strategic-merge.js';
 
 export interface Versions<T> {
@@ -24,17 +23,17 @@ export function createThreeWayPatch(
 ): JsonObject {
   const patch: JsonObject = {};
   for (const name of Object.keys(previous))
-    if (getOwnProperty(desired, name) === undefined) setOwnProperty(patch, name, null);
+    if (ownValue(desired, name) === undefined) setKey(patch, name, null);
   for (const [name, value] of Object.entries(desired)) {
     if (value === undefined) continue;
-    const before = getOwnProperty(previous, name);
-    const current = getOwnProperty(live, name);
+    const before = ownValue(previous, name);
+    const current = ownValue(live, name);
     const field = type?.map?.fields.get(name);
     const fieldType = type && (field?.type ?? type.map?.valueType ?? anything);
     if (isJsonObject(value) && isJsonObject(current) && field?.patchStrategy !== 'replace') {
       const maps = { previous: isJsonObject(before) ? before : {}, desired: value, live: current };
       const change = diffMap(maps, fieldType, field?.retainsKeys);
-      if (!isEmpty(change)) setOwnProperty(patch, name, change);
+      if (!isEmpty(change)) setKey(patch, name, change);
     } else if (Array.isArray(value) && Array.isArray(current) && field?.patchStrategy === 'merge') {
       const lists = {
         previous: Array.isArray(before) ? before : [],
@@ -45,8 +44,8 @@ export function createThreeWayPatch(
       Object.assign(patch, diffList(name, lists, field));
     } else if (value === null && type === undefined) {
       // In a custom resource, kubectl sends a null only when the manifest introduces it.
-      if (before !== null) setOwnProperty(patch, name, null);
-    } else if (!equalJson(value, current)) setOwnProperty(patch, name, value);
+      if (before !== null) setKey(patch, name, null);
+    } else if (!equalJson(value, current)) setKey(patch, name, value);
   }
   return patch;
 }
@@ -86,7 +85,7 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   const key = field.patchMergeKey;
   const itemType = field.type.list?.item ?? anything;
   const keyOf = (item: Json): Json | undefined =>
-    isJsonObject(item) ? getOwnProperty(item, key) : undefined;
+    isJsonObject(item) ? ownValue(item, key) : undefined;
   const previous = groupByKey(lists.previous, keyOf);
   const desired = groupByKey(lists.desired, keyOf);
   const live = groupByKey(lists.live, keyOf);

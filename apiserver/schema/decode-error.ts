@@ -6,6 +6,7 @@ import {
   type Json,
   type JsonObject,
   isJsonNumber,
+  jsonKind,
 } from '../apimachinery/kube-object.js';
 import { quantityError, trimQuantity } from '../apimachinery/quantity.js';
 import { timeError } from '../apimachinery/time.js';
@@ -79,13 +80,13 @@ class DecodeWalk {
     if (objectsAs !== undefined) this.#checkUnion(value, objectsAs, goType);
     else if (leaf !== undefined) this.#checkLeaf(value, leaf, goType);
     else if (map !== undefined) {
-      if (!isJsonObject(value)) this.#recordMismatch(describeJsonType(value), goType);
+      if (!isJsonObject(value)) this.#recordMismatch(jsonKind(value), goType);
       else if (map.isStruct) this.#checkFields(value, map, goType);
       else if (map.valueType !== undefined)
         for (const key of Object.keys(value)) this.check(value[key], map.valueType);
     } else if (list !== undefined) {
       if (Array.isArray(value)) for (const item of value) this.check(item, list.item);
-      else this.#recordMismatch(describeJsonType(value), goType);
+      else this.#recordMismatch(jsonKind(value), goType);
     }
   }
 
@@ -120,17 +121,17 @@ class DecodeWalk {
   #checkLeaf(value: Json, kind: LeafKind, goType: string): void {
     switch (kind) {
       case 'string':
-        if (typeof value !== 'string') this.#recordMismatch(describeJsonType(value), goType);
+        if (typeof value !== 'string') this.#recordMismatch(jsonKind(value), goType);
         return;
       case 'bool':
-        if (typeof value !== 'boolean') this.#recordMismatch(describeJsonType(value), goType);
+        if (typeof value !== 'boolean') this.#recordMismatch(jsonKind(value), goType);
         return;
       case 'int32':
       case 'int64':
         this.#checkInteger(value, kind);
         return;
       case 'double':
-        if (!isJsonNumber(value)) this.#recordMismatch(describeJsonType(value), goType);
+        if (!isJsonNumber(value)) this.#recordMismatch(jsonKind(value), goType);
         return;
       case 'bytes':
         this.#checkBytes(value, goType);
@@ -143,7 +144,7 @@ class DecodeWalk {
   }
 
   #checkInteger(value: Json, kind: IntegerKind): void {
-    if (!isJsonNumber(value)) this.#recordMismatch(describeJsonType(value), kind);
+    if (!isJsonNumber(value)) this.#recordMismatch(jsonKind(value), kind);
     else if (!isInteger(value, kind)) this.#recordMismatch(`number ${value}`, kind);
   }
 
@@ -154,7 +155,7 @@ class DecodeWalk {
       return;
     }
     if (typeof value !== 'string') {
-      this.#recordMismatch(describeJsonType(value), goType);
+      this.#recordMismatch(jsonKind(value), goType);
       return;
     }
     const offset = findIllegalBase64(value);
@@ -183,14 +184,6 @@ function isInteger(value: number | bigint, kind: IntegerKind): boolean {
   return Number.isSafeInteger(value);
 }
 
-/** Returns Go's name for the JSON type of a value. */
-function describeJsonType(value: Json): string {
-  if (typeof value === 'string') return 'string';
-  if (typeof value === 'boolean') return 'bool';
-  if (typeof value === 'number' || typeof value === 'bigint') return 'number';
-  return Array.isArray(value) ? 'array' : 'object';
-}
-
 /** Returns the error of a type that implements UnmarshalJSON. */
 function unmarshalError(
   value: Json,
@@ -203,11 +196,11 @@ function unmarshalError(
       return quantityError(trimQuantity(value));
     case 'int-or-string':
       if (typeof value === 'string') return undefined;
-      if (!isJsonNumber(value)) return mismatch(describeJsonType(value), 'int32');
+      if (!isJsonNumber(value)) return mismatch(jsonKind(value), 'int32');
       return isInteger(value, 'int32') ? undefined : mismatch(`number ${value}`, 'int32');
     case 'time':
     case 'micro-time':
-      if (typeof value !== 'string') return mismatch(describeJsonType(value), 'string');
+      if (typeof value !== 'string') return mismatch(jsonKind(value), 'string');
       return timeError(value, kind === 'time' ? 'time' : 'microTime');
     case 'raw':
       return undefined;

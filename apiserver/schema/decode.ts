@@ -1,7 +1,7 @@
 // Parses a request body to JSON according to its media type. read-object.ts checks the types.
 import { badRequest, unsupportedMediaType, type ApiError } from '../apimachinery/api-error.js';
 import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json, type JsonObject, jsonKind } from '../apimachinery/kube-object.js';
 import { decodeYamlText } from '../apimachinery/text-encoding.js';
 import { parseYamlDocument, YamlSyntaxError } from '../apimachinery/yaml/yaml.js';
 import { decodeProtobuf } from './protobuf/decode.js';
@@ -44,16 +44,11 @@ export function requireObjectBody(
 ): Decoded<JsonObject> {
   const { value, duplicates } = decoded;
   if (isJsonObject(value)) return { ...decoded, value };
-  const jsonType = Array.isArray(value)
-    ? 'array'
-    : typeof value === 'bigint'
-      ? 'number'
-      : typeof value;
   if (value === null) return { value: {}, duplicates };
   throw badJson(
     bytes,
     kind,
-    `json: cannot unmarshal ${jsonType === 'boolean' ? 'bool' : jsonType} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
+    `json: cannot unmarshal ${jsonKind(value)} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
   );
 }
 

@@ -9,6 +9,7 @@ import {
   type GroupVersionKind,
   type JsonObject,
   type KubeObject,
+  jsonKind,
 } from '../apimachinery/kube-object.js';
 import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.js';
 import type { Incremental } from '../apimachinery/incremental.js';
@@ -149,7 +150,7 @@ function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): 
     const actual = value[field];
     if (actual !== undefined && actual !== null && typeof actual !== 'string') {
       throw badRequest(
-        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${goJsonType(actual)} into Go struct field .${field} of type string`,
+        `the object provided is unrecognized (must be of type ${gvk.kind}): couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(actual)} into Go struct field .${field} of type string`,
       );
     }
   }
@@ -180,12 +181,6 @@ function requirePresent(value: JsonObject, apiVersion: string, kind: string): vo
   if (missing === undefined) return;
   const details = stringifyJson(value).slice(0, 200);
   throw badRequest(`Object '${missing}' is missing in '${details}'`);
-}
-
-function goJsonType(value: unknown): string {
-  if (Array.isArray(value)) return 'array';
-  if (typeof value === 'boolean') return 'bool';
-  return typeof value === 'object' ? 'object' : 'number';
 }
 
 /** Recognizes a duplicate key in YAML, whose message is `line 4: key "x" already set in map`. */

@@ -7,10 +7,8 @@ import { setKey, JsonSyntaxError } from './util.js';
 import { JsonParser, type WholeFloat } from './parser.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
-export { setKey } from './util.js';
-export { integerFromText } from './util.js';
+export { integerFromText, JsonSyntaxError, setKey } from './util.js';
 export type { WholeFloat } from './parser.js';
-export { JsonSyntaxError } from './util.js';
 
 /** Deeper documents are rejected. The limit is far above any manifest and far below the stack's. */
 export const maxJsonDepth = 1000;
@@ -195,7 +193,7 @@ const isSameNumber = (a: Json | undefined, b: Json | undefined): boolean =>
   (typeof a === 'bigint' && typeof b === 'number' && Number.isInteger(b) && BigInt(b) === a) ||
   (typeof b === 'bigint' && typeof a === 'number' && isSameNumber(b, a));
 
-/** Reads an own property, ignoring inherited ones such as `constructor` and `__proto__`. */
+/** Reads an own property. Use it for keys from clients, such as `constructor` or `__proto__`. */
 export const ownValue = <Value>(
   object: Readonly<Record<string, Value>>,
   key: string,

@@ -1,6 +1,6 @@
 // Parses label selectors such as `app=web,tier in (a,b),!old` with a state machine. `states` lists
 // each state's transitions and its error message, which matches kube-apiserver's.
-import { badRequest, quote } from '../api-error.js';
+import { badRequest, quote, formatAggregate } from '../api-error.js';
 import { maxFieldErrors } from '../validation/field-error.js';
 import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
 
@@ -163,9 +163,7 @@ const formatInvalidValue = (field: string, value: string, details: readonly stri
   `${field}: Invalid value: ${quote(value)}: ${details.join('; ')}`;
 
 const requirementError = (problems: readonly string[]): Error =>
-  badRequest(
-    `unable to parse requirement: ${problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`}`,
-  );
+  badRequest(`unable to parse requirement: ${formatAggregate(problems)}`);
 
 function isInt64(text: string): boolean {
   if (!/^[+-]?\d+$/.test(text)) return false;

@@ -1,7 +1,13 @@
 // Builds label matchers from a query string or a LabelSelector object, and validates the latter.
 import { compareAscending } from '../../../runtime/compare.js';
 import { ownValue } from '../json/json.js';
-import { required, invalid, maxFieldErrors, type FieldError } from '../validation/field-error.js';
+import {
+  required,
+  invalid,
+  maxFieldErrors,
+  type FieldError,
+  forbiddenField,
+} from '../validation/field-error.js';
 import { isJsonObject, stringOrEmpty, type Json } from '../kube-object.js';
 import { createLabelMatcher } from './label-matcher.js';
 import { validateLabelValue, validateQualifiedName } from '../validation/names.js';
@@ -102,13 +108,8 @@ export function validateRequirement(expression: Json, field: string): FieldError
         required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'"),
       );
   } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (strings.length > 0) {
-      errors.push({
-        reason: 'FieldValueForbidden',
-        field: `${field}.values`,
-        message: "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
-      });
-    }
+    const detail = "may not be specified when `operator` is 'Exists' or 'DoesNotExist'";
+    if (strings.length > 0) errors.push(forbiddenField(`${field}.values`, detail));
   } else {
     errors.push(invalid(`${field}.operator`, operator ?? '', 'not a valid selector operator'));
   }

@@ -1,5 +1,5 @@
 // Field validation errors, worded like apimachinery's field.Error, and the 422 that lists them.
-import { ApiError, maxErrorCharacters, quote, type StatusCause } from '../api-error.js';
+import { ApiError, maxErrorCharacters, quote } from '../api-error.js';
 import type { Json } from '../kube-object.js';
 
 export interface FieldError {
@@ -219,7 +219,7 @@ export function invalidObject(
   const name = objectName.slice(0, maxValueLength);
   const errors = truncateErrors(dedupeFieldErrors(found));
   const qualified = kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`;
-  const causes: StatusCause[] = errors.map(({ reason, message, field }) => ({
+  const causes = errors.map(({ reason, message, field }) => ({
     reason,
     message,
     field,

@@ -1,7 +1,7 @@
 // Estimates the worst-case cost of an expression without evaluating it. Kubernetes rejects CRDs
 // whose validation rules exceed the cost limit. A node's cost is derived from its children; a
 // comprehension costs its body times the size of its range.
-import { listCost, mapCost, objectCost } from '../interpreter/costs.js';
+import { listCost, mapCost, objectCost, runtimeSize } from '../interpreter/costs.js';
 import type { Call, Expression, Comprehension, Select } from '../parser/ast.js';
 import type { CheckedAst } from '../checker/checker-context.js';
 import { estimateCall } from './call-costs.js';
@@ -10,13 +10,8 @@ import { LoopVariables } from '../checker/loop-variables.js';
 import { sizeAt, stepFrom, type SchemaPath, type SchemaPathStep } from './schema-path.js';
 import { add, exactly, multiply, union, unbounded, type SizeRange } from './size-range.js';
 import { types, type Type } from '../checker/types.js';
-import {
-  unionOfSizes,
-  sizeOfLiteral,
-  sizeOfType,
-  type ValueSizes,
-  type CostAndSize,
-} from './cost-and-size.js';
+import type { CelValue } from '../interpreter/values.js';
+import { codePointLength } from '../interpreter/string-length.js';
 
 /** Returns the cost range. `root` is the type of `self`, with the size limits from its schema. */
 export const estimateCost = (expression: Expression, checked: CheckedAst, root?: Type): SizeRange =>
@@ -219,4 +214,42 @@ function sizeOfLoop({ start }: Comprehension, iterations: SizeRange): SizeRange 
     (start.type === 'list' && start.items.length === 0) ||
     (start.type === 'map' && start.entries.length === 0);
   return isEmpty ? iterations : undefined;
+}
+
+/** Size estimates for a value. An undefined property is unknown. */
+interface ValueSizes {
+  readonly size?: SizeRange | undefined;
+  /** The size of a list item or map value. */
+  readonly items?: SizeRange | undefined;
+  readonly keys?: SizeRange | undefined;
+  /** Undefined for the result of a function call. */
+  readonly schemaPath?: SchemaPath | undefined;
+}
+
+interface CostAndSize extends ValueSizes {
+  readonly cost: SizeRange;
+}
+
+const sizeOfLiteral = (value: CelValue): SizeRange =>
+  exactly(typeof value === 'string' ? codePointLength(value) : runtimeSize(value));
+
+const fixedSizeTypes: ReadonlySet<string> = new Set(
+  'bool int uint double timestamp duration null'.split(' '),
+);
+
+/** Returns the size of a fixed-size type, or undefined if its values vary in size. */
+function sizeOfType(type: Type): SizeRange | undefined {
+  if (type.kind === 'simple') return fixedSizeTypes.has(type.name) ? exactly(1) : undefined;
+  const isOptional = type.kind === 'abstract' && type.name === 'optional_type';
+  return isOptional ? sizeOfType(type.of[0] ?? types.dyn) : undefined;
+}
+
+/** Returns the union of the sizes: 0 if there are none, and undefined if any is unknown. */
+function unionOfSizes(sizes: readonly (SizeRange | undefined)[]): SizeRange | undefined {
+  let combined: SizeRange | undefined;
+  for (const size of sizes) {
+    if (size === undefined) return undefined;
+    combined = combined === undefined ? size : union(combined, size);
+  }
+  return combined ?? exactly(0);
 }

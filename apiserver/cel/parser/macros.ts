@@ -142,8 +142,6 @@ const loopMacro =
     return build.loop({ ...names, range: target, accumulator: accumulatorName, ...parts });
   };
 
-const trueLiteral = (build: Builder): Expression => build.literal(true);
-
 /** Builds a comprehension that collects items. With two arguments, the first is a filter. */
 const collectInto = (
   build: Builder,
@@ -156,7 +154,7 @@ const collectInto = (
     second === undefined || first === undefined
       ? add(item)
       : build.conditional(first, add(item), build.accumulator);
-  return { start, condition: trueLiteral(build), step, result: build.accumulator };
+  return { start, condition: build.literal(true), step, result: build.accumulator };
 };
 
 const appending =
@@ -180,7 +178,7 @@ const exists = (build: Builder, [test]: readonly Expression[]): FoldClauses => (
 
 const existsOne = (build: Builder, [test]: readonly Expression[]): FoldClauses => ({
   start: build.literal(0n),
-  condition: trueLiteral(build),
+  condition: build.literal(true),
   step: build.conditional(
     test ?? build.accumulator,
     build.call('_+_', build.accumulator, build.literal(1n)),
@@ -199,7 +197,7 @@ const filter = (
 ): FoldClauses =>
   collectInto(
     build,
-    [test ?? trueLiteral(build), build.name(variable)],
+    [test ?? build.literal(true), build.name(variable)],
     build.list(),
     appending(build),
   );

@@ -44,12 +44,6 @@ export const tableOfObject = (
   options: TableOptions,
 ): Uint8Array => encodeUtf8(objectTable(resource, entry, options, true));
 
-export const tableOfList = (
-  resource: Resource,
-  page: ListPage,
-  options: TableOptions,
-): Uint8Array => Buffer.concat([...tableChunks(resource, page, options)]);
-
 /**
  * The maximum input parsed per chunk, however short the rows are. Each row also counts as
  * `rowOverheadBytes`.

@@ -1,7 +1,7 @@
 // Strategy for Secret. Merges `stringData` into `data` and validates the keys that each type
 // requires.
 import { setKey } from '../../apimachinery/json/util.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { type JsonObject, jsonKind } from '../../apimachinery/kube-object.js';
 import { redacted } from '../../apimachinery/redacted.js';
 import { column, countCell, withNameAndAge } from '../columns/cells.js';
 import { maxDataBytes, decodedBytes, frozenWhenImmutable } from './config-map.js';
@@ -88,12 +88,7 @@ function validateJsonObject(json: string): string | undefined {
       : `invalid character '${first}' looking for beginning of value`;
   }
   if (value === null || (typeof value === 'object' && !Array.isArray(value))) return undefined;
-  const typeName = Array.isArray(value)
-    ? 'array'
-    : typeof value === 'boolean'
-      ? 'bool'
-      : typeof value;
-  return `json: cannot unmarshal ${typeName} into Go value of type map[string]interface {}`;
+  return `json: cannot unmarshal ${jsonKind(value)} into Go value of type map[string]interface {}`;
 }
 
 const checkSize: ObjectValidator = (secret, ctx) => {

@@ -4,7 +4,7 @@
 // so that a large apply does not block the event loop.
 import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { badRequest } from '../../apimachinery/api-error.js';
-import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
+import { cloneJson, equalJson, ownValue } from '../../apimachinery/json/json.js';
 import {
   parseApiVersion,
   stringOrEmpty,
@@ -29,7 +29,6 @@ import {
   type Manager,
   type Managers,
 } from './managers.js';
-import { getOwnProperty } from './safe-properties.js';
 import { mergeValues } from './merge-values.js';
 import {
   changesBetween,
@@ -62,7 +61,7 @@ export interface ApplyInput extends WriteInput {
 export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> {
   const { applied, type } = input;
   // The body is not decoded yet, so null counts as absent.
-  const sentManagedFields = getOwnProperty(applied.metadata, 'managedFields');
+  const sentManagedFields = ownValue(applied.metadata, 'managedFields');
   if (sentManagedFields !== undefined && sentManagedFields !== null)
     throw badRequest('metadata.managedFields must be nil');
   checkFieldLimit(input, applied);

@@ -1,6 +1,6 @@
 // Compares two versions of a value in a single traversal, and returns the sets of added, modified
 // and removed fields. The tests contain a table of all cases.
-import { equalJson } from '../../apimachinery/json/json.js';
+import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import {
   anything,
@@ -9,7 +9,6 @@ import {
   type Type,
 } from '../../apimachinery/compiled-type.js';
 import { emptySet, type FieldSet, type MutableFieldSet } from './field-set.js';
-import { getOwnProperty } from './safe-properties.js';
 import { allFields, fieldPathElement } from './owned-fields.js';
 import { isField } from './path-element.js';
 import { asList, asMap, resolveValueKind, groupItems, definedKeys } from './typed-value.js';
@@ -139,13 +138,13 @@ function compareMaps(position: DiffPosition, map: MapType, before: Json, after: 
     position.markModified();
   let sharedCount = 0;
   for (const name of names) {
-    const oldValue = getOwnProperty(old, name);
+    const oldValue = ownValue(old, name);
     if (oldValue !== undefined) sharedCount++;
     if (oldValue !== current[name]) compareEntry(position, map, name, oldValue, current[name]);
   }
   if (sharedCount === oldNames.length) return;
   for (const name of oldNames)
-    if (getOwnProperty(current, name) === undefined)
+    if (ownValue(current, name) === undefined)
       compareEntry(position, map, name, old[name], undefined);
 }
 

@@ -1,8 +1,8 @@
 // Merges an applied configuration into a live value. Fields that the configuration omits are kept;
 // `pruneFields` removes them afterwards.
+import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
-import { getOwnProperty, setOwnProperty } from './safe-properties.js';
 import { asMap, tryItemElement, groupItems, mapFieldType, definedKeys } from './typed-value.js';
 
 /**
@@ -39,17 +39,17 @@ function mergeNode(type: Type, live: Json, applied: Json): Json {
 function mergeMaps(map: MapType, live: JsonObject, applied: JsonObject): JsonObject {
   const result: JsonObject = {};
   for (const name of definedKeys(live)) {
-    const [old, appliedValue] = [live[name], getOwnProperty(applied, name)];
+    const [old, appliedValue] = [live[name], ownValue(applied, name)];
     const value =
       old === undefined || appliedValue === undefined
         ? old
         : mergeNode(mapFieldType(map, name), old, appliedValue);
-    if (value !== undefined) setOwnProperty(result, name, value);
+    if (value !== undefined) setKey(result, name, value);
   }
   for (const name of definedKeys(applied)) {
     const appliedValue = applied[name];
-    if (appliedValue !== undefined && getOwnProperty(live, name) === undefined)
-      setOwnProperty(result, name, appliedValue);
+    if (appliedValue !== undefined && ownValue(live, name) === undefined)
+      setKey(result, name, appliedValue);
   }
   return result;
 }

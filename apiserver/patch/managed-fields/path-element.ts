@@ -3,7 +3,12 @@
 // equal elements are equal strings.
 import { compareAscending } from '../../../runtime/compare.js';
 import { parseJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  isJsonNumber,
+} from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { compareUtf8, isInByteOrder } from '../../apimachinery/utf8-compare.js';
 import { goJson, sortedEntries } from './go-format.js';
@@ -133,12 +138,9 @@ function compareScalars(a: Json, b: Json): number {
   const order = scalarRank(a) - scalarRank(b);
   if (order !== 0) return order;
   if (typeof a === 'string' && typeof b === 'string') return compareUtf8(a, b);
-  if (isNumeric(a) && isNumeric(b)) return compareAscending(a, b);
+  if (isJsonNumber(a) && isJsonNumber(b)) return compareAscending(a, b);
   return compareUtf8(goJson(a), goJson(b));
 }
 
-const isNumeric = (value: Json): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint';
-
 const scalarRank = (value: Json): number =>
-  isNumeric(value) ? 0 : typeof value === 'string' ? 1 : typeof value === 'boolean' ? 2 : 3;
+  isJsonNumber(value) ? 0 : typeof value === 'string' ? 1 : typeof value === 'boolean' ? 2 : 3;

@@ -1,10 +1,10 @@
 // Prunes the fields that a manager stopped applying and that no other manager owns. Only the paths
 // to those fields are visited. A field that was never applied is removed only along with its
 // parent.
+import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
 import { isEmpty, isMember, type FieldSet } from './field-set.js';
-import { getOwnProperty, setOwnProperty } from './safe-properties.js';
 import { fieldPathElement } from './owned-fields.js';
 import {
   asList,
@@ -59,14 +59,14 @@ function pruneMap(
       const context = {
         dropped: droppedChild,
         owned: owned?.[element],
-        applied: getOwnProperty(appliedChildren, name),
+        applied: ownValue(appliedChildren, name),
       };
       const target = { type: mapFieldType(map, name), value: fieldValue, ...context };
       pruned = pruneChild(target, field !== undefined);
     }
     if (pruned === removed) isAnyRemoved = true;
     else if (pruned === undefined) isAnyEmptied = true;
-    else setOwnProperty(result, name, pruned);
+    else setKey(result, name, pruned);
   }
   // The map counts as emptied only if it lost a field itself and nothing ownable is left.
   return !isAnyRemoved || isAnyEmptied || hasOwnable(map, result) ? result : undefined;

@@ -1,5 +1,6 @@
 // Helpers for traversing a value according to its type: its kind, its fields, and the path elements
 // of its list items. The rules are those of structured-merge-diff's typed package.
+import { ownValue } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
   anything,
@@ -8,7 +9,6 @@ import {
   type Type,
 } from '../../apimachinery/compiled-type.js';
 import { goJson } from './go-format.js';
-import { getOwnProperty } from './safe-properties.js';
 import { valueElement } from './path-element.js';
 
 export type ValueKind = 'map' | 'scalar' | 'list';
@@ -81,7 +81,7 @@ export function tryItemElement(type: ListType, item: Json): string | undefined {
   if (!isJsonObject(item)) return undefined;
   let keyJson = '';
   for (const key of type.sortedKeys) {
-    const value = getOwnProperty(item, key.name) ?? key.default;
+    const value = ownValue(item, key.name) ?? key.default;
     if (value === undefined) continue;
     keyJson += `${keyJson === '' ? '' : ','}${goJson(key.name)}:${goJson(value)}`;
   }

@@ -3,7 +3,7 @@
 // entries unchanged.
 import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { equalJson } from '../../apimachinery/json/json.js';
-import { type KubeObject, type ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
+import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import { isEmpty, union } from './field-set.js';
 import { checkFieldLimit } from './field-limit.js';

@@ -4,7 +4,12 @@ import { errorMessage } from '../../../../runtime/error-message.js';
 import { CelList, type CelValue } from '../../../cel/interpreter/values.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  jsonKind,
+} from '../../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
 import { evaluateAuthExpression, type AuthExpression } from '../../cel-expression.js';
 import { withAuthenticatedGroup } from '../implied-groups.js';
@@ -36,12 +41,8 @@ interface Token {
 const oidcError = (message: string, cause?: unknown): Error =>
   new Error(`oidc: ${message}`, { cause });
 
-/** Go's names for JSON types. */
-const typeNames: Readonly<Record<string, string>> = { boolean: 'bool', bigint: 'number' };
-const typeName = (value: Json): string =>
-  Array.isArray(value) ? 'array' : (typeNames[typeof value] ?? typeof value);
 const unmarshalMessage = (value: Json, expected: string): string =>
-  `json: cannot unmarshal ${typeName(value)} into Go value of type ${expected}`;
+  `json: cannot unmarshal ${jsonKind(value)} into Go value of type ${expected}`;
 
 /**
  * Rejects distributed group claims (OpenID Connect Core 1.0 §5.6.2). They are not supported, and

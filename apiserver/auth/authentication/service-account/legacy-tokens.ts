@@ -130,10 +130,7 @@ export const legacyClaimsJson = (
 /** Returns undefined if a claim is missing or `sub` contradicts the other claims. */
 export function readLegacyClaims(payload: Json): ServiceAccountClaims | undefined {
   if (!isJsonObject(payload) || payload['iss'] !== legacyIssuer) return undefined;
-  const getClaim = (name: string): string => {
-    const value = payload[prefix + name];
-    return stringOrEmpty(value);
-  };
+  const getClaim = (name: string): string => stringOrEmpty(payload[prefix + name]);
   const namespace = getClaim('namespace');
   const secret = { name: getClaim('secret.name'), uid: '' };
   const account = { name: getClaim('service-account.name'), uid: getClaim('service-account.uid') };

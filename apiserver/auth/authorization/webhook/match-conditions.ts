@@ -1,6 +1,7 @@
 // The matchConditions of an authorization webhook: CEL expressions over `request` that select which
 // requests are sent to it.
 import { errorMessage } from '../../../../runtime/error-message.js';
+import { formatAggregate } from '../../../apimachinery/api-error.js';
 import { compileAs } from '../../../cel/admission-variables.js';
 import { types } from '../../../cel/checker/types.js';
 import { jsonToCel } from '../../../cel/schema/json-to-cel.js';
@@ -71,8 +72,7 @@ export async function evaluateMatchConditions(
       errors.push(`cel evaluation error: ${errorMessage(error)}`);
     }
   }
-  if (errors.length === 0) return true;
-  return errors.length === 1 ? errors.join() : `[${errors.join(', ')}]`;
+  return errors.length === 0 || formatAggregate(errors);
 }
 
 /**

@@ -1,5 +1,5 @@
 // Strategy for Pod, including its initial status and the grace period of its deletion.
-import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import type { JsonObject, KubeObject, Json } from '../../../apimachinery/kube-object.js';
 import { scalarAt } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import {
@@ -8,6 +8,7 @@ import {
   getOptionalInt,
   getString,
   getStringMap,
+  getStrings,
 } from '../../../apimachinery/field-accessors.js';
 import { keepStatus } from '../../validation/status.js';
 import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
@@ -21,9 +22,9 @@ import {
   evenIfUnset,
 } from '../../validation/validators.js';
 import { podDefaults } from './defaults.js';
-import { mergeLabelKeys } from './label-keys.js';
 import { computeQosClass } from './pod-resources.js';
 import { applyAppArmorAnnotations } from './seccomp-apparmor.js';
+import { isPodTerminal } from './status-columns.js';
 import type { PodIdentity } from './validation-context.js';
 import type { StrategyContext } from '../../resource.js';
 import { podSpec } from './spec.js';
@@ -94,8 +95,7 @@ function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void
  */
 function podGraceSeconds(pod: KubeObject, requestedSeconds: number | undefined): number {
   const spec = getObject(pod, 'spec');
-  const phase = getString(pod, 'status', 'phase');
-  if (getString(spec, 'nodeName') === '' || phase === 'Failed' || phase === 'Succeeded') return 0;
+  if (getString(spec, 'nodeName') === '' || isPodTerminal(pod)) return 0;
   const seconds = requestedSeconds ?? getOptionalInt(spec, 'terminationGracePeriodSeconds') ?? 0;
   return seconds < 0 ? 1 : Math.min(seconds, maxGraceSeconds);
 }
@@ -135,3 +135,44 @@ export const pod: Kind = {
   warnings: podWarnings,
   graceSeconds: podGraceSeconds,
 };
+
+// Implements `matchLabelKeys` and `mismatchLabelKeys` (KEP-3243, KEP-3633). On create, the Pod's
+// label values are merged into the selectors, so that consumers only need to read the selector.
+
+const affinityLists = [
+  'requiredDuringSchedulingIgnoredDuringExecution',
+  'preferredDuringSchedulingIgnoredDuringExecution',
+];
+
+function mergeLabelKeys(pod: JsonObject): void {
+  const spec = getObject(pod, 'spec');
+  const affinity = getObject(spec, 'affinity');
+  const constraints = getObjects(spec, 'topologySpreadConstraints');
+  if (affinity === undefined && constraints.length === 0) return;
+  const labels = getStringMap(pod, 'metadata', 'labels');
+  for (const kind of ['podAffinity', 'podAntiAffinity'])
+    for (const list of affinityLists)
+      for (const term of getObjects(affinity, kind, list)) {
+        const affinityTerm = getObject(term, 'podAffinityTerm') ?? term;
+        addExpressions(affinityTerm, 'matchLabelKeys', 'In', labels);
+        addExpressions(affinityTerm, 'mismatchLabelKeys', 'NotIn', labels);
+      }
+  for (const constraint of constraints) addExpressions(constraint, 'matchLabelKeys', 'In', labels);
+}
+
+function addExpressions(
+  term: JsonObject,
+  keysField: string,
+  operator: 'In' | 'NotIn',
+  labels: Readonly<Record<string, string>>,
+): void {
+  const keys = getStrings(term, keysField);
+  const selector = getObject(term, 'labelSelector');
+  if (keys.length === 0 || selector === undefined) return;
+  const added: Json[] = keys
+    .filter((key) => Object.hasOwn(labels, key))
+    .map((key) => ({ key, operator, values: [labels[key] ?? ''] }));
+  if (added.length === 0) return;
+  const current = selector['matchExpressions'];
+  selector['matchExpressions'] = [...(Array.isArray(current) ? current : []), ...added];
+}

@@ -49,20 +49,10 @@ export class AddressRange {
     const reserved = BigInt(lowerBandSize(toSafeNumber(size), 16, 256));
     const format = (value: bigint): string =>
       formatIp({ family: this.family === 'IPv4' ? 4 : 6, value });
-    const upper = scanFromRandomStart(
-      this.#first + reserved,
-      this.#last,
-      random,
-      (value) => !taken.has(format(value)),
-    );
+    const isFree = (value: bigint): boolean => !taken.has(format(value));
     const found =
-      upper ??
-      scanFromRandomStart(
-        this.#first,
-        this.#first + reserved - 1n,
-        random,
-        (value) => !taken.has(format(value)),
-      );
+      scanFromRandomStart(this.#first + reserved, this.#last, random, isFree) ??
+      scanFromRandomStart(this.#first, this.#first + reserved - 1n, random, isFree);
     return found === undefined ? undefined : format(found);
   }
 }

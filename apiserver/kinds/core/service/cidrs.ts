@@ -3,7 +3,8 @@
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../../storage/preconditions.js';
 import type { AllocationContext } from '../../resource.js';
-import { getObjects, getString, getStrings } from '../../../apimachinery/field-accessors.js';
+import { getStrings } from '../../../apimachinery/field-accessors.js';
+import { isConditionTrue } from '../../validation/status.js';
 import { AddressRange } from './allocator-ranges.js';
 
 export const ipAllocatorName = 'ipallocator.k8s.io';
@@ -41,8 +42,4 @@ export async function listAllocatableRanges(
 }
 
 const isAllocatable = (object: KubeObject): boolean =>
-  object.metadata.deletionTimestamp === undefined &&
-  getObjects(object, 'status', 'conditions').some(
-    (condition) =>
-      getString(condition, 'type') === 'Ready' && getString(condition, 'status') === 'True',
-  );
+  object.metadata.deletionTimestamp === undefined && isConditionTrue(object, 'Ready');

@@ -10,6 +10,8 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  ifNonEmpty,
+  unique,
 } from '../../validation/validators.js';
 import {
   getInt,
@@ -17,6 +19,7 @@ import {
   getOptionalString,
   getString,
   getStringMap,
+  getObjects,
 } from '../../../apimachinery/field-accessors.js';
 import {
   between,
@@ -25,12 +28,49 @@ import {
   oneOf,
   portNumber,
   subdomain,
+  dnsLabel,
+  portNumberOrName,
+  qualifiedName,
 } from '../../validation/value-validators.js';
 import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.js';
 import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
-import { checkPorts } from './ports.js';
 import * as svc from './type-predicates.js';
 import { nonSpecialIp } from './special-addresses.js';
+
+const portFields = objectValidator({
+  port: portNumber,
+  targetPort: portNumberOrName,
+  appProtocol: ifSet(qualifiedName),
+});
+
+const checkPorts: ObjectValidator = (spec, ctx) => {
+  const ports = getObjects(spec, 'ports');
+  const numbers = new Set<string>();
+  const nodePorts = new Set<string>();
+  const isClusterIp = getString(spec, 'type') === 'ClusterIP';
+  const name = ports.length > 1 ? requiredPortName : optionalPortName;
+  ctx.each('ports', ports, (item) => {
+    ctx.check('name', item['name'], name);
+    portFields(item, ctx);
+    const protocol = getString(item, 'protocol');
+    const nodePort = getInt(item, 'nodePort');
+    if (nodePort !== 0) {
+      if (isClusterIp) ctx.forbidden('nodePort', "may not be used when `type` is 'ClusterIP'");
+      const key = `${protocol}/${nodePort}`;
+      if (nodePorts.has(key)) ctx.duplicate('nodePort', nodePort);
+      nodePorts.add(key);
+    }
+    const number = getInt(item, 'port');
+    const key = `${protocol}/${number}`;
+    if (numbers.has(key)) ctx.duplicate('', { port: number, protocol });
+    numbers.add(key);
+  });
+};
+
+/** The name is optional only if the Service has a single port. */
+const requiredPortName = mustBeNonEmpty(dnsLabel, unique);
+const optionalPortName = ifNonEmpty(dnsLabel, unique);
+
 const modeKey = 'service.kubernetes.io/topology-mode';
 const hintsKey = 'service.kubernetes.io/topology-aware-hints';
 

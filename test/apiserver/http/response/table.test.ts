@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   parseIncludeObject,
+  tableChunks,
   tableOfEvent,
-  tableOfList,
   tableOfObject,
   type TableOptions,
 } from '../../../../apiserver/http/response/table.js';
@@ -10,6 +10,9 @@ import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import { kinds } from '../../../support/kinds.js';
+
+const tableOfList = (...args: Parameters<typeof tableChunks>): Uint8Array =>
+  Buffer.concat([...tableChunks(...args)]);
 
 interface Table {
   apiVersion: string;
