@@ -174,6 +174,9 @@ export function forbidden(
   });
 }
 
+export const methodNotAllowed = (message: string): ApiError =>
+  new ApiError(405, 'MethodNotAllowed', message, { details: {} });
+
 export function methodNotSupported(resource: QualifiedResource, verb: string): ApiError {
   return new ApiError(
     405,

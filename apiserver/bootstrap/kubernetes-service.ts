@@ -4,6 +4,7 @@ import { ApiError } from '../apimachinery/api-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
+import { getIpFamily } from '../kinds/core/service/type-predicates.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
 import type { ApiDeps } from '../api-deps.js';
 import { seedMissing } from './seed.js';
@@ -68,7 +69,7 @@ const buildService = ({ serviceIp, port }: ServerAddress): KubeObject => ({
     clusterIP: serviceIp,
     clusterIPs: [serviceIp],
     internalTrafficPolicy: 'Cluster',
-    ipFamilies: [familyOf(serviceIp)],
+    ipFamilies: [getIpFamily(serviceIp)],
     ipFamilyPolicy: 'SingleStack',
     ports: [{ name: 'https', port: 443, protocol: 'TCP', targetPort: port }],
     sessionAffinity: 'None',
@@ -95,8 +96,6 @@ const serviceCidr = (ranges: readonly string[], now: string): KubeObject => ({
   },
 });
 
-const familyOf = (ip: string): string => (ip.includes(':') ? 'IPv6' : 'IPv4');
-
 const portOf = ({ port }: ServerAddress): JsonObject => ({ name: 'https', port, protocol: 'TCP' });
 
 const buildEndpoints = (address: ServerAddress): KubeObject => ({
@@ -118,7 +117,7 @@ const buildEndpointSlice = (address: ServerAddress): KubeObject => ({
     namespace: 'default',
     labels: { 'kubernetes.io/service-name': serviceName },
   },
-  addressType: familyOf(address.ip),
+  addressType: getIpFamily(address.ip),
   endpoints: [{ addresses: [address.ip], conditions: { ready: true } }],
   ports: [portOf(address)],
 });

@@ -95,13 +95,9 @@ export class EncryptingStore extends StoreDecorator implements DecryptingStore {
   }
 
   async #decryptRange(result: RangeResult): Promise<RangeResult> {
-    return { ...result, kvs: await this.#decryptAll(result.kvs) };
-  }
-
-  async #decryptAll(kvs: readonly KeyValue[]): Promise<KeyValue[]> {
-    const decrypted: KeyValue[] = [];
-    for (const kv of kvs) decrypted.push(await this.#decryptKv(kv));
-    return decrypted;
+    const kvs: KeyValue[] = [];
+    for (const kv of result.kvs) kvs.push(await this.#decryptKv(kv));
+    return { ...result, kvs };
   }
 
   async #decryptEvent(event: WatchEvent): Promise<WatchEvent> {

@@ -81,27 +81,21 @@ function validateEntries(entries: readonly JsonObject[]): FieldError[] {
 
 const atLeastOne = (path: string): FieldError => required(path, `at least one ${path} is required`);
 
+/** The value is redacted because it contains secrets. */
+const invalidSecret = (path: string, detail: string): FieldError =>
+  invalid(path, 'REDACTED', detail);
+
+const noProviderMessage =
+  'provider does not contain any of the expected providers: AESGCM, AESCBC, Secretbox, Identity';
+const severalProvidersMessage =
+  'more than one provider specified in a single element, should split into different list elements';
+
 function providerErrors(provider: JsonObject, path: string): FieldError[] {
   const presentNames = providerNames.filter((name) => isJsonObject(provider[name]));
   const [name, secondName] = presentNames;
-  // The value is redacted because it contains secrets.
-  if (name === undefined)
-    return [
-      invalid(
-        path,
-        'REDACTED',
-        'provider does not contain any of the expected providers: AESGCM, AESCBC, Secretbox, Identity',
-      ),
-    ];
-  if (secondName !== undefined)
-    return [
-      invalid(
-        path,
-        'REDACTED',
-        'more than one provider specified in a single element, should split into different list elements',
-      ),
-    ];
-  if (name === 'kms') return [invalid(`${path}.kms`, 'REDACTED', 'key services are not supported')];
+  if (name === undefined) return [invalidSecret(path, noProviderMessage)];
+  if (secondName !== undefined) return [invalidSecret(path, severalProvidersMessage)];
+  if (name === 'kms') return [invalidSecret(`${path}.kms`, 'key services are not supported')];
   const cipher = cipherNames.find((cipherName) => cipherName === name);
   if (cipher === undefined) return [];
   const keys = getObjects(provider, cipher, 'keys');
@@ -120,12 +114,11 @@ function keyErrors(key: JsonObject, cipher: CipherName, path: string): FieldErro
   if (secret === '')
     errors.push(required(`${path}.secret`, 'secret is a mandatory field for a key'));
   else if (bytes.toString('base64') !== secret)
-    errors.push(invalid(`${path}.secret`, 'REDACTED', 'secrets must be base64 encoded'));
+    errors.push(invalidSecret(`${path}.secret`, 'secrets must be base64 encoded'));
   else if (!lengths.includes(bytes.length))
     errors.push(
-      invalid(
+      invalidSecret(
         `${path}.secret`,
-        'REDACTED',
         `secret is not of the expected length, got ${bytes.length}, expected one of [${lengths.join(' ')}]`,
       ),
     );

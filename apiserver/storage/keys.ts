@@ -1,6 +1,6 @@
 // Maps objects to storage keys. There are two layouts: frontdesk's own
 // (`/registry/<plural>/<namespace>/<name>`) and kube-apiserver's, which differs for a few kinds.
-import { ApiError } from '../apimachinery/api-error.js';
+import { badRequest } from '../apimachinery/api-error.js';
 
 export type StorageLayout = 'frontdesk' | 'kubernetes';
 
@@ -49,11 +49,7 @@ export class KeyLayout {
 function checkSegment(segment: string, what: string): string {
   const problem = segmentProblem(segment);
   if (problem === undefined) return segment;
-  throw new ApiError(
-    400,
-    'BadRequest',
-    `${what} parameter invalid: ${JSON.stringify(segment)}: ${problem}`,
-  );
+  throw badRequest(`${what} parameter invalid: ${JSON.stringify(segment)}: ${problem}`);
 }
 
 function segmentProblem(segment: string): string | undefined {

@@ -82,9 +82,8 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
       if (errors.length >= maxFieldErrors) break;
       errors.push(...validateQualifiedName(key).map((detail) => invalid(fieldPath, key, detail)));
       if (typeof value === 'string')
-        errors.push(
-          ...validateLabelValue(value).map((detail) => invalid(fieldPath, value, detail)),
-        );
+        for (const detail of validateLabelValue(value))
+          errors.push(invalid(fieldPath, value, detail));
     }
   }
   if (Array.isArray(matchExpressions)) {
@@ -114,9 +113,8 @@ export function validateRequirement(expression: Json, field: string): FieldError
     errors.push(invalid(`${field}.operator`, operator ?? '', 'not a valid selector operator'));
   }
   const keyText = stringOrEmpty(key);
-  errors.push(
-    ...validateQualifiedName(keyText).map((detail) => invalid(`${field}.key`, keyText, detail)),
-  );
+  for (const detail of validateQualifiedName(keyText))
+    errors.push(invalid(`${field}.key`, keyText, detail));
   for (const [index, value] of strings.entries()) {
     if (errors.length >= maxFieldErrors) break;
     for (const detail of validateLabelValue(value))

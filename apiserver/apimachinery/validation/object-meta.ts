@@ -226,7 +226,6 @@ const printable = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 const showRune = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 
-const immutable = 'field is immutable';
 const immutableFields = [
   'name',
   'namespace',
@@ -265,13 +264,9 @@ export function validateObjectMetaUpdate(
   if ((meta.generation ?? 0) < (old.generation ?? 0))
     errors.push(invalid(`${field}.generation`, meta.generation ?? 0, 'must not be decremented'));
   for (const name of immutableFields)
-    if (!equalJson(meta[name], old[name]))
-      errors.push(
-        invalid(
-          `${field}.${name}`,
-          meta[name] ?? (name === 'deletionGracePeriodSeconds' ? null : ''),
-          immutable,
-        ),
-      );
+    if (!equalJson(meta[name], old[name])) {
+      const unset = name === 'deletionGracePeriodSeconds' ? null : '';
+      errors.push(invalid(`${field}.${name}`, meta[name] ?? unset, 'field is immutable'));
+    }
   return errors;
 }

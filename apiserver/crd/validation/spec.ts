@@ -34,11 +34,7 @@ import {
 } from '../../apimachinery/field-accessors.js';
 import { validateCrdConversion } from './conversion.js';
 import { validateCrdSchema } from './schema.js';
-import {
-  validatePrinterColumn,
-  validateSelectableFields,
-  validateCrdSubresources,
-} from './version.js';
+import { validatePrinterColumn, validateSelectableFields, validateCrdScale } from './version.js';
 
 export function validateCrdSpec(object: KubeObject): FieldError[] {
   const spec = getObject(object, 'spec');
@@ -135,8 +131,6 @@ export function validateCrdNames(names: JsonObject | undefined, path: string): F
 }
 
 function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): void {
-  const isSharedKey = (key: string): boolean => isShared(versions, key);
-  const isSchemaShared = isSharedKey('schema');
   for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${index}]`;
     if (getObject(version, 'schema', 'openAPIV3Schema') === undefined)
@@ -146,55 +140,28 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
       errors.push(invalid(`${path}.name`, getString(version, 'name'), problems.join(',')));
     checkDeprecation(version, path, errors);
   }
-  const hasStatusByVersion = versions.map((version) => hasStatus(version));
-  forEachVersionField(versions, isSchemaShared, 'schema', 'validation', (value, path, index) => {
-    const status = isSchemaShared ? hasStatusByVersion.includes(true) : hasStatusByVersion[index];
-    validateCrdSchema(
-      getObject(value, 'openAPIV3Schema'),
-      `${path}.openAPIV3Schema`,
-      status === true,
-      errors,
-    );
-  });
-  forEachVersionField(
-    versions,
-    isSharedKey('subresources'),
-    'subresources',
-    'subresources',
-    (value, path) => {
-      validateCrdSubresources(value, path, errors);
-    },
-  );
-  const columns = 'additionalPrinterColumns';
-  const columnOwners = isSharedKey(columns) ? versions.slice(0, 1) : versions;
-  for (const [index, version] of columnOwners.entries()) {
-    const path = isSharedKey(columns) ? `spec.${columns}` : `spec.versions[${index}].${columns}`;
-    for (const [columnIndex, column] of getObjects(version, columns).entries())
-      validatePrinterColumn(column, `${path}[${columnIndex}]`, errors);
+  for (const [version, path] of fieldOwners(versions, 'schema', 'validation')) {
+    if (getObject(version, 'schema') === undefined) continue;
+    const isStatusEnabled =
+      path === 'spec.validation' ? versions.some(hasStatus) : hasStatus(version);
+    const schema = getObject(version, 'schema', 'openAPIV3Schema');
+    validateCrdSchema(schema, `${path}.openAPIV3Schema`, isStatusEnabled, errors);
   }
-  const fields = 'selectableFields';
-  const fieldOwners = isSharedKey(fields) ? versions.slice(0, 1) : versions;
-  for (const [index, version] of fieldOwners.entries()) {
-    const path = isSharedKey(fields) ? `spec.${fields}` : `spec.versions[${index}].${fields}`;
+  for (const [version, path] of fieldOwners(versions, 'subresources'))
+    validateCrdScale(getObject(version, 'subresources', 'scale'), `${path}.scale`, errors);
+  for (const [version, path] of fieldOwners(versions, 'additionalPrinterColumns'))
+    for (const [index, column] of getObjects(version, 'additionalPrinterColumns').entries())
+      validatePrinterColumn(column, `${path}[${index}]`, errors);
+  for (const [version, path] of fieldOwners(versions, 'selectableFields'))
     validateSelectableFields(version, path, errors);
-  }
   checkVersionList(versions, errors);
 }
 
-/** Visits a field of each version, or visits it once if all versions share it. */
-function forEachVersionField(
-  versions: readonly JsonObject[],
-  isSharedField: boolean,
-  key: string,
-  sharedKey: string,
-  visit: (value: JsonObject, path: string, index: number) => void,
-): void {
-  for (const [index, version] of versions.entries()) {
-    const value = getObject(version, key);
-    if (value === undefined || (isSharedField && index > 0)) continue;
-    visit(value, isSharedField ? `spec.${sharedKey}` : `spec.versions[${index}].${key}`, index);
-  }
-}
+/** Lists each version with the path of its field, or only the first if all share the field. */
+const fieldOwners = (versions: readonly JsonObject[], key: string, sharedKey = key) =>
+  isShared(versions, key)
+    ? versions.slice(0, 1).map((version) => [version, `spec.${sharedKey}`] as const)
+    : versions.map((version, index) => [version, `spec.versions[${index}].${key}`] as const);
 
 const isShared = (versions: readonly JsonObject[], key: string): boolean =>
   versions.every((version) => {

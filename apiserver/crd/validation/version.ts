@@ -1,4 +1,5 @@
 // Validates the subresources, printer columns and selectable fields of a CRD version.
+import { ownValue } from '../../apimachinery/json/json.js';
 import {
   duplicate,
   invalid,
@@ -7,27 +8,21 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { createDuplicateTracker } from '../../apimachinery/duplicate-tracker.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
 
-export function validateCrdSubresources(
-  subresources: JsonObject,
+export function validateCrdScale(
+  scale: JsonObject | undefined,
   path: string,
   errors: FieldError[],
 ): void {
-  const scale = getObject(subresources, 'scale');
   if (scale === undefined) return;
-  checkScalePath(
-    getString(scale, 'specReplicasPath'),
-    `${path}.scale.specReplicasPath`,
-    '.spec',
-    errors,
-  );
-  const statusPath = getString(scale, 'statusReplicasPath');
-  checkScalePath(statusPath, `${path}.scale.statusReplicasPath`, '.status', errors);
+  for (const root of ['spec', 'status']) {
+    const name = `${root}ReplicasPath`;
+    checkScalePath(getString(scale, name), `${path}.${name}`, `.${root}`, errors);
+  }
   const selector = getString(scale, 'labelSelectorPath');
-  const field = `${path}.scale.labelSelectorPath`;
+  const field = `${path}.labelSelectorPath`;
   if (selector === '' || !isSimplePath(selector, field, errors)) return;
   if (!selector.startsWith('.spec.') && !selector.startsWith('.status.'))
     errors.push(invalid(field, selector, 'should be a json path under either .spec or .status'));
@@ -89,7 +84,7 @@ export function validateSelectableFields(
   // Safe because the value was decoded as JSONSchemaProps.
   const schema = getObject(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
   if (schema === undefined) return;
-  const isRepeated = createDuplicateTracker();
+  const seen = new Set<string>();
   for (const [index, jsonPath] of fields.entries()) {
     const field = `${path}[${index}].jsonPath`;
     if (jsonPath === '') {
@@ -111,7 +106,8 @@ export function validateSelectableFields(
           'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.',
         ),
       );
-    if (isRepeated(jsonPath)) errors.push(duplicate(field, jsonPath));
+    if (seen.has(jsonPath)) errors.push(duplicate(field, jsonPath));
+    seen.add(jsonPath);
   }
   const count = new Set(fields).size;
   if (count > maxSelectableFields) errors.push(tooMany(path, count, maxSelectableFields));
@@ -125,7 +121,7 @@ function resolvePath(schema: SchemaNode, jsonPath: string): SchemaNode | string 
   if (jsonPath.includes('[')) return 'cannot use array notation';
   let node = schema;
   for (const name of jsonPath.slice(1).split('.')) {
-    const next = Object.hasOwn(node.properties ?? {}, name) ? node.properties?.[name] : undefined;
+    const next = ownValue(node.properties ?? {}, name);
     if (next === undefined) return `does not refer to a valid field`;
     node = next;
   }

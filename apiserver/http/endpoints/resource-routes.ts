@@ -1,7 +1,7 @@
 // Routes resource requests. It looks up the resource, checks the URL and method against it, calls
 // the REST layer and renders the result in the negotiated format.
 import { setImmediate } from 'node:timers/promises';
-import { ApiError, noSuchResource } from '../../apimachinery/api-error.js';
+import { ApiError, noSuchResource, methodNotAllowed } from '../../apimachinery/api-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import { type Resource, type Verb, allVerbs } from '../../kinds/resource.js';
@@ -18,12 +18,7 @@ import { isLongRunning, type ResourceInfo } from '../filters/request-info.js';
 import { warningHeader } from '../response/util.js';
 
 export const methodNotAllowedError = (): ApiError =>
-  new ApiError(
-    405,
-    'MethodNotAllowed',
-    'the server does not allow this method on the requested resource',
-    { details: {} },
-  );
+  methodNotAllowed('the server does not allow this method on the requested resource');
 
 const verbs: ReadonlySet<string> = new Set(allVerbs);
 const isVerb = (verb: string): verb is Verb => verbs.has(verb);

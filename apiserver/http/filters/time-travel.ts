@@ -1,7 +1,7 @@
 // Time travel: `/at/1234/api/v1/pods` serves /api/v1/pods as of revision 1234. This works with
 // kubectl, which prefixes every request with the path of the server URL. Reads are authorized as
 // usual, and writes are rejected.
-import { ApiError, badRequest } from '../../apimachinery/api-error.js';
+import { badRequest, methodNotAllowed } from '../../apimachinery/api-error.js';
 import type { Filter } from '../request-context.js';
 import { isReadOnlyRequest, type RequestInfo } from './request-info.js';
 
@@ -38,15 +38,12 @@ export function rejectWriteToBackup(info: RequestInfo): void {
   if (!isWrite(info)) return;
   const message =
     'this server is read-only: it shows a backup (to change objects, restore it with "frontdesk snapshot restore")';
-  throw new ApiError(405, 'MethodNotAllowed', message, { details: {} });
+  throw methodNotAllowed(message);
 }
 
 export const rejectHistoricalWrites: Filter = ({ revision, info }) => {
   if (revision === undefined || !isWrite(info)) return;
-  throw new ApiError(
-    405,
-    'MethodNotAllowed',
+  throw methodNotAllowed(
     `revision ${revision} is historical and read-only (run eval "$(frontdesk at now)" to return to the present)`,
-    { details: {} },
   );
 };

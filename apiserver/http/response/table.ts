@@ -3,6 +3,7 @@
 // `includeObject=Object`.
 import { encodeUtf8, decodeUtf8 } from '../../../runtime/utf8.js';
 import { badRequest } from '../../apimachinery/api-error.js';
+import { getOptionalString } from '../../apimachinery/field-accessors.js';
 import { parseTrustedJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import {
@@ -167,8 +168,7 @@ function objectTable(
   const { bytes } = entry;
   const spans = metadataSpans(bytes);
   const object = parseForCells(resource, entry, spans);
-  const version = metadataOf(object)['resourceVersion'];
-  const metadata = typeof version === 'string' ? { resourceVersion: version } : {};
+  const metadata = { resourceVersion: getOptionalString(object, 'metadata', 'resourceVersion') };
   const columns = columnsFor(resource, options);
   const row = `${rowPrefix({ resource, columns, options }, object)},"object":${rowObject(bytes, spans, options)}}`;
   const definitions = withColumns ? definitionsOf(columns) : 'null';
@@ -216,11 +216,6 @@ function rowObject(
   const json = decodeUtf8(bytes.subarray(...metadata));
   return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${json}}`;
 }
-
-const metadataOf = (object: JsonObject): JsonObject => {
-  const metadata = object['metadata'];
-  return isJsonObject(metadata) ? metadata : {};
-};
 
 function parseEntry(json: string): JsonObject {
   const value = parseTrustedJson(json);

@@ -59,20 +59,14 @@ const describeByName =
   (kind: string, field: string): DescribeSource =>
   (source) =>
     `${kind} ${JSON.stringify(getString(source, field))}`;
-const configMap = describeByName('ConfigMap', 'name');
-const downwardApi: DescribeSource = () => 'DownwardAPI';
 
-const plainSources: readonly (readonly [field: string, describe: DescribeSource])[] = [
-  ['configMap', configMap],
-  ['secret', describeByName('Secret', 'secretName')],
-  ['downwardAPI', downwardApi],
+const itemSources = (secretField: string): readonly (readonly [string, DescribeSource])[] => [
+  ['configMap', describeByName('ConfigMap', 'name')],
+  ['secret', describeByName('Secret', secretField)],
+  ['downwardAPI', () => 'DownwardAPI'],
 ];
-
-const projectedItems: readonly (readonly [field: string, describe: DescribeSource])[] = [
-  ['configMap', configMap],
-  ['secret', describeByName('Secret', 'name')],
-  ['downwardAPI', downwardApi],
-];
+const plainSources = itemSources('secretName');
+const projectedItems = itemSources('name');
 
 /** More files than this would exceed the comparison budget anyway. */
 const maxFiles = 1000;
