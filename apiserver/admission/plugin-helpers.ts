@@ -1,7 +1,7 @@
 // Helpers with which admission plugins select requests, change objects and build errors.
 import { errorMessage } from '../../runtime/error-message.js';
 import { forbidden, ApiError, type StatusCause, notFound } from '../apimachinery/api-error.js';
-import { StoredEntry } from '../storage/cache/entry.js';
+import type { StoredEntry } from '../storage/cache/entry.js';
 import { requireUnchanged } from '../storage/preconditions.js';
 import { displayName, type AdmissionRequest, type Operation } from './chain.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';

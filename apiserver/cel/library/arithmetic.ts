@@ -10,7 +10,7 @@ import { concatLists } from '../interpreter/collections.js';
 import { celCompare, celEquals, type Ordered } from '../interpreter/equality.js';
 import {
   CelError,
-  Uint,
+  type Uint,
   checkedInt,
   type CelMap,
   type Duration,

@@ -1,7 +1,7 @@
 // Routes resource requests. It looks up the resource, checks the URL and method against it, calls
 // the REST layer and renders the result in the negotiated format.
 import { setImmediate } from 'node:timers/promises';
-import { ApiError, noSuchResource, methodNotAllowed } from '../../apimachinery/api-error.js';
+import { type ApiError, noSuchResource, methodNotAllowed } from '../../apimachinery/api-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import { type Resource, type Verb, allVerbs } from '../../kinds/resource.js';
