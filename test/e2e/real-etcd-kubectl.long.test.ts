@@ -9,7 +9,8 @@ if (missingEtcdPrograms().length > 0) {
   });
 } else {
   process.env['FRONTDESK_TEST_ENGINE'] = 'etcd';
-  // Importing the suites registers their tests under this file.
-  await import('./kubectl-services.test.js');
-  await import('./kubectl-delete.test.js');
+  // Importing the suites registers their tests under this file. The query makes it a separate
+  // module, because a worker evaluates a module once and may also run the suite by itself.
+  await import('./kubectl-services.test.js?etcd');
+  await import('./kubectl-delete.test.js?etcd');
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
-import { ObjectEndpoint } from '../../../cluster/client/object-endpoint.js';
+import { HttpEndpoint } from '../../../cluster/client/object-endpoint.js';
 import { widgets } from '../../support/cluster-in-process.js';
 import { Kubectl } from '../../support/kubectl.js';
 import { useCli } from '../in-process.js';
@@ -42,8 +42,8 @@ it('keeps an item that another client adds while apply replaces a list with repe
   const apply = async (...pairs) =>
     cli.run('apply', '-f', await cli.write('web', deployment({ env: env(...pairs) })));
   await apply('A=1', 'A=2');
-  const { get } = ObjectEndpoint.prototype;
-  const spy = jest.spyOn(ObjectEndpoint.prototype, 'get').mockImplementationOnce(async function () {
+  const { get } = HttpEndpoint.prototype;
+  const spy = jest.spyOn(HttpEndpoint.prototype, 'get').mockImplementationOnce(async function () {
     const stale = await get.call(this);
     await cli.client().change(deployment({}), (live) => {
       live.spec.template.spec.containers[0].env.push(...env('B=other'));
