@@ -1,7 +1,7 @@
 // Reads kube-apiserver's configuration files (apiserver.config.k8s.io) as strictly as it does: an
 // unknown or duplicate field is an error. The messages follow kube-apiserver's.
 import { ownValue } from './json/json.js';
-import { isJsonObject, type Json, type JsonObject } from './kube-object.js';
+import { isJsonObject, jsonKind, type Json, type JsonObject } from './kube-object.js';
 import { parseYamlDocument } from './yaml/yaml.js';
 
 /** The type that a field must have. */
@@ -116,7 +116,5 @@ function checkShape(value: Json | undefined, shape: Shape, path: string, unknown
   }
 }
 
-const typeError = (value: Json, path: string, expected: string): Error => {
-  const found = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
-  return new Error(`json: cannot unmarshal ${found} into field ${path} of type ${expected}`);
-};
+const typeError = (value: Json, path: string, expected: string): Error =>
+  new Error(`json: cannot unmarshal ${jsonKind(value)} into field ${path} of type ${expected}`);

@@ -7,7 +7,7 @@ import {
   notSupported,
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { isJsonObject, jsonKind, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { dryRunErrors, readBoolean, readInteger, clampToSafeInteger } from './query-options.js';
 import { decodeRequest } from './read-body.js';
 import type { RestRequest } from './rest-request.js';
@@ -131,9 +131,8 @@ function readField<T extends Json>(
   const value = object[name];
   if (value === undefined || value === null) return undefined;
   if (is(value)) return value;
-  const found = Array.isArray(value) ? 'array' : typeof value;
   throw badRequest(
-    `DeleteOptions in version "v1" cannot be handled as a DeleteOptions: json: cannot unmarshal ${found} into Go struct field DeleteOptions.${name} of type ${goType}`,
+    `DeleteOptions in version "v1" cannot be handled as a DeleteOptions: json: cannot unmarshal ${jsonKind(value)} into Go struct field DeleteOptions.${name} of type ${goType}`,
   );
 }
 

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import { errorMessage } from '../../runtime/error-message.js';
 import { quote } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
-import { isJsonObject, stringOrEmpty, type Json } from '../apimachinery/kube-object.js';
+import { isJsonObject, jsonKind, stringOrEmpty, type Json } from '../apimachinery/kube-object.js';
 import { maxResponseDepth, checkResponseValues } from './response-limits.js';
 
 export interface WebhookResponse {
@@ -81,8 +81,9 @@ function parseBody(json: string, request: string, extraValues?: number): Json {
     throw new Error(prefix + errorMessage(error), { cause: error });
   }
   if (value === null || isJsonObject(value)) return value;
-  const type = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
-  throw new Error(`${prefix}json: cannot unmarshal ${type} into Go value of type ${goType}`);
+  throw new Error(
+    `${prefix}json: cannot unmarshal ${jsonKind(value)} into Go value of type ${goType}`,
+  );
 }
 
 const goType =

@@ -1,7 +1,7 @@
 // Encodes AdmissionReview requests and verifies the responses.
 import { WebhookDenialError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
+import { jsonKind, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { checkResponseKind } from '../../webhook-client/response-kind.js';
 import { parseWebhookJson } from '../../webhook-client/response.js';
 import {
@@ -116,7 +116,7 @@ export function readPatch(patch: string, requestBody: string): readonly Json[] {
   const operations = parseWebhookJson(Buffer.from(patch, 'base64').toString(), requestBody) ?? [];
   if (!Array.isArray(operations))
     throw new Error(
-      `json: cannot unmarshal ${typeof operations} into Go value of type jsonpatch.Patch`,
+      `json: cannot unmarshal ${jsonKind(operations)} into Go value of type jsonpatch.Patch`,
     );
   return operations;
 }

@@ -43,7 +43,6 @@ export async function createToken(deps: RestDeps, request: RestRequest): Promise
     operation: 'CREATE',
     object: body,
     isDryRun,
-    annotate: undefined, // The audit event of a TokenRequest gets no annotations from admission.
     options: () => toAdmissionOptions('CreateOptions', request.query),
   });
   await deps.admission.mutate(admitted);

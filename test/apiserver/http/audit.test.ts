@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parseAuditPolicy } from '../../../apiserver/http/audit/policy.js';
 import { parseRequestInfo } from '../../../apiserver/http/filters/request-info.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
+import { until } from '../../support/until.js';
 import { startWebhook } from '../../support/webhook-server.js';
 
 type Event = Readonly<Record<string, unknown>>;
@@ -110,6 +111,31 @@ it('logs the same credential ID when a token is issued and when it is used', asy
   const key = 'authentication.kubernetes.io/';
   expect(issued).toMatchObject({ annotations: { [`${key}issued-credential-id`]: id } });
   expect(used).toMatchObject({ user: { extra: { [`${key}credential-id`]: [id] } } });
+});
+
+it('logs the annotations that a policy gives to a TokenRequest', async () => {
+  const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
+  const group = '/apis/admissionregistration.k8s.io/v1';
+  const metadata = { name: 'tokens' };
+  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'] };
+  const events = await collectAuditEvents([], async (other) => {
+    await other.post(`${group}/validatingadmissionpolicies`, {
+      metadata,
+      spec: {
+        matchConstraints: { resourceRules: [{ ...rule, resources: ['serviceaccounts/token'] }] },
+        validations: [{ expression: 'false' }],
+        auditAnnotations: [{ key: 'account', valueExpression: 'string(request.name)' }],
+      },
+    });
+    await other.post(`${group}/validatingadmissionpolicybindings`, {
+      metadata,
+      spec: { policyName: 'tokens', validationActions: ['Deny'] },
+    });
+    await until(async () => (await other.post(path, {})).code === 422);
+  });
+  expect(events.findLast(({ requestURI }) => requestURI === path)).toMatchObject({
+    annotations: { 'tokens/account': 'default' },
+  });
 });
 
 it('annotates a rejected Pod with its Pod Security audit violations', async () => {

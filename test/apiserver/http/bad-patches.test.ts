@@ -313,6 +313,13 @@ describe('a delete', () => {
       { gracePeriodSeconds: 'x' },
     ],
     [
+      'with a boolean as the grace period',
+      '400 BadRequest',
+      'cannot unmarshal bool into Go struct field',
+      path,
+      { gracePeriodSeconds: true },
+    ],
+    [
       'with a bad dryRun',
       '422 Invalid',
       'dryRun: Unsupported value: ["x"]: supported values: "All"',

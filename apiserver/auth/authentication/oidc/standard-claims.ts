@@ -3,6 +3,7 @@
 import { ownValue, stringifyJson } from '../../../apimachinery/json/json.js';
 import {
   isJsonObject,
+  jsonKind,
   stringOrEmpty,
   type Json,
   type JsonObject,
@@ -83,9 +84,8 @@ function parseTimeClaim(claims: JsonObject, name: string): number | undefined {
 }
 
 function unmarshalError(value: Json, name: string, expected: string): Error {
-  const actual = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
   return new Error(
-    `oidc: failed to unmarshal claims: json: cannot unmarshal ${actual} into Go struct field idToken.${name} of type ${expected}`,
+    `oidc: failed to unmarshal claims: json: cannot unmarshal ${jsonKind(value)} into Go struct field idToken.${name} of type ${expected}`,
   );
 }
 
