@@ -210,7 +210,7 @@ export const mayImport = {
   // Browser code may import only the types of its responses, its lessons and shell quoting.
   'console/ui': [
     'console/events',
-    'console/request-table-types',
+    'console/api-types',
     'console/report/report-types',
     'console/report/packed-report',
     'console/lessons',

@@ -1,7 +1,6 @@
 // The console's HTTP routes: static files, the event stream, key browsing at a revision, and
 // control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
-import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
 import { waitForDrain } from '../apiserver/http/response/util.js';
@@ -13,15 +12,15 @@ import { ConcurrencyLimiter } from '../runtime/concurrency-limiter.js';
 import type { EventBuffer } from './event-buffer.js';
 import type { SessionAuth, Viewer } from './session-auth.js';
 import { EventStream } from './event-stream.js';
-import type { KeyPage } from './key-list.js';
 import { ConsoleRequestError } from './control-commands.js';
 import { pageOfRequests } from './request-table.js';
 import { packReport } from './report/packed-report.js';
 import type { Report } from './report/report-types.js';
 import { PerfettoFile } from './perfetto.js';
-import { isCompacted, type KeyBrowser } from './key-browser.js';
+import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
 import { parseControlCommand, type ControlCommand } from './events.js';
+import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 
 export interface ConsoleAppDeps {
   readonly auth: SessionAuth;
@@ -70,20 +69,22 @@ const maxStreams = 64;
  */
 const maxUserStreams = 48;
 const maxConcurrentReads = 8;
+const writeTimeoutMs = 60_000;
 
 class ConcurrencyLimitError extends Error {}
 
-const createReadLimiter = (): ConcurrencyLimiter =>
-  new ConcurrencyLimiter({
+type RouteHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
+
+/** Limits the concurrent requests of a route that reads the store. */
+function limited(handler: RouteHandler): RouteHandler {
+  const limiter = new ConcurrencyLimiter({
     maxActive: maxConcurrentReads,
     maxQueued: 0,
     queueFullError: () =>
       new ConcurrencyLimitError('too many concurrent requests: try again shortly'),
   });
-
-const writeTimeoutMs = 60_000;
-
-type RouteHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
+  return (request, response, viewer) => limiter.run(async () => handler(request, response, viewer));
+}
 
 export function createConsoleApp(deps: ConsoleAppDeps): Express {
   const app = express();
@@ -201,59 +202,48 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       const max = user === undefined ? maxStreams : maxUserStreams;
       if (eventBuffer.subscriberCount >= max)
         throw new ConcurrencyLimitError(`${max} pages are open: close one first`);
-      new EventStream(
-        response,
+      const mayRead = permissions.keyFilter(user);
+      new EventStream(response, {
         eventBuffer,
-        () => hello(user),
-        permissions.keyFilter(user),
+        hello: () => hello(user),
+        mayRead,
         isStillValid,
-      ).run();
+      }).run();
     },
-  '/keys': ({ keyBrowser, permissions }) => {
-    const limiter = createReadLimiter();
-    return async ({ query }, response, { user }) => {
+  '/keys': ({ keyBrowser, permissions }) =>
+    limited(async ({ query }, response, { user }) => {
       const revision = parseNonNegativeInt(query['revision']);
-      const mayRead = permissions.keyFilter(user) ?? (() => true);
-      await limiter.run(() => sendPages(response, keyBrowser.keys(revision, mayRead)));
-    };
-  },
-  '/key': ({ keyBrowser, permissions }) => {
-    const limiter = createReadLimiter();
-    return async ({ query }, response, { user }) => {
+      await sendPages(response, keyBrowser.keys(revision, permissions.keyFilter(user)));
+    }),
+  '/key': ({ keyBrowser, permissions }) =>
+    limited(async ({ query }, response, { user }) => {
       const key = stringOrEmpty(query['key']);
       const isVisible =
         key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
       const revealsSecret = query['reveal'] === '1';
       const revision = parseNonNegativeInt(query['revision']);
-      const found = isVisible
-        ? await limiter.run(() => keyBrowser.key(key, revision, revealsSecret))
-        : undefined;
+      const found = isVisible ? await keyBrowser.key(key, revision, revealsSecret) : undefined;
       if (found) response.json(found);
       else response.status(404).json({ message: `key ${key} not found` });
-    };
-  },
-  '/table': ({ keyBrowser, permissions, now }) => {
-    const limiter = createReadLimiter();
-    return async ({ query }, response, { user }) => {
+    }),
+  '/table': ({ keyBrowser, permissions, now }) =>
+    limited(async ({ query }, response, { user }) => {
       const prefix = stringOrEmpty(query['folder']);
       if (!prefix.startsWith(`${keyBrowser.root}/`) || !prefix.endsWith('/'))
         throw new ConsoleRequestError(`invalid key prefix ${prefix}`);
       const revision = parseNonNegativeInt(query['revision']);
       const nowMs = parseNonNegativeInt(query['at']) || now();
-      const mayRead = permissions.keyFilter(user) ?? (() => true);
-      const tableQuery = { prefix, revision, nowMs };
-      response.json(await limiter.run(() => keyBrowser.table(tableQuery, mayRead)));
-    };
-  },
-  '/report': (deps) => {
-    const limiter = createReadLimiter();
-    return async ({ query }, response, viewer) => {
+      response.json(
+        await keyBrowser.table({ prefix, revision, nowMs }, permissions.keyFilter(user)),
+      );
+    }),
+  '/report': (deps) =>
+    limited(async ({ query }, response, viewer) => {
       // The report shows the same requests, so it needs the same permission.
       readRequestLog(deps, viewer);
-      const report = await limiter.run(async () => deps.report?.(query['live'] === 'true'));
+      const report = await deps.report?.(query['live'] === 'true');
       response.json(report && packReport(report));
-    };
-  },
+    }),
   // This route and the next serve scripts. The page reads /report.
   '/requests':
     (deps) =>
@@ -267,15 +257,13 @@ const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> =
       };
       response.json(pageOfRequests(readRequestLog(deps, viewer), filter));
     },
-  '/request-changes': (deps) => {
-    const limiter = createReadLimiter();
-    return async ({ query }, response, viewer) => {
+  '/request-changes': (deps) =>
+    limited(async ({ query }, response, viewer) => {
       const id = parseNonNegativeInt(query['id']);
       const request = readRequestLog(deps, viewer).find((each) => each.id === id);
-      if (request) response.json(await limiter.run(() => deps.keyBrowser.changesOf(request)));
+      if (request) response.json(await deps.keyBrowser.changesOf(request));
       else response.status(404).json({ message: `request ${id} is no longer in the log` });
-    };
-  },
+    }),
   '/trace':
     ({ eventBuffer, now }) =>
     async ({ query }, response, { user }) => {

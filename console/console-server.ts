@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
+import { once } from 'node:events';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { withPipelining } from '../runtime/net/http1-pipelining.js';
 import type { Clock } from '../runtime/clock.js';
@@ -14,14 +15,14 @@ import { createConsoleApp, type ConsoleAppDeps } from './app.js';
 import { EventBuffer } from './event-buffer.js';
 import { SessionAuth } from './session-auth.js';
 import { EventBatcher } from './event-batcher.js';
-import type { MemberLink } from './member-link.js';
+import type { MemberLink, MemberProcesses } from './member-link.js';
 import { ConsoleRequestError, ControlCommands } from './control-commands.js';
-import type { MemberProcesses } from './processes.js';
 import { KeyBrowser } from './key-browser.js';
 import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
 import type { ConsoleEvent, ControlCommand } from './events.js';
 import { withListenFlags } from '../runtime/net/listen-error.js';
 import { closeIfReserved } from '../runtime/file-descriptors.js';
+import type { Hello } from './api-types.js';
 
 export interface ConsoleUserAuth extends ViewerPermissionsDeps {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
@@ -119,12 +120,11 @@ export class ConsoleServer {
   /** @throws The system's error if the port cannot be bound. */
   static async listen(options: ConsoleOptions): Promise<ConsoleServer> {
     const server = new ConsoleServer(options);
-    await new Promise<void>((resolve, reject) => {
-      server.#server.once('error', reject);
-      server.#server.listen(options.port, '127.0.0.1', resolve);
-    }).catch((error: unknown) => {
-      throw withListenFlags(error, 'console-port');
-    });
+    await once(server.#server.listen(options.port, '127.0.0.1'), 'listening').catch(
+      (error: unknown) => {
+        throw withListenFlags(error, 'console-port');
+      },
+    );
     // Safe because a server that listens on TCP has an AddressInfo.
     server.#auth.setPort((server.#server.address() as AddressInfo).port);
     if (options.alwaysRecord) server.#startRecording();
@@ -152,15 +152,12 @@ export class ConsoleServer {
 
   async close(): Promise<void> {
     this.#recording?.abort();
-    await new Promise<void>((resolve) => {
-      this.#server.close(() => {
-        resolve();
-      });
-      this.#server.closeAllConnections();
-    });
+    const closed = once(this.#server.close(), 'close');
+    this.#server.closeAllConnections();
+    await closed;
   }
 
-  async #hello(user: UserInfo | undefined): Promise<object> {
+  async #hello(user: UserInfo | undefined): Promise<Hello> {
     this.#startRecording();
     const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
     const { requests, opensOn, hasLog } = this.#options;
@@ -256,14 +253,11 @@ export class ConsoleServer {
     const checkIntervalMs = 10_000;
     const check = (): void => {
       if (recording.signal.aborted) return;
-      if (this.#eventBuffer.subscriberCount > 0) {
-        clock.after(checkIntervalMs, check);
-        return;
-      }
-      this.#commands.disarmAll();
+      const hasViewers = this.#eventBuffer.subscriberCount > 0;
+      if (!hasViewers) this.#commands.disarmAll();
       // Keep recording while a write is paused. Otherwise its release would be missed, and
       // deadlines would stay suspended on all members.
-      if (this.#commands.hasPausedWrite) {
+      if (hasViewers || this.#commands.hasPausedWrite) {
         clock.after(checkIntervalMs, check);
         return;
       }

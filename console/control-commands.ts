@@ -2,17 +2,15 @@
 // paused, request deadlines are suspended on all members. To pause a write before it is
 // acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
 // command wins, and all viewers see the same state.
-import type { MemberLink } from './member-link.js';
-import type { MemberProcesses } from './processes.js';
+import type { MemberLink, MemberProcesses } from './member-link.js';
 import {
   breakpointNames,
-  type ConsoleEvent,
-  type Fault,
   type Breakpoint,
+  type ConsoleEvent,
   type ControlCommand,
+  type Fault,
+  type MemberState,
 } from './events.js';
-
-type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
 export class ConsoleRequestError extends Error {}
 
@@ -143,10 +141,10 @@ export class ControlCommands {
         return `${faultConfirmations[command.fault]} ${name}.`;
       }
       case 'heal': {
-        const members =
-          command.member === 'all'
-            ? [...this.#links.keys()]
-            : [this.#resolveHealTarget(command.member)];
+        // After a fault, "leader" still means the member that was hit.
+        const target =
+          this.#lastFaultTargets.get(command.member) ?? this.#resolveMember(command.member);
+        const members = command.member === 'all' ? [...this.#links.keys()] : [target];
         const unhealthy = members.filter(
           (member) => (this.#states.get(member) ?? 'running') !== 'running',
         );
@@ -258,33 +256,16 @@ export class ControlCommands {
     return [...this.#links.keys()].reverse().find(isRunningFollower) ?? member;
   }
 
-  /**
-   * Resolves the target of a heal command. After a fault, "leader" still means the member that was
-   * hit.
-   */
-  #resolveHealTarget(member: string): string {
-    return this.#lastFaultTargets.get(member) ?? this.#resolveMember(member);
-  }
-
   #injectFault(member: string, fault: Fault): void {
     const link = this.#getLink(member);
-    switch (fault) {
-      case 'cut off':
-        link.sendCommand({ type: 'cut', isPartitioned: true });
-        this.#faulted.add(member);
-        this.#publishState(member, fault);
-        return;
-      case 'slow disk':
-        link.sendCommand({ type: 'slow', syncDelayMs: slowDiskMs });
-        this.#faulted.add(member);
-        this.#publishState(member, fault);
-        return;
-      case 'kill':
-        this.processes.kill(member);
-        return;
-      case 'pause':
-        this.processes.pause(member);
+    if (fault === 'kill' || fault === 'pause') {
+      this.processes[fault](member);
+      return;
     }
+    if (fault === 'cut off') link.sendCommand({ type: 'cut', isPartitioned: true });
+    else link.sendCommand({ type: 'slow', syncDelayMs: slowDiskMs });
+    this.#faulted.add(member);
+    this.#publishState(member, fault);
   }
 
   #heal(member: string): void {

@@ -6,35 +6,30 @@ import { waitForDrain } from '../apiserver/http/response/util.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import type { EventBatch, EventBuffer } from './event-buffer.js';
 import { ViewerPermissions } from './viewer-permissions.js';
+import type { Viewer } from './session-auth.js';
 
 /** Must exceed the size of the event buffer, or a new stream would overflow immediately. */
 const maxQueuedCharacters = 8 * 1024 * 1024;
 const charactersPerYield = 256 * 1024;
 
+interface EventStreamDeps extends Pick<Viewer, 'isStillValid'> {
+  readonly eventBuffer: EventBuffer;
+  readonly hello: () => Promise<object>;
+  readonly mayRead: ((key: string) => boolean) | undefined;
+}
+
 export class EventStream {
   readonly #response: ServerResponse;
-  readonly #eventBuffer: EventBuffer;
-  readonly #hello: () => Promise<object>;
-  readonly #mayRead: ((key: string) => boolean) | undefined;
-  readonly #isSessionValid: () => Promise<boolean>;
+  readonly #deps: EventStreamDeps;
   #queue: EventBatch[] = [];
   #queuedCharacters = 0;
   /** True if the stream must start over from the event buffer, as it must initially. */
   #needsRestart = true;
   #isWriting = false;
 
-  constructor(
-    response: ServerResponse,
-    eventBuffer: EventBuffer,
-    hello: () => Promise<object>,
-    mayRead: ((key: string) => boolean) | undefined,
-    isSessionValid: () => Promise<boolean>,
-  ) {
+  constructor(response: ServerResponse, deps: EventStreamDeps) {
     this.#response = response;
-    this.#eventBuffer = eventBuffer;
-    this.#hello = hello;
-    this.#mayRead = mayRead;
-    this.#isSessionValid = isSessionValid;
+    this.#deps = deps;
   }
 
   /** Streams events until the browser disconnects. */
@@ -46,7 +41,7 @@ export class EventStream {
       'X-Accel-Buffering': 'no',
     });
     response.on('error', () => undefined);
-    const stop = this.#eventBuffer.subscribe({
+    const stop = this.#deps.eventBuffer.subscribe({
       onBatch: (batch) => {
         this.#add(batch);
         this.#write();
@@ -81,7 +76,7 @@ export class EventStream {
   async #writeAll(): Promise<void> {
     let sinceYield = 0;
     while (!this.#response.destroyed && (this.#needsRestart || this.#queue.length > 0)) {
-      if (!(await this.#isSessionValid())) {
+      if (!(await this.#deps.isStillValid())) {
         this.#response.end();
         return;
       }
@@ -110,9 +105,9 @@ export class EventStream {
   }
 
   async #restart(): Promise<void> {
-    this.#send('hello', JSON.stringify(await this.#hello()));
+    this.#send('hello', JSON.stringify(await this.#deps.hello()));
     this.#needsRestart = false;
-    this.#queue = [...this.#eventBuffer.buffered];
+    this.#queue = [...this.#deps.eventBuffer.buffered];
   }
 
   #send(event: string, text: string): boolean {
@@ -120,7 +115,7 @@ export class EventStream {
   }
 
   #serializeForViewer({ text, events }: EventBatch): string {
-    const mayRead = this.#mayRead;
+    const { mayRead } = this.#deps;
     if (mayRead === undefined) return text;
     return JSON.stringify(
       events.flatMap((event) => ViewerPermissions.filterEvent(event, mayRead) ?? []),

@@ -170,14 +170,13 @@ export type ConsoleEvent = EventBase &
      * entry wrote nothing.
      */
     | { readonly type: 'applied'; readonly index: number; readonly revision?: number }
-    /** Keys changed at this revision. `id` and `user` identify the writer, if known. */
+    /** Keys changed at this revision. `user` is the writer, if known. */
     | {
         readonly type: 'changed';
         readonly revision: number;
         readonly changes: readonly KeyChange[];
         /** The number of further changes, which are not listed. */
         readonly more: number;
-        readonly id?: string;
         readonly user?: string;
       }
     /** A user wrote this key. `request` is absent for a built-in controller. */
@@ -213,8 +212,8 @@ export type ConsoleEvent = EventBase &
         readonly type: 'response';
         readonly id: string;
         readonly code: number;
-        readonly message?: string;
-        readonly expected?: number;
+        readonly message?: string | undefined;
+        readonly expected?: number | undefined;
       }
     | { readonly type: 'ended'; readonly id: string }
     /**
@@ -261,6 +260,9 @@ export type ConsoleEvent = EventBase &
         readonly overMs: number;
       }
   );
+
+export type EventOfType<Type extends ConsoleEvent['type']> = Extract<ConsoleEvent, { type: Type }>;
+export type MemberState = EventOfType<'state'>['state'];
 
 /** A command that a viewer can send if the console runs in control mode. */
 export type ControlCommand =

@@ -1,23 +1,54 @@
 // Reads stored keys and their history for the console, at any revision that has not been compacted.
 // A Secret's value is returned only on explicit request, one key at a time.
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { encodeUtf8, decodeUtf8 } from '../runtime/utf8.js';
-import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../store/index.js';
+import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
+import { StoreError, type KeyValue, type KeyValueStore, type WatchEvent } from '../store/index.js';
+import type { Column } from '../apiserver/kinds/resource.js';
 import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
-import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import { keyHistory } from './key-history.js';
-import { listKeys, toKeyRow, type KeyPage } from './key-list.js';
-import { objectTable, type ObjectTable, type TableQuery } from './object-table.js';
-import { changesOfRequest } from './request-table.js';
-import type { RequestChange } from './request-table-types.js';
-import { getKind, parseStoredObject, formatStoredValue } from './stored-value.js';
-import type { ConsoleEvent, KeyChange } from './events.js';
+import { changesOfRequest, type RequestChange } from './request-table.js';
+import {
+  formatStoredValue,
+  parseObject,
+  parseStoredObject,
+  rangeOf,
+  yieldBeforeParsing,
+} from './stored-value.js';
+import type { EventOfType, KeyChange } from './events.js';
 import { summarizeObject } from './value-summary.js';
+import { loadOnDemand } from '../runtime/file-descriptors.js';
+import type { ListedKey, TableResponse } from './api-types.js';
 
+const loadColumns = loadOnDemand(() => import('./object-columns.js'));
+
+export interface TableQuery {
+  /** The full key prefix with a trailing slash, such as `/registry/deployments/default/`. */
+  readonly prefix: string;
+  /** 0 means the current revision. */
+  readonly revision: number;
+  /** The time that ages are computed from. */
+  readonly nowMs: number;
+}
+
+export interface KeyPage {
+  readonly revision: number;
+  /** The total number of keys, including any beyond the last page. */
+  readonly count: number;
+  readonly keys: readonly ListedKey[];
+}
+
+const maxTableRows = 200;
+const maxKeys = 300_000;
+/** Further keys are listed without a size and a summary. */
+const maxValues = 10_000;
+const valuesPerPage = 200;
+const keysPerPage = 2_000;
+/** The target size of a page. Pages shrink when values are large, down to a single value. */
+const maxPageBytes = 4 << 20;
 /** The maximum number of changes that are listed per revision. The rest are only counted. */
 const maxChangesPerRevision = 50;
-/** The number of bytes to parse before yielding to the event loop. */
-const bytesPerYield = 256 * 1024;
+
+const mayReadAll: (key: string) => boolean = () => true;
 
 export class KeyBrowser {
   readonly root: string;
@@ -40,13 +71,50 @@ export class KeyBrowser {
     return { oldest: Math.max(1, compactRevision), revision };
   }
 
-  /** Lists the keys at `revision`, where 0 means the current revision. */
-  keys(revision: number, mayRead: (key: string) => boolean): AsyncGenerator<KeyPage> {
-    return listKeys(this.#store, this.root, revision, mayRead, this.#listsAllSizes);
+  /** Yields at least one page. All pages are read at one revision, and 0 means the current one. */
+  async *keys(at: number, mayRead = mayReadAll): AsyncGenerator<KeyPage> {
+    const range = { ...rangeOf(`${this.root}/`), revision: at };
+    let valueLimit = valuesPerPage;
+    for (let listedCount = 0; ;) {
+      const keysOnly = listedCount >= maxValues && !this.#listsAllSizes;
+      const limit = keysOnly ? keysPerPage : valueLimit;
+      const page = await this.#store.range({ ...range, limit, keysOnly });
+      range.revision ||= page.revision;
+      const keys: ListedKey[] = [];
+      let bytes = 0;
+      for (const kv of page.kvs) {
+        await yieldBeforeParsing(keysOnly ? kv.key : kv.value);
+        bytes += kv.key.length + kv.value.length;
+        if (mayRead(decodeUtf8(kv.key))) keys.push(toListedKey(kv));
+      }
+      yield { revision: range.revision, count: listedCount + page.count, keys };
+      listedCount += page.kvs.length;
+      const last = page.kvs.at(-1);
+      if (!page.more || last === undefined || listedCount >= maxKeys) return;
+      const fitting = Math.floor((maxPageBytes * page.kvs.length) / bytes);
+      valueLimit = Math.min(valuesPerPage, Math.max(1, fitting));
+      // Appending a zero byte gives the smallest key after the last one.
+      range.key = Uint8Array.from([...last.key, 0]);
+    }
   }
 
-  table(query: TableQuery, mayRead: (key: string) => boolean): Promise<ObjectTable> {
-    return objectTable(this.#store, this.root, query, mayRead);
+  /** Renders the objects under a key prefix as `kubectl get` does. */
+  async table(query: TableQuery, mayRead = mayReadAll): Promise<TableResponse> {
+    const { prefix, revision, nowMs } = query;
+    const columns = (await loadColumns()).columnsFor(prefix.slice(this.root.length + 1));
+    const range = { ...rangeOf(prefix), revision, limit: maxTableRows };
+    const { kvs, count } = await this.#store.range(range);
+    const rows: string[][] = [];
+    for (const kv of kvs) {
+      const key = decodeUtf8(kv.key);
+      if (!mayRead(key)) continue;
+      await yieldBeforeParsing(kv.value);
+      // The name is the first column of every table.
+      const placeholder = columns.map((_, n) => (n === 0 ? key.slice(prefix.length) : '<unknown>'));
+      rows.push(renderCells(columns, kv.value, nowMs) ?? placeholder);
+    }
+    const visibleCount = rows.length === kvs.length ? count : rows.length;
+    return { columns: columns.map(({ name }) => name.toUpperCase()), rows, count: visibleCount };
   }
 
   changesOf(request: RequestRecord): Promise<readonly RequestChange[]> {
@@ -65,37 +133,31 @@ export class KeyBrowser {
     const isHidden = !revealSecret && this.#isSecret(key, kv.value);
     return {
       ...summary,
-      ...toKeyRow(kv),
+      ...toListedKey(kv),
       ...(isHidden ? { isHidden } : { value: formatStoredValue(kv.value) }),
     };
   }
 
   /** Checks the key as well as the kind, because a Secret's value may be unparsable. */
   #isSecret(key: string, value: Uint8Array): boolean {
-    return (
-      key.startsWith(`${this.root}/secrets/`) || getKind(parseStoredObject(value)) === 'Secret'
-    );
+    const isInSecrets = key.startsWith(`${this.root}/secrets/`);
+    return isInSecrets || parseStoredObject(value)?.['kind'] === 'Secret';
   }
 
   /** Emits an event for every change from revision `from` on, until `signal` aborts. */
   async watch(
     from: number,
-    onEvent: (event: Extract<ConsoleEvent, { type: 'changed' }>) => void,
+    onEvent: (event: EventOfType<'changed'>) => void,
     signal: AbortSignal,
     now: () => number,
   ): Promise<void> {
-    const key = encodeUtf8(`${this.root}/`);
-    const query = { key, end: prefixEnd(key), startRevision: from };
-    let bytesSinceYield = 0;
+    const query = { ...rangeOf(`${this.root}/`), startRevision: from };
     for await (const { revision, events } of this.#store.watch(query, signal)) {
       if (events.length === 0) continue;
       const changes = events.slice(0, maxChangesPerRevision).map(toKeyChange);
       const more = events.length - changes.length;
       onEvent({ type: 'changed', at: now(), member: '', revision, changes, more });
-      for (const { bytes } of changes) bytesSinceYield += bytes;
-      if (bytesSinceYield < bytesPerYield) continue;
-      bytesSinceYield = 0;
-      await yieldToEventLoop();
+      for (const { kv } of events.slice(0, changes.length)) await yieldBeforeParsing(kv.value);
     }
   }
 }
@@ -110,3 +172,25 @@ const toKeyChange = ({ type, kv }: WatchEvent): KeyChange => ({
   version: kv.version,
   summary: type === 'put' ? summarizeObject(parseStoredObject(kv.value)) : '',
 });
+
+function toListedKey(kv: KeyValue): ListedKey {
+  return {
+    key: decodeUtf8(kv.key),
+    bytes: kv.value.length,
+    create: kv.createRevision,
+    mod: kv.modRevision,
+    version: kv.version,
+    ...(kv.lease !== 0n && { lease: kv.lease.toString(16) }),
+    summary: summarizeObject(parseStoredObject(kv.value)),
+  };
+}
+
+/** Returns undefined unless the value is of the expected kind. An etcd client can store any. */
+function renderCells(columns: readonly Column[], value: Uint8Array, nowMs: number) {
+  const object = parseObject(value);
+  try {
+    return object && columns.map(({ cell }) => String(cell(object, nowMs) ?? '<none>'));
+  } catch {
+    return undefined;
+  }
+}

@@ -2,7 +2,7 @@
 // process, and cli/learn for other processes.
 import type { FaultInjector } from '../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
-import type { Breakpoint, ConsoleEvent } from './events.js';
+import type { Breakpoint, ConsoleEvent, Time } from './events.js';
 
 /** A fault injection command for one member. It may be sent to another process. */
 export type MemberControlCommand =
@@ -93,4 +93,22 @@ function applyFaultCommand(
     case 'slow':
       faultInjector.syncDelayMs = command.syncDelayMs;
   }
+}
+
+/** Only the supervisor (cli/learn) can do these. Their effects are reported as `state` events. */
+export interface MemberProcesses {
+  kill(member: string): void;
+  pause(member: string): void;
+  /** Restarts a killed member or resumes a paused one. */
+  start(member: string): void;
+  /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
+  restore(file: string): Promise<RestoreResult>;
+}
+
+export interface RestoreResult {
+  readonly snapshotRevision: number;
+  /** The revision at which the members resume. */
+  readonly revision: number;
+  /** The time at which the members were started. */
+  readonly at: Time;
 }

@@ -1,9 +1,9 @@
 // Polls a member's Raft status ten times per second and emits a `status` event whenever it changes.
 import type { Clock } from '../runtime/clock.js';
-import type { MemberRaftStatus, MemberApi } from '../store/index.js';
-import type { ConsoleEvent } from './events.js';
+import type { MemberApi, MemberRaftStatus } from '../store/index.js';
+import type { EventOfType } from './events.js';
 
-export type MemberStatusEvent = Omit<Extract<ConsoleEvent, { type: 'status' }>, 'at' | 'member'>;
+export type MemberStatusEvent = Omit<EventOfType<'status'>, 'at' | 'member'>;
 
 const pollIntervalMs = 100;
 /**

@@ -17,20 +17,20 @@ export class MessageSampler {
   #count = 0;
 
   /** Returns the message in the console's terms, if it should be reported. */
-  sample(sent: SentMessage, to: string, nowMs: number): RaftMessage[] {
+  sample(sent: SentMessage, to: string, nowMs: number): RaftMessage | undefined {
     const { type: kind, term, index, isRefusal } = sent;
     const second = Math.floor(nowMs / heartbeatIntervalMs);
     if (kind === 'heartbeat') {
-      if (this.#heartbeatSeconds.get(to) === second) return [];
+      if (this.#heartbeatSeconds.get(to) === second) return undefined;
       this.#heartbeatSeconds.set(to, second);
     } else if (kind === 'append-reply' || kind === 'commit') {
       // A leader repeats the commit index while it waits, and followers acknowledge that each time.
       const content = [term, index, isRefusal].join();
-      if (content === this.#lastContents.get(kind + to)) return [];
+      if (content === this.#lastContents.get(kind + to)) return undefined;
       this.#lastContents.set(kind + to, content);
     }
     this.#count = second === this.#second ? this.#count + 1 : 1;
     this.#second = second;
-    return this.#count > maxMessagesPerSecond ? [] : [{ kind, to, term, index, isRefusal }];
+    return this.#count > maxMessagesPerSecond ? undefined : { kind, to, term, index, isRefusal };
   }
 }

@@ -5,7 +5,7 @@
 // Slices on one track must nest or be disjoint, so spans that can overlap are written as async
 // event pairs ('b' and 'e').
 import { RequestSpanCollector, type RequestTrace } from './request-spans.js';
-import type { ConsoleEvent, Time } from './events.js';
+import type { ConsoleEvent, EventOfType, Time } from './events.js';
 
 interface TraceEvent {
   readonly name: string;
@@ -104,15 +104,8 @@ export class PerfettoFile {
     const args = { 'audit-id': id, agent, ...details };
     this.#events.push({ name, ph: 'X', pid, tid, ts, dur: end - ts, args });
     for (const step of steps) {
-      const from = this.#toMicroseconds(step.fromMs);
-      this.#events.push({
-        name: step.name,
-        ph: 'X',
-        pid,
-        tid,
-        ts: from,
-        dur: this.#toMicroseconds(step.toMs) - from,
-      });
+      const [from, to] = [this.#toMicroseconds(step.fromMs), this.#toMicroseconds(step.toMs)];
+      this.#events.push({ name: step.name, ph: 'X', pid, tid, ts: from, dur: to - from });
     }
   }
 
@@ -129,19 +122,14 @@ export class PerfettoFile {
     return tid;
   }
 
-  #onLogEntry({
-    member: name,
-    index,
-    at: atMs,
-    bytes,
-  }: Extract<ConsoleEvent, { type: 'entry' }>): void {
+  #onLogEntry({ member: name, index, at: atMs, bytes }: EventOfType<'entry'>): void {
     const member = this.#member(name);
     member.entries.push({ index, atMs, bytes });
     if (member.entries.length > maxPendingEntries)
       member.entries = member.entries.slice(maxPendingEntries / 2);
   }
 
-  #onPersisted({ member: name, index, by, at }: Extract<ConsoleEvent, { type: 'saved' }>): void {
+  #onPersisted({ member: name, index, by, at }: EventOfType<'saved'>): void {
     const member = this.#member(name);
     const { pid, entries, saved } = member;
     const before = saved.get(by) ?? 0;
@@ -159,25 +147,14 @@ export class PerfettoFile {
   }
 
   /** Adds an instant event when a member's role or term changes. */
-  #onMemberStatus({
-    member: name,
-    role,
-    term,
-    at,
-  }: Extract<ConsoleEvent, { type: 'status' }>): void {
+  #onMemberStatus({ member: name, role, term, at }: EventOfType<'status'>): void {
     const member = this.#member(name);
     const { pid } = member;
     const roleAndTerm = `${role} in term ${term}`;
-    if (roleAndTerm !== member.role)
-      this.#events.push({
-        name: `${name} ${roleAndTerm}`,
-        ph: 'i',
-        s: 'p',
-        pid,
-        tid: 0,
-        ts: this.#toMicroseconds(at),
-      });
+    if (roleAndTerm === member.role) return;
     member.role = roleAndTerm;
+    const ts = this.#toMicroseconds(at);
+    this.#events.push({ name: `${name} ${roleAndTerm}`, ph: 'i', s: 'p', pid, tid: 0, ts });
   }
 }
 

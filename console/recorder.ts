@@ -3,20 +3,20 @@
 import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
 import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
 import type { Clock } from '../runtime/clock.js';
-import type { TraceMark, FaultInjector, MemberApi, Trace } from '../store/index.js';
+import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.js';
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';
 import { MessageSampler } from './message-sampler.js';
 import { pollMemberStatus } from './member-status.js';
 import {
-  describeWrite,
   defaultedFields,
-  sourcesOfFields,
-  sentResourceVersion,
+  describeWrite,
   maxComparedBytes,
+  sentResourceVersion,
+  sourcesOfFields,
 } from './request-details.js';
-import type { ConsoleEvent, FieldSource, RequestStage } from './events.js';
+import type { ConsoleEvent, FieldSource } from './events.js';
 
 /** The components of a running server that the recorder observes. */
 export interface RecorderSource {
@@ -46,13 +46,10 @@ interface RecordedRequest extends Pick<ReceivedMark, 'method' | 'parent'> {
    * recording.
    */
   readonly recordsDetails: boolean;
-  sent?: { readonly body: Uint8Array; readonly contentType: string };
+  body?: Uint8Array;
   /** Copies of a new object after defaulting and after admission. */
   readonly versions: [FieldSource, unknown][];
 }
-
-/** Maps a completed filter of the request pipeline to the stage that it ends. */
-const stageByFilter: Readonly<Record<string, RequestStage>> = { authorization: 'auth' };
 
 /**
  * As in kube-apiserver, only these groups continue the client's trace. Otherwise any client could
@@ -108,15 +105,11 @@ export class Recorder {
           },
           sent: (sent) => {
             if (status === undefined) return;
-            for (const message of this.#messages.sample(
-              sent,
-              source.nameOf(sent.to),
-              clock.now(),
-            )) {
-              // The role and the term that explain a message must be reported before it.
-              status.pollNow();
-              this.#emit({ type: 'message', ...message });
-            }
+            const message = this.#messages.sample(sent, source.nameOf(sent.to), clock.now());
+            if (message === undefined) return;
+            // The role and the term that explain a message must be reported before it.
+            status.pollNow();
+            this.#emit({ type: 'message', ...message });
           },
         }),
       );
@@ -222,14 +215,13 @@ export class Recorder {
   ): void {
     const { id, atMs } = traceMark;
     switch (traceMark.mark) {
-      case 'filterPassed': {
+      case 'filterPassed':
         if (traceMark.name === 'authentication') this.#onAuthenticated(id, request, traceMark);
-        const stage = stageByFilter[traceMark.name];
-        if (stage) this.#emit({ type: 'passed', id, stage }, atMs);
+        if (traceMark.name === 'authorization')
+          this.#emit({ type: 'passed', id, stage: 'auth' }, atMs);
         return;
-      }
       case 'bodyReceived':
-        request.sent = traceMark;
+        request.body = traceMark.body;
         return;
       case 'defaulted':
         keepVersion(request, 'default', traceMark.object);
@@ -245,8 +237,8 @@ export class Recorder {
         const write = describeWrite(traceMark.txn);
         if (write === undefined) return;
         if (request.recordsDetails) {
-          const changes = defaultedFields(request.method, request.sent, write.value);
-          const lines = sourcesOfFields(request.sent?.body, request.versions, write.value);
+          const changes = defaultedFields(request.method, request.body, write.value);
+          const lines = sourcesOfFields(request.body, request.versions, write.value);
           if (changes.length > 0) this.#emit({ type: 'defaulted', id, changes, lines }, atMs);
         }
         this.#emit({ type: 'txn', id, ...write.payload }, atMs);
@@ -254,12 +246,8 @@ export class Recorder {
       }
       case 'responded': {
         const { code, message } = traceMark;
-        const expected = code === 409 ? sentResourceVersion(request.sent?.body) : undefined;
-        const details = {
-          ...(message !== undefined && { message }),
-          ...(expected !== undefined && { expected }),
-        };
-        this.#emit({ type: 'response', id, code, ...details }, atMs);
+        const expected = code === 409 ? sentResourceVersion(request.body) : undefined;
+        this.#emit({ type: 'response', id, code, message, expected }, atMs);
         return;
       }
       case 'deliveredLate':
@@ -285,8 +273,8 @@ export class Recorder {
 }
 
 function keepVersion(request: RecordedRequest, source: FieldSource, object: unknown): void {
-  const { recordsDetails, method, sent, versions } = request;
-  if (recordsDetails && method === 'POST' && (sent?.body.length ?? 0) <= maxComparedBytes)
+  const { recordsDetails, method, body, versions } = request;
+  if (recordsDetails && method === 'POST' && (body?.length ?? 0) <= maxComparedBytes)
     versions.push([source, structuredClone(object)]);
 }
 

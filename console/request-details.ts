@@ -3,20 +3,21 @@
 import { decodeUtf8 } from '../runtime/utf8.js';
 import type { Txn } from '../store/index.js';
 import { changedFields } from '../apiserver/apimachinery/json/diff.js';
-
-import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
+import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
 import { parseYamlDocument } from '../apiserver/apimachinery/yaml/yaml.js';
-import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
-import type { ConsoleEvent, FieldChange, FieldSource, SourcedLine } from './events.js';
-import { attributeLines } from './field-sources.js';
+import type { EventOfType, FieldChange, FieldSource, SourcedLine } from './events.js';
+import { getObject, getString } from '../apiserver/apimachinery/field-accessors.js';
+import { parseObject } from './stored-value.js';
+import { stringifyYaml } from '../apiserver/apimachinery/yaml/writer.js';
 
 interface WriteDescription {
-  readonly payload: Omit<Extract<ConsoleEvent, { type: 'txn' }>, 'type' | 'at' | 'member' | 'id'>;
+  readonly payload: Omit<EventOfType<'txn'>, 'type' | 'at' | 'member' | 'id'>;
   /** The value to store, or undefined for a delete. */
   readonly value: Uint8Array | undefined;
 }
 
 const maxFields = 200;
+const maxLines = 200;
 const maxValueLength = 200;
 /**
  * Larger objects are not compared. The diff would be too long to read and would take longer than
@@ -52,11 +53,11 @@ export function describeWrite({ compare, success }: Txn): WriteDescription | und
  * Redacts a Secret's data. Annotations are removed too, because kubectl's last-applied annotation
  * contains the data.
  */
-function redact(kind: unknown, object: unknown): unknown {
-  if (kind !== 'Secret' || typeof object !== 'object' || object === null) return object;
-  const redacted = { ...object, data: undefined, stringData: undefined };
-  if (!('metadata' in redacted) || typeof redacted.metadata !== 'object') return redacted;
-  return { ...redacted, metadata: { ...redacted.metadata, annotations: undefined } };
+function redact(kind: Json | undefined, object: JsonObject): JsonObject {
+  if (kind !== 'Secret') return object;
+  const metadata = getObject(object, 'metadata');
+  const withoutData = { ...object, data: undefined, stringData: undefined };
+  return { ...withoutData, metadata: metadata && { ...metadata, annotations: undefined } };
 }
 
 /**
@@ -65,16 +66,13 @@ function redact(kind: unknown, object: unknown): unknown {
  */
 export function defaultedFields(
   method: string,
-  sent: { readonly body: Uint8Array; readonly contentType: string } | undefined,
+  sent: Uint8Array | undefined,
   stored: Uint8Array | undefined,
 ): readonly FieldChange[] {
   if (sent === undefined || stored === undefined || method === 'PATCH') return [];
-  if (sent.body.length > maxComparedBytes || stored.length > maxComparedBytes) return [];
-  const before = withoutManagedFields(parseJsonOrYaml(protobufToJson(sent.body)));
-  const after = withoutManagedFields(parseJsonOrYaml(stored));
-  if (before === undefined || after === undefined) return [];
-  const kind = 'kind' in after ? after.kind : undefined;
-  return diffObjects(kind, before, after);
+  if (sent.length > maxComparedBytes || stored.length > maxComparedBytes) return [];
+  const [before, after] = [parseBody(sent), parseObject(stored)].map(withoutManagedFields);
+  return before && after ? diffObjects(after['kind'], before, after) : [];
 }
 
 /** Returns the YAML of a new object other than a Secret, with the source of each line. */
@@ -84,27 +82,23 @@ export function sourcesOfFields(
   stored: Uint8Array | undefined,
 ): readonly SourcedLine[] {
   if (body === undefined || stored === undefined || versions.length === 0) return [];
-  const sent = parseJsonOrYaml(protobufToJson(body)) ?? {};
-  const object = withoutManagedFields(parseJsonOrYaml(stored));
-  if (object === undefined || !('kind' in object) || object.kind === 'Secret') return [];
-  return attributeLines(object, [['client', sent], ...versions]);
+  const object = withoutManagedFields(parseObject(stored));
+  if (object?.['kind'] === undefined || object['kind'] === 'Secret') return [];
+  return attributeLines(object, [['client', parseBody(body) ?? {}], ...versions]);
 }
 
 /** Returns the resourceVersion in a request body, or undefined if it has none. */
 export function sentResourceVersion(body: Uint8Array | undefined): number | undefined {
   if (body === undefined || body.length > maxComparedBytes) return undefined;
-  // Safe because the parsers return JSON values.
-  const object = parseJsonOrYaml(protobufToJson(body)) as Json | undefined;
-  const metadata = isJsonObject(object) ? object['metadata'] : undefined;
-  const version = isJsonObject(metadata) ? Number(metadata['resourceVersion']) : 0;
+  const version = Number(getString(parseBody(body), 'metadata', 'resourceVersion'));
   return version > 0 ? version : undefined;
 }
 
 /** Returns the changed fields. `kind` determines what is redacted. */
 export const diffObjects = (
-  kind: unknown,
-  before: unknown,
-  after: unknown,
+  kind: Json | undefined,
+  before: JsonObject,
+  after: JsonObject,
 ): readonly FieldChange[] =>
   changedFields(redact(kind, before), redact(kind, after), maxFields).map(
     ({ path, before: old, after: newValue }) => ({
@@ -114,30 +108,60 @@ export const diffObjects = (
     }),
   );
 
-function parseJsonOrYaml(bytes: Uint8Array): unknown {
-  const text = decodeUtf8(bytes);
+/** The server accepts JSON, protobuf and YAML bodies. */
+function parseBody(body: Uint8Array): JsonObject | undefined {
   try {
-    return JSON.parse(text);
+    const object = parseObject(body) ?? parseYamlDocument(decodeUtf8(body));
+    return isJsonObject(object) ? object : undefined;
   } catch {
-    // The server also accepts YAML bodies.
-    try {
-      return parseYamlDocument(text);
-    } catch {
-      return undefined;
-    }
+    return undefined;
   }
 }
 
 /** Removes managedFields, which are often longer than the object and irrelevant here. */
-export function withoutManagedFields(object: unknown): object | undefined {
-  if (typeof object !== 'object' || object === null || !('metadata' in object)) return undefined;
-  const { metadata } = object;
-  if (typeof metadata !== 'object' || metadata === null) return object;
-  return { ...object, metadata: { ...metadata, managedFields: undefined } };
+export function withoutManagedFields(object: JsonObject | undefined): JsonObject | undefined {
+  const metadata = getObject(object, 'metadata');
+  return metadata && { ...object, metadata: { ...metadata, managedFields: undefined } };
 }
 
-export function truncateValue(value: unknown): string {
+function truncateValue(value: unknown): string {
   const text =
     typeof value === 'string' ? value : ((JSON.stringify(value) as string | undefined) ?? '');
   return text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength - 1)}…`;
+}
+
+/** Returns each line of the YAML, with a text that also identifies its parents. */
+function linesOf(object: unknown): { readonly text: string; readonly identity: string }[] {
+  // Safe because the objects were parsed from JSON or YAML.
+  const lines = stringifyYaml(object as Json)
+    .trimEnd()
+    .split('\n');
+  const parents: { readonly depth: number; readonly identity: string }[] = [];
+  return lines.map((text) => {
+    // Which field of a list item has the dash depends on the other fields.
+    const depth = text.search(/(?!- )\S|$/);
+    while ((parents.at(-1)?.depth ?? -1) >= depth) parents.pop();
+    const identity = `${parents.at(-1)?.identity ?? ''}\n${text.slice(depth)}`;
+    parents.push({ depth, identity });
+    return { text, identity };
+  });
+}
+
+/**
+ * A line belongs to the first version of the object that has it, or else to the server.
+ * @param versions The object after each step, in the order of the steps.
+ */
+function attributeLines(
+  stored: unknown,
+  versions: readonly (readonly [FieldSource, unknown])[],
+): readonly SourcedLine[] {
+  const steps = versions.map(([source, object]) => ({
+    source,
+    identities: new Set(linesOf(object).map(({ identity }) => identity)),
+  }));
+  const lines = linesOf(stored).map(({ text, identity }) => ({
+    text,
+    source: steps.find(({ identities }) => identities.has(identity))?.source ?? 'server',
+  }));
+  return lines.length <= maxLines ? lines : [];
 }

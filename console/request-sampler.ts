@@ -1,9 +1,9 @@
 // Samples the requests that the console shows individually, up to a rate that a viewer can follow.
 // Above that rate, it reports only counts.
 import type { TraceMark } from '../store/index.js';
-import type { ConsoleEvent } from './events.js';
+import type { EventOfType } from './events.js';
 
-type Rate = Extract<ConsoleEvent, { type: 'rate' }>;
+type Rate = EventOfType<'rate'>;
 type ReceivedRequest = Pick<
   Extract<TraceMark, { mark: 'received' }>,
   'method' | 'search' | 'userAgent' | 'atMs'

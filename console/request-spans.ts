@@ -1,8 +1,6 @@
 // Assembles console events into one trace per request: its start, the duration of each step, and
 // its result. The Perfetto and OTLP exporters use these traces.
-import type { ConsoleEvent, RequestStage, Time } from './events.js';
-
-type EventOfType<Type extends ConsoleEvent['type']> = Extract<ConsoleEvent, { type: Type }>;
+import type { ConsoleEvent, EventOfType, RequestStage, Time } from './events.js';
 
 export interface RequestStep {
   readonly name: string;
@@ -80,18 +78,8 @@ export class RequestSpanCollector {
           this.#awaitingApply.delete(requestTrace);
         }
         return;
-      case 'user':
-      case 'passed':
-      case 'txn':
-      case 'held':
-      case 'released':
-      case 'response':
-      case 'ended': {
-        const requestTrace = this.#open.get(event.id);
-        if (requestTrace) this.#onRequestEvent(requestTrace, event);
-        return;
-      }
       default:
+        if ('id' in event) this.#onRequestEvent(event, this.#open.get(event.id));
     }
   }
 
@@ -109,10 +97,8 @@ export class RequestSpanCollector {
     );
   }
 
-  #onRequestEvent(
-    requestTrace: OpenTrace,
-    event: EventOfType<'user' | 'passed' | 'txn' | 'held' | 'released' | 'response' | 'ended'>,
-  ): void {
+  #onRequestEvent(event: ConsoleEvent, requestTrace: OpenTrace | undefined): void {
+    if (requestTrace === undefined) return;
     switch (event.type) {
       case 'user':
         requestTrace.user = event.user;
@@ -135,15 +121,15 @@ export class RequestSpanCollector {
         requestTrace.code = event.code;
         if (event.message !== undefined) requestTrace.message = event.message;
         return;
-      case 'ended':
-        addStep(
-          requestTrace,
-          requestTrace.request.verb === 'watch' ? 'watching' : 'sending',
-          event.at,
-        );
+      case 'ended': {
+        const isWatch = requestTrace.request.verb === 'watch';
+        addStep(requestTrace, isWatch ? 'watching' : 'sending', event.at);
         this.#open.delete(event.id);
         this.#awaitingApply.delete(requestTrace);
         this.#onComplete(requestTrace);
+        return;
+      }
+      default:
     }
   }
 }

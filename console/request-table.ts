@@ -1,9 +1,42 @@
-// Filters and pages the request log for the request table, and finds the change that a request made.
+// Serves /requests and /request-changes: pages of the request log, and the change that one made.
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import type { KeyValueStore, WatchEvent } from '../store/index.js';
-import { prefixEnd } from '../store/index.js';
 import { keyHistory } from './key-history.js';
-import type { RequestChange, RequestFilter, RequestPage } from './request-table-types.js';
+import type { FieldChange } from './events.js';
+import { rangeOf, readHistory, typeOfChange } from './stored-value.js';
+
+/** An empty filter matches all requests. */
+interface RequestFilter {
+  readonly user: string;
+  readonly resource: string;
+  /** A status code, or one of `rejected`, `fault`, `changed` and `open`. */
+  readonly status: string;
+  /** Includes the successful requests for Leases and Events. */
+  readonly showsBackground: boolean;
+  /** Starts the page below this ID. 0 selects the newest requests. */
+  readonly beforeId: number;
+}
+
+interface RequestPage {
+  /** Newest first. */
+  readonly rows: readonly RequestRecord[];
+  readonly total: number;
+  readonly matching: number;
+  /** The number of matching requests that are newer than this page. */
+  readonly newer: number;
+  /** The values that occur in the log, for the filters. */
+  readonly users: readonly string[];
+  readonly resources: readonly string[];
+  readonly codes: readonly string[];
+}
+
+/** The change that a request made to one key. */
+export interface RequestChange {
+  readonly key: string;
+  readonly revision: number;
+  readonly type: 'created' | 'updated' | 'deleted';
+  readonly fields: readonly FieldChange[];
+}
 
 const rowsPerPage = 100;
 const maxKeysPerRequest = 10;
@@ -53,21 +86,16 @@ export async function changesOfRequest(
 ): Promise<readonly RequestChange[]> {
   if (request.changed !== true || request.revision === undefined) return [];
   const oldest = Math.max(1, (await store.status()).compactRevision);
-  const events = await eventsOfRequest(
-    store,
-    root,
-    { ...request, revision: request.revision },
-    oldest,
-  );
+  const events = await eventsOfRequest(store, root, request, oldest);
   const changes: RequestChange[] = [];
-  for (const { type, kv } of events.slice(0, maxKeysPerRequest)) {
-    const { key, modRevision: revision, version } = kv;
+  for (const event of events.slice(0, maxKeysPerRequest)) {
+    const { key, modRevision: revision } = event.kv;
     const entry = (await keyHistory(store, key, oldest, revision)).at(-1);
     changes.push({
       key: Buffer.from(key).toString(),
       revision,
-      type: type === 'delete' ? 'deleted' : version === 1 ? 'created' : 'updated',
-      fields: type === 'delete' ? [] : (entry?.changes ?? []),
+      type: typeOfChange(event),
+      fields: event.type === 'delete' ? [] : (entry?.changes ?? []),
     });
   }
   return changes;
@@ -77,14 +105,7 @@ export async function changesOfRequest(
 async function eventsOfRequest(
   store: KeyValueStore,
   root: string,
-  {
-    verb,
-    subresource,
-    resource,
-    namespace,
-    name,
-    revision: last,
-  }: RequestRecord & { revision: number },
+  { verb, subresource, resource, namespace, name, revision: last = 0 }: RequestRecord,
   oldest: number,
 ): Promise<readonly WatchEvent[]> {
   // These requests get a Status instead of the object, so their revision is only an upper bound.
@@ -97,22 +118,10 @@ async function eventsOfRequest(
     const isOfResource = key.includes(`/${resource}/`) || key.includes(`/${storedAs}/`);
     return isOfResource && (name === '' ? key.includes(`/${path}`) : key.endsWith(`/${path}`));
   };
-  const startRevision = isInexact
-    ? Math.min(last, Math.max(oldest, last - deletionSearchRevisions))
-    : last;
-  const key = Buffer.from(`${root}/`);
-  const query = { key, end: prefixEnd(key), startRevision, progress: true };
-  const stop = new AbortController();
+  const first = isInexact ? Math.min(last, Math.max(oldest, last - deletionSearchRevisions)) : last;
   let found: readonly WatchEvent[] = [];
-  try {
-    for await (const { revision, events } of store.watch(query, stop.signal)) {
-      if (revision <= last && events.length > 0 && (!isInexact || events.some(isOwnKey)))
-        found = events;
-      if (revision >= last) break;
-    }
-  } finally {
-    stop.abort();
-  }
+  for await (const events of readHistory(store, rangeOf(`${root}/`), first, last))
+    if (!isInexact || events.some(isOwnKey)) found = events;
   return found;
 }
 

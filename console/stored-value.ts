@@ -1,7 +1,11 @@
-// Decodes stored values for display.
-import { decodeUtf8 } from '../runtime/utf8.js';
+// Reads stored values, and decodes them for display.
+import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
 import { jsonToYaml } from '../apiserver/http/response/yaml-body.js';
 import { protobufToJson } from '../apiserver/storage/stored-protobuf.js';
+import { largeObjectBytes, yieldIfOverBudget } from '../runtime/scheduler/yield.js';
+import { isJsonObject, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
+import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
+import { prefixEnd, type KeyValueStore, type WatchEvent } from '../store/index.js';
 
 /** Larger values are not parsed, because that would block the event loop. */
 const maxParsedBytes = 256 * 1024;
@@ -9,18 +13,23 @@ const maxDisplayedBytes = 64 * 1024;
 
 export const isSmallEnoughToParse = (value: Uint8Array): boolean => value.length <= maxParsedBytes;
 
-/** Returns undefined if the value is too large or is neither JSON nor protobuf. */
-export function parseStoredObject(value: Uint8Array): unknown {
-  if (!isSmallEnoughToParse(value)) return undefined;
+/** Shares the event loop with requests. Await it before each value of a loop. */
+export const yieldBeforeParsing = ({ length }: Uint8Array): Promise<void> | undefined =>
+  yieldIfOverBudget(Math.min(length, largeObjectBytes));
+
+/** Returns undefined unless the value is an object, because an etcd client can store any bytes. */
+export function parseObject(value: Uint8Array): JsonObject | undefined {
   try {
-    return JSON.parse(decodeUtf8(protobufToJson(value)));
+    const object = parseTrustedJson(decodeUtf8(protobufToJson(value)));
+    return isJsonObject(object) ? object : undefined;
   } catch {
     return undefined;
   }
 }
 
-export const getKind = (object: unknown): unknown =>
-  typeof object === 'object' && object !== null && 'kind' in object ? object.kind : undefined;
+/** Like `parseObject`, but also returns undefined for a large value. */
+export const parseStoredObject = (value: Uint8Array): JsonObject | undefined =>
+  isSmallEnoughToParse(value) ? parseObject(value) : undefined;
 
 /**
  * Formats an object as YAML. Other values are shown as stored and truncated, in base64 unless they
@@ -37,4 +46,32 @@ export function formatStoredValue(value: Uint8Array): string {
     Math.round(bytes / 1024),
   );
   return `# ${totalKib} KiB: this is the first ${displayedKib} KiB as it is stored\n${text}`;
+}
+
+export const typeOfChange = ({ type, kv }: WatchEvent): 'created' | 'updated' | 'deleted' =>
+  type === 'delete' ? 'deleted' : kv.version === 1 ? 'created' : 'updated';
+
+export function rangeOf(prefix: string): { key: Uint8Array; end: Uint8Array } {
+  const key = encodeUtf8(prefix);
+  return { key, end: prefixEnd(key) };
+}
+
+/** Yields the events of each revision from `first` to `last`. */
+export async function* readHistory(
+  store: KeyValueStore,
+  keys: { key: Uint8Array; end?: Uint8Array; prevKv?: true },
+  first: number,
+  last: number,
+): AsyncGenerator<readonly WatchEvent[]> {
+  if (first > last) return;
+  const stop = new AbortController();
+  const query = { ...keys, startRevision: first, progress: true };
+  try {
+    for await (const { revision, events } of store.watch(query, stop.signal)) {
+      if (revision <= last && events.length > 0) yield events;
+      if (revision >= last) return;
+    }
+  } finally {
+    stop.abort();
+  }
 }

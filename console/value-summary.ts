@@ -1,79 +1,59 @@
 // Summarizes a stored object in a few words for display next to its key. Kinds without their own
 // summarizer show their phase.
-type Summarizer = (object: Record<string, unknown>) => string;
+import type { JsonObject } from '../apiserver/apimachinery/kube-object.js';
+import {
+  getInt,
+  getObjects,
+  getOptionalInt,
+  getString,
+  getStringMap,
+} from '../apiserver/apimachinery/field-accessors.js';
 
-const getPath = (value: unknown, ...path: readonly (string | number)[]): unknown =>
-  path.reduce<unknown>(
-    (found, step) =>
-      typeof found === 'object' && found !== null
-        ? (found as Record<string | number, unknown>)[step] // Safe because it is an object.
-        : undefined,
-    value,
-  );
+const phaseOf = (object: JsonObject): string => getString(object, 'status', 'phase');
 
-const scalarToString = (value: unknown): string =>
-  typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
-    ? String(value)
-    : '';
+const listImages = (object: JsonObject, ...template: readonly string[]): string =>
+  getObjects(object, 'spec', ...template, 'containers')
+    .map((container) => getString(container, 'image'))
+    .join(', ');
 
-const listImages = (spec: unknown): string => {
-  const containers = getPath(spec, 'containers');
-  return Array.isArray(containers)
-    ? containers.map((each) => scalarToString(getPath(each, 'image'))).join(', ')
-    : '';
-};
+function summarizeReplicas(object: JsonObject): string {
+  const desired = getOptionalInt(object, 'spec', 'replicas') ?? '';
+  const ready = getInt(object, 'status', 'readyReplicas') || 'none';
+  return `${desired} × ${listImages(object, 'template', 'spec')}, ${ready} ready`;
+}
 
-const summarizeReplicas: Summarizer = (object) => {
-  const desired = scalarToString(getPath(object, 'spec', 'replicas'));
-  const ready = scalarToString(getPath(object, 'status', 'readyReplicas'));
-  const image = listImages(getPath(object, 'spec', 'template', 'spec'));
-  return `${desired} × ${image}, ${ready === '' || ready === '0' ? 'none' : ready} ready`;
-};
-
-const summarizeFirstEntry: Summarizer = (object) => {
-  const data = getPath(object, 'data');
-  if (typeof data !== 'object' || data === null) return 'ConfigMap with no data';
-  const [[name, value] = ['', ''], ...others] = Object.entries(data);
-  return `${name}: ${scalarToString(value).split('\n')[0] ?? ''}${others.length > 0 ? `, ${others.length} more` : ''}`;
-};
-
-const summarizerByKind: Readonly<Record<string, Summarizer>> = {
-  ConfigMap: summarizeFirstEntry,
-  DaemonSet: (object) => listImages(getPath(object, 'spec', 'template', 'spec')),
+const summarizerByKind: Readonly<Record<string, (object: JsonObject) => string>> = {
+  ConfigMap: (object) => {
+    const [first, ...others] = Object.entries(getStringMap(object, 'data'));
+    if (first === undefined) return 'ConfigMap with no data';
+    const more = others.length > 0 ? `, ${others.length} more` : '';
+    return `${first[0]}: ${first[1].split('\n')[0] ?? ''}${more}`;
+  },
+  DaemonSet: (object) => listImages(object, 'template', 'spec'),
   Deployment: summarizeReplicas,
-  Lease: (object) => scalarToString(getPath(object, 'spec', 'holderIdentity')),
-  Namespace: (object) => scalarToString(getPath(object, 'status', 'phase')),
+  Lease: (object) => getString(object, 'spec', 'holderIdentity'),
   Pod: (object) => {
-    const phase = scalarToString(getPath(object, 'status', 'phase'));
-    const node = scalarToString(getPath(object, 'spec', 'nodeName'));
-    return [
-      listImages(getPath(object, 'spec')),
-      node && `on ${node}`,
-      phase === 'Pending' ? '' : phase,
-    ]
-      .filter(Boolean)
-      .join(', ');
+    const node = getString(object, 'spec', 'nodeName');
+    const phase = phaseOf(object) === 'Pending' ? '' : phaseOf(object);
+    return [listImages(object), node && `on ${node}`, phase].filter(Boolean).join(', ');
   },
   ReplicaSet: summarizeReplicas,
   // A Secret's data is revealed only on explicit request.
   Secret: () => 'hidden',
   Service: (object) => {
-    const port = scalarToString(getPath(object, 'spec', 'ports', 0, 'port'));
-    const address = scalarToString(getPath(object, 'spec', 'clusterIP'));
-    return [address, port === '' ? '' : `port ${port}`].filter(Boolean).join(', ');
+    const port = getOptionalInt(getObjects(object, 'spec', 'ports')[0], 'port');
+    const address = getString(object, 'spec', 'clusterIP');
+    return [address, port && `port ${port}`].filter(Boolean).join(', ');
   },
   StatefulSet: summarizeReplicas,
 };
 
 const maxLength = 60;
 
-export function summarizeObject(object: unknown): string {
-  if (typeof object !== 'object' || object === null) return '';
-  const kind = scalarToString(getPath(object, 'kind'));
+export function summarizeObject(object: JsonObject | undefined): string {
+  if (object === undefined) return '';
+  const kind = getString(object, 'kind');
   const summarize = Object.hasOwn(summarizerByKind, kind) ? summarizerByKind[kind] : undefined;
-  // Safe because of the check above.
-  const summary = summarize
-    ? summarize(object as Record<string, unknown>)
-    : scalarToString(getPath(object, 'status', 'phase'));
+  const summary = (summarize ?? phaseOf)(object);
   return summary.length <= maxLength ? summary : `${summary.slice(0, maxLength - 1)}…`;
 }

@@ -1,28 +1,9 @@
-// Connects the console to the member processes: their event streams and process control.
-import type { MemberLink } from '../../console/member-link.js';
+// Lets the console kill, pause, restart and restore the member processes.
+import type { MemberProcesses } from '../../console/member-link.js';
 import { ConsoleRequestError } from '../../console/control-commands.js';
-import type { MemberProcesses } from '../../console/processes.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';
-
-/** @param onLeader Called whenever a member reports that it is the leader. */
-export const createMemberLinks = (
-  members: readonly MemberProcess[],
-  onLeader: (name: string) => void,
-): readonly MemberLink[] =>
-  members.map((member) => ({
-    name: member.name,
-    sendCommand: (command) => {
-      member.sendCommand(command);
-    },
-    subscribe: (onEvents) =>
-      member.subscribe((events) => {
-        for (const event of events)
-          if (event.type === 'status' && event.role === 'leader') onLeader(event.member);
-        onEvents(events);
-      }),
-  }));
 
 export function createProcessControl(
   members: readonly MemberProcess[],

@@ -7,17 +7,18 @@ import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../console/console-server.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../cluster/flags/config.js';
-import { requireFlag, parseArguments } from '../../runtime/flag-parser.js';
+import { parseArguments, requireFlag } from '../../runtime/flag-parser.js';
 import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { learnFlags } from './flags.js';
-import { createMemberLinks, createProcessControl } from './console-adapter.js';
+import { createProcessControl } from './console-adapter.js';
 import { freePorts } from '../../runtime/net/free-ports.js';
-import { TcpProxy } from './tcp-proxy.js';
+import { startTcpProxy } from './tcp-proxy.js';
 import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
 import { runControlCommand, writeConsoleAddress } from './control-commands.js';
+import type { MemberState } from '../../console/events.js';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
@@ -79,16 +80,14 @@ async function startLearnCluster(
   const endpoints = members.map(({ addresses }) => addresses.clientUrl);
   const store = await connectEtcd({ endpoints, connectTimeoutMs });
   cleanups.push(() => store.close());
-  let leader = '';
-  const { securePort, clientPort } = await startProxies(members, () => leader, cleanups);
+  const { securePort, clientPort } = await startProxies(members, cleanups);
   const kubeconfig = await writeKubeconfig(dir, members, securePort);
+  const etcdEndpoint = `http://127.0.0.1:${clientPort}`;
   consoleServer = await ConsoleServer.listen({
     port: requireFlag(flags, 'console-port'),
     store,
     keyRoot: '/registry',
-    links: createMemberLinks(members, (name) => {
-      leader = name;
-    }),
+    links: members,
     clock: systemClock,
     mayControl: true,
     processes: createProcessControl(members, store),
@@ -96,14 +95,14 @@ async function startLearnCluster(
     hasSimulation: flags['simulated-nodes'] !== 0,
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,
-    etcdEndpoint: `http://127.0.0.1:${clientPort}`,
+    etcdEndpoint,
   });
   const link = consoleServer.newLink();
   const cookie = consoleServer.newCookie();
   cleanups.push(consoleServer.close.bind(consoleServer));
   cleanups.push(limitHistorySize(store, requireFlag(flags, 'history-bytes')));
   await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie });
-  return formatInstructions(link, { kubeconfig, clientPort }, count);
+  return formatInstructions(link, kubeconfig, etcdEndpoint, count);
 }
 
 /** Heartbeats are off, so that the store changes only when the user causes it. */
@@ -124,18 +123,15 @@ function cleanUpOnExit(members: readonly MemberProcess[], dir: string | undefine
  */
 async function startProxies(
   members: readonly MemberProcess[],
-  leader: () => string,
   cleanups: (() => void)[],
 ): Promise<{ readonly securePort: number; readonly clientPort: number }> {
   const startProxy = async (portOf: (addresses: MemberAddresses) => number): Promise<number> => {
-    const proxy = await TcpProxy.listen(() => {
+    const proxy = await startTcpProxy(() => {
       const running = members.filter(({ state }) => state === 'running');
-      const target = running.find(({ name }) => name === leader()) ?? running[0];
+      const [target] = running.sort((one, other) => other.ledAt - one.ledAt);
       return target && portOf(target.addresses);
     });
-    cleanups.push(() => {
-      proxy.close();
-    });
+    cleanups.push(proxy.close);
     return proxy.port;
   };
   return {
@@ -144,26 +140,19 @@ async function startProxies(
   };
 }
 
-interface ClientAccess {
-  readonly kubeconfig: string;
-  /** The port of the etcd API. */
-  readonly clientPort: number;
-}
-
-const formatInstructions = (link: string, access: ClientAccess, count: number): string => {
-  const { kubeconfig, clientPort } = access;
+function formatInstructions(link: string, kubeconfig: string, etcdUrl: string, count: number) {
   const members = count === 1 ? 'One member runs' : `${count} members run`;
   return [
     `${members} on this machine. Open the console, which has the lessons:`,
     `  ${link}`,
     'Then, in another terminal:',
-    `  export KUBECONFIG=${shellQuote(kubeconfig)} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,
+    `  export KUBECONFIG=${shellQuote(kubeconfig)} ETCDCTL_ENDPOINTS=${etcdUrl}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
     'The link works once. `frontdesk learn link` prints another. Press Ctrl-C to stop the cluster.',
     '',
   ].join('\n');
-};
+}
 
 /** Suggests an alias when `frontdesk` is not on the PATH, as in a clone or under npx. */
 const aliasFor = (program: string): readonly string[] =>
@@ -178,7 +167,7 @@ async function createMembers(
   dir: string,
   count: number,
   serverFlags: readonly string[],
-  onStateChange: (name: string, state: MemberProcess['state']) => void,
+  onStateChange: (name: string, state: MemberState) => void,
 ): Promise<readonly MemberProcess[]> {
   const addresses = await loadMemberAddresses(dir, count);
   const initialCluster = addresses.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');

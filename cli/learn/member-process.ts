@@ -2,12 +2,10 @@
 // reports its events over the IPC channel.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberLink, MemberControlCommand } from '../../console/member-link.js';
-import type { ConsoleEvent } from '../../console/events.js';
+import type { MemberControlCommand, MemberLink } from '../../console/member-link.js';
+import type { ConsoleEvent, MemberState } from '../../console/events.js';
 import type { FromMember, ToMember } from '../process/ipc.js';
 import { frontdeskCommand } from '../process/own-command.js';
-
-export type MemberState = Extract<ConsoleEvent, { type: 'state' }>['state'];
 
 export interface MemberAddresses {
   readonly name: string;
@@ -24,6 +22,8 @@ const maxBufferedEvents = 1_000;
 
 export class MemberProcess implements MemberLink {
   readonly addresses: MemberAddresses;
+  /** When the member last reported that it is the leader, or 0 if it has not since it started. */
+  ledAt = 0;
   readonly #argv: readonly string[];
   readonly #onStateChange: (state: MemberState) => void;
   #child: ChildProcess | undefined;
@@ -56,10 +56,6 @@ export class MemberProcess implements MemberLink {
     return this.#state;
   }
 
-  get log(): string {
-    return this.#log;
-  }
-
   /**
    * Starts or resumes the process. Resolves when it is ready, and rejects if it exits before that.
    */
@@ -74,8 +70,11 @@ export class MemberProcess implements MemberLink {
     const child = spawn(program, argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.#child = child;
     this.#log = '';
+    this.ledAt = 0;
     this.#setState('starting');
     child.on('message', (message: FromMember) => {
+      for (const event of message.events)
+        if (event.type === 'status' && event.role === 'leader') this.ledAt = event.at;
       if (this.#onEvents) this.#onEvents(message.events);
       else
         this.#bufferedEvents = [...this.#bufferedEvents, ...message.events].slice(
@@ -89,11 +88,7 @@ export class MemberProcess implements MemberLink {
       this.#child = undefined;
       this.#setState('down');
     });
-    const ready = new Promise<'ready'>((resolve) => {
-      child.stdout?.once('data', () => {
-        resolve('ready');
-      });
-    });
+    const ready = child.stdout && once(child.stdout, 'data').then(() => 'ready');
     child.stdout?.resume();
     if ((await Promise.race([ready, exited])) !== 'ready')
       throw new Error(

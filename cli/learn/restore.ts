@@ -3,10 +3,10 @@
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { encodeUtf8 } from '../../runtime/utf8.js';
-import type { RestoreResult } from '../../console/processes.js';
 import { restoreBackup, statusOfBackup, type KeyValueStore } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import type { MemberProcess } from './member-process.js';
+import type { RestoreResult } from '../../console/member-link.js';
 
 /** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
 const revisionMargin = 1000;

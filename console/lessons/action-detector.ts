@@ -1,6 +1,6 @@
 // Derives the actions that lesson steps wait for from console events. For example, a request and
 // its response become one action, and a member's failure is combined with its Raft role.
-import type { ConsoleEvent, Time } from '../events.js';
+import type { ConsoleEvent, EventOfType, MemberState, Time } from '../events.js';
 
 export type LessonAction = { readonly at: Time } & (
   | {
@@ -25,7 +25,7 @@ export type LessonAction = { readonly at: Time } & (
   | { readonly type: 'late' }
   | {
       readonly type: 'member';
-      readonly state: Extract<ConsoleEvent, { type: 'state' }>['state'];
+      readonly state: MemberState;
       readonly wasLeader: boolean;
       /** The number of unhealthy members after this change. */
       readonly unhealthy: number;
@@ -38,7 +38,7 @@ export type LessonAction = { readonly at: Time } & (
   | { readonly type: 'restored' }
 );
 
-type RequestEvent = Extract<ConsoleEvent, { type: 'request' }>;
+type RequestEvent = EventOfType<'request'>;
 
 /** The maximum number of open requests to track. The oldest are dropped first. */
 const maxOpenRequests = 1000;
@@ -90,11 +90,7 @@ export class ActionDetector {
    * The request stays tracked until it ends, because a watch that fails mid-stream gets a second
    * response event.
    */
-  #onResponse({
-    id,
-    code,
-    at,
-  }: Extract<ConsoleEvent, { type: 'response' }>): readonly LessonAction[] {
+  #onResponse({ id, code, at }: EventOfType<'response'>): readonly LessonAction[] {
     const request = this.#openRequests.get(id);
     if (request === undefined) return [];
     const { verb, plural, path } = request;
@@ -102,7 +98,7 @@ export class ActionDetector {
     return [{ type: 'response', at, verb, plural, path: path.replace(/\?.*/, ''), code, ms }];
   }
 
-  #onMemberState({ member, state, at }: Extract<ConsoleEvent, { type: 'state' }>): LessonAction {
+  #onMemberState({ member, state, at }: EventOfType<'state'>): LessonAction {
     if (state === 'running') this.#unhealthy.delete(member);
     else this.#unhealthy.add(member);
     return {
@@ -115,11 +111,7 @@ export class ActionDetector {
   }
 
   /** Detects a compaction once, although every member reports it. */
-  #onMemberStatus({
-    leader,
-    compacted = 0,
-    at,
-  }: Extract<ConsoleEvent, { type: 'status' }>): readonly LessonAction[] {
+  #onMemberStatus({ leader, compacted = 0, at }: EventOfType<'status'>): readonly LessonAction[] {
     // Keep the last leader during an election, so that its failure can be attributed to the leader.
     this.#leader = leader ?? this.#leader;
     const before = this.#compactedRevision;

@@ -1,14 +1,10 @@
 // Turns recordings into a report without Secret values, and a report into one HTML file.
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { bundlePath } from '../../apiserver/paths.js';
-import { protobufToJson } from '../../apiserver/storage/stored-protobuf.js';
 import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
-import { decodeUtf8 } from '../../runtime/utf8.js';
-import { isSmallEnoughToParse } from '../stored-value.js';
+import { isSmallEnoughToParse, parseObject } from '../stored-value.js';
 import { mergeWrites } from './log-rows.js';
 import { packReport } from './packed-report.js';
 import type { RecordedWrite, Recording } from './recording.js';
@@ -33,7 +29,7 @@ const ownFields = new Set(['outcome', 'failedAt']);
 
 export async function buildReport({ summary, runs, secrets = [] }: ReportInput): Promise<Report> {
   const stored = [...runs.values()].flatMap((recording) => recording.secrets);
-  const redactor = new Redactor([...stored, ...secrets].map(parse));
+  const redactor = new Redactor([...stored, ...secrets].map(parseObject));
   const logs: RunLog[] = [];
   for (const [title, recording] of runs) {
     const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);
@@ -50,15 +46,6 @@ const shorten = (text: string): string =>
   text.length <= maxTextLength
     ? text
     : `${text.slice(0, maxTextLength)}\n… ${text.length - maxTextLength} more characters are left out.`;
-
-function parse(value: Uint8Array): Json | undefined {
-  try {
-    return parseTrustedJson(decodeUtf8(protobufToJson(value)));
-  } catch {
-    // An etcd client can store any bytes under the prefix.
-    return undefined;
-  }
-}
 
 /** Clients routinely look for an object that does not exist. */
 const isRejected = ({ code = 0, verb }: RequestRecord): boolean =>
@@ -99,7 +86,7 @@ function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): str
   if (after === undefined) return '';
   if (![before ?? after, after].every(isSmallEnoughToParse))
     return '@The object is too large to compare.';
-  const [old, next] = [before && parse(before), parse(after)];
+  const [old, next] = [before && parseObject(before), parseObject(after)];
   if (next === undefined) return '@The value is not a Kubernetes object.';
   if (old === undefined && type === 'updated') return '@The previous version has been compacted.';
   return yamlDiff(old && redactor.object(old), redactor.object(next));

@@ -1,9 +1,10 @@
 // Copies the requests and writes of a cluster, so that a report can be made after it has stopped.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { Author } from '../../apiserver/storage/revision-timeline.js';
-import { decodeUtf8, encodeUtf8 } from '../../runtime/utf8.js';
-import { prefixEnd, type KeyValueStore, type WatchEvent } from '../../store/index.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import type { KeyValueStore } from '../../store/index.js';
 import type { ResourceOfKey } from '../viewer-permissions.js';
+import { rangeOf, readHistory, typeOfChange } from '../stored-value.js';
 
 export interface RecordedWrite {
   readonly key: string;
@@ -43,25 +44,27 @@ export async function record(source: RecordingSource): Promise<Recording> {
   const oldest = Math.max(compactRevision, 1);
   const first = Math.max(start.revision + 1, oldest, last - maxRevisions + 1);
   const writes: RecordedWrite[] = [];
-  for await (const { type, kv, prevKv } of readEvents(store, `${keyRoot}/`, first, last)) {
-    const key = decodeUtf8(kv.key);
-    const resource = source.resourceOf(key);
-    if (resource === undefined) continue;
-    writes.push({
-      key,
-      revision: kv.modRevision,
-      type: type === 'delete' ? 'deleted' : kv.version === 1 ? 'created' : 'updated',
-      resource,
-      author: source.authorOf(kv.modRevision),
-      before: prevKv?.value,
-      after: type === 'put' ? kv.value : undefined,
-    });
-  }
-  const secretsPrefix = `${keyRoot}/secrets/`;
-  const { kvs } = await store.range(rangeOf(secretsPrefix));
-  const secrets = kvs.map(({ value }) => value);
-  for await (const { prevKv } of readEvents(store, secretsPrefix, oldest, last))
-    if (prevKv) secrets.push(prevKv.value);
+  const keys = { ...rangeOf(`${keyRoot}/`), prevKv: true } as const;
+  for await (const events of readHistory(store, keys, first, last))
+    for (const event of events) {
+      const { type, kv, prevKv } = event;
+      const key = decodeUtf8(kv.key);
+      const resource = source.resourceOf(key);
+      if (resource === undefined) continue;
+      writes.push({
+        key,
+        revision: kv.modRevision,
+        type: typeOfChange(event),
+        resource,
+        author: source.authorOf(kv.modRevision),
+        before: prevKv?.value,
+        after: type === 'put' ? kv.value : undefined,
+      });
+    }
+  const secretKeys = rangeOf(`${keyRoot}/secrets/`);
+  const secrets = (await store.range(secretKeys)).kvs.map(({ value }) => value);
+  for await (const events of readHistory(store, { ...secretKeys, prevKv: true }, oldest, last))
+    for (const { prevKv } of events) if (prevKv) secrets.push(prevKv.value);
 
   const received = (requests.at(-1)?.id ?? 0) - start.lastId;
   const dropped = received - requests.filter(({ id }) => id > start.lastId).length;
@@ -70,28 +73,4 @@ export async function record(source: RecordingSource): Promise<Recording> {
     ...(first > start.revision + 1 ? [`Changes before revision ${first} are left out.`] : []),
   ];
   return { requests, writes, secrets, isLogFull: dropped > 0, omissions };
-}
-
-function rangeOf(prefix: string): { key: Uint8Array; end: Uint8Array } {
-  const key = encodeUtf8(prefix);
-  return { key, end: prefixEnd(key) };
-}
-
-async function* readEvents(
-  store: KeyValueStore,
-  prefix: string,
-  first: number,
-  last: number,
-): AsyncGenerator<WatchEvent> {
-  if (first > last) return;
-  const stop = new AbortController();
-  const query = { ...rangeOf(prefix), startRevision: first, prevKv: true, progress: true };
-  try {
-    for await (const { revision, events } of store.watch(query, stop.signal)) {
-      if (revision <= last) yield* events;
-      if (revision >= last) return;
-    }
-  } finally {
-    stop.abort();
-  }
 }

@@ -16,8 +16,8 @@ let viewer: Viewer;
 beforeAll(async () => {
   server = createServer((_request, response) => {
     responses.push(response);
-    const isWelcome = () => Promise.resolve(true);
-    new EventStream(response, chronicle, () => Promise.resolve({}), undefined, isWelcome).run();
+    const [hello, isStillValid] = [async () => ({}), async () => true];
+    new EventStream(response, { eventBuffer: chronicle, hello, isStillValid }).run();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.

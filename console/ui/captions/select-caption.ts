@@ -1,18 +1,18 @@
 // Selects the caption for a frame. The first template whose scene and condition match is used.
 // Captions use short, plain English, with real names, keys, revisions and times.
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
-import type { Hello } from '../state/api-types.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
-import { largePanel, dim, plain } from './detail-panel.js';
+import { dim, largePanel, plain } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
 import { leaderOf, membersAt } from '../view-model/members.js';
 import { pluralize } from './format.js';
 import type { Frame } from '../view-model/frame.js';
-import type { RequestCaptionContext, CaptionTemplate, CaptionContext, Caption } from './types.js';
+import type { Caption, CaptionContext, CaptionTemplate, RequestCaptionContext } from './types.js';
 import { memberCaptions } from './member-events.js';
 import { requestCaptions } from './request-events.js';
+import type { Hello } from '../../api-types.js';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 

@@ -3,24 +3,24 @@
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import type { SourcedLine } from '../../events.js';
 import type { SelectedItem } from '../state/selection.js';
-import type { KeyResponse } from '../state/api-types.js';
 import { formatRequestLine } from './http.js';
 import {
   added,
-  dim,
   columnsPanel,
-  plain,
+  dim,
   errorLine,
   formatYamlDiff,
+  plain,
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { shortKey, formatBytes } from './format.js';
+import { formatBytes, shortKey } from './format.js';
 import { causeOf, writerOf } from '../view-model/writers.js';
 import { describeChange } from './actions.js';
 import { nameInKey } from './key-kinds.js';
 import type { Column } from '../state/records.js';
 import type { Caption } from './types.js';
+import type { HistoryEntry, KeyResponse } from '../../api-types.js';
 
 export interface SheetContent {
   readonly text?: string;
@@ -65,7 +65,7 @@ export const collapseVerboseFields = (yaml: string): string =>
     })
     .replace(/^( *kubectl\.kubernetes\.io\/last-applied-configuration: ).*(?:\n {6,}.*)*/m, '$1…');
 
-type Change = Pick<KeyResponse['history'][number], 'type' | 'changes'>;
+type Change = Pick<HistoryEntry, 'type' | 'changes'>;
 
 /** Returns true if the change creates the object, which shows as the addition of its `kind`. */
 const isCreation = ({ type, changes }: Change): boolean =>

@@ -1,7 +1,7 @@
 // The caption and `kubectl get` table for a key prefix at the displayed revision.
 import { pluralize, shortKey } from './format.js';
-import type { TableResponse } from '../state/api-types.js';
 import type { SelectionCaption } from './selection.js';
+import type { TableResponse } from '../../api-types.js';
 
 const columnGap = 3;
 

@@ -1,6 +1,6 @@
 // Follows the writes of all users, including built-in controllers, which make no HTTP requests. It
 // gives their keys rows and schedules the columns of the controller view.
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { EventOfType, Time } from '../../events.js';
 import { isBackgroundNoise, isBuiltInUser } from '../captions/client-kinds.js';
 import { keyOfRequest } from '../captions/http.js';
 import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/key-kinds.js';
@@ -26,7 +26,7 @@ export class ControllerNarrator {
     this.#cursor = cursor;
   }
 
-  onChanged({ revision, changes }: Extract<ConsoleEvent, { type: 'changed' }>): void {
+  onChanged({ revision, changes }: EventOfType<'changed'>): void {
     const author = this.#eventStore.authors.get(revision);
     const change = changes.find(({ key }) => key === author?.key) ?? changes[0];
     if (change === undefined || this.#eventStore.isHidden(change)) return;
@@ -40,14 +40,14 @@ export class ControllerNarrator {
     this.#add({ type: 'write', key, revision }, isStatus ? statusDisplaySeconds : displaySeconds);
   }
 
-  onResponse({ id, code }: Extract<ConsoleEvent, { type: 'response' }>): void {
+  onResponse({ id, code }: EventOfType<'response'>): void {
     const request = this.#eventStore.requests.get(id);
     if (code !== 409 || request === undefined || isBackgroundNoise(request)) return;
     const key = request.txn?.key ?? keyOfRequest(request);
     this.#add({ type: 'conflict', key, revision: 0, request: id }, displaySeconds);
   }
 
-  onLateEvent({ id, revision }: Extract<ConsoleEvent, { type: 'late' }>): void {
+  onLateEvent({ id, revision }: EventOfType<'late'>): void {
     const { requests, revisions } = this.#eventStore;
     const changes = revisions.get(revision)?.changes ?? [];
     const change = changes.find(({ key }) => resourceInKey(key) === requests.get(id)?.plural);

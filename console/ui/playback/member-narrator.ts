@@ -1,5 +1,5 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, lateHeartbeatFraction, leaderOf, membersAt } from '../view-model/members.js';
 import type { Scene } from './schedule.js';
@@ -88,7 +88,7 @@ export class MemberNarrator {
     }
   }
 
-  onStateChange(event: Extract<ConsoleEvent, { type: 'state' }>): void {
+  onStateChange(event: EventOfType<'state'>): void {
     const { state, member } = event;
     if (state === 'down' && member === this.#leader) this.#leader = undefined;
     const earlier = this.#eventStore.member(member).states.filter(({ at }) => at < event.at);

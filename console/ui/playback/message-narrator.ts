@@ -1,6 +1,6 @@
 // Schedules the messages between members. While the Raft view is open, playback waits for each
 // message to arrive, so that its effect is never drawn before it.
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { EventOfType, Time } from '../../events.js';
 import { isWrite } from '../captions/client-kinds.js';
 import type { EventStore } from '../state/event-store.js';
 import type { RequestRecord } from '../state/records.js';
@@ -8,7 +8,7 @@ import { membersAt } from '../view-model/members.js';
 import type { PlaybackCursor } from './cursor.js';
 import { clientName, flightSecondsOf, type Flight } from './schedule.js';
 
-type MessageEvent = Extract<ConsoleEvent, { type: 'message' }>;
+type MessageEvent = EventOfType<'message'>;
 
 /** Equal messages within this time were sent together, to different members. */
 const broadcastMs = 5;
@@ -71,7 +71,7 @@ export class MessageNarrator {
   }
 
   /** The leader reports a follower's disk when it processes the acknowledgment. */
-  onSaved({ member, by, index }: Extract<ConsoleEvent, { type: 'saved' }>): void {
+  onSaved({ member, by, index }: EventOfType<'saved'>): void {
     if (member === by) return;
     const held = this.#cursor.schedule.flights
       .slice(-50)

@@ -1,22 +1,22 @@
 // Narrates one request at a time, stage by stage, and shows each stage long enough to read its
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
-import { requestStages, type ConsoleEvent } from '../../events.js';
+import { requestStages, type ConsoleEvent, type EventOfType } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import { isInteractive, isWrite } from '../captions/client-kinds.js';
 import { keyOfRequest } from '../captions/http.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
 import {
-  noDefaultsDisplayTime,
-  isPausedAt,
   chooseDetailLevel,
-  getDisplayTime,
-  sameCommandMs,
   diskDisplaySeconds,
-  type NarratedRequest,
+  getDisplayTime,
+  isPausedAt,
+  noDefaultsDisplayTime,
+  sameCommandMs,
   type DetailLevel,
+  type NarratedRequest,
 } from './detail-level.js';
-import { nextLocation, type MarkerLocation, type Scene, type RequestTrack } from './schedule.js';
+import { nextLocation, type MarkerLocation, type RequestTrack, type Scene } from './schedule.js';
 import type { RequestRecord } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
 
@@ -253,7 +253,7 @@ export class RequestNarrator {
     return true;
   }
 
-  #onResponse({ code, at }: Extract<ConsoleEvent, { type: 'response' }>): void {
+  #onResponse({ code, at }: EventOfType<'response'>): void {
     if (this.#current === undefined) return;
     const { track, detailLevel } = this.#current;
     if (code < 400) {

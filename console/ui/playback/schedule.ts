@@ -1,6 +1,6 @@
 // The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
 // milliseconds) and playback time (seconds since the first event).
-import type { ConsoleEvent, RaftMessage, RequestStage, Time } from '../../events.js';
+import type { EventOfType, RaftMessage, RequestStage, Time } from '../../events.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 /** The locations of a request's marker, from top to bottom. */
@@ -79,7 +79,7 @@ export interface CaptionCue {
   /** The revision of a compaction or a snapshot. */
   readonly revision?: number;
   readonly action?: Action;
-  readonly restore?: Extract<ConsoleEvent, { type: 'restored' }>;
+  readonly restore?: EventOfType<'restored'>;
 }
 
 /** One column of the controller view. */

@@ -1,6 +1,6 @@
 // Maps events from real time onto playback time. It first sorts the events of all members.
 // Scheduled events never move, so a playback position always shows the same state.
-import type { ConsoleEvent, Time } from '../../events.js';
+import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
 import { ControllerNarrator } from './controller-narrator.js';
 import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
@@ -155,7 +155,7 @@ export class PlaybackScheduler {
     }
   }
 
-  #scheduleMessage(event: Extract<ConsoleEvent, { type: 'message' }>): void {
+  #scheduleMessage(event: EventOfType<'message'>): void {
     const { request } = this.#requestNarrator;
     if (event.kind === 'heartbeat') this.messageNarrator.onHeartbeat(event);
     else if (!this.#isBusy && this.messageNarrator.isShown(event, request)) {

@@ -1,7 +1,14 @@
 // Filters the rows of a run, and folds repetitions such as a retry loop.
 import type { LogRow, RunLog } from '../../report/report-types.js';
-import type { statusFilters } from '../../request-table-types.js';
 import { clientNameOf } from '../captions/client-kinds.js';
+
+/** The values of the status filter, apart from status codes. */
+export const statusFilters = {
+  rejected: 'Rejected',
+  fault: 'Injected fault',
+  changed: 'Changed an object',
+  open: 'Open',
+} as const;
 
 /** An empty filter matches all rows. */
 export interface RowFilter {

@@ -2,7 +2,6 @@
 import { Fragment } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { LogRow, RunLog } from '../../report/report-types.js';
-import { statusFilters } from '../../request-table-types.js';
 import { shortUserName } from '../captions/client-kinds.js';
 import { formatDuration, pluralize } from '../captions/format.js';
 import {
@@ -11,6 +10,7 @@ import {
   groupRepeats,
   isBackground,
   noFilter,
+  statusFilters,
   type RowFilter,
   type RowGroup,
 } from './log-view.js';

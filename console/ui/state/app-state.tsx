@@ -1,6 +1,6 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal } from '@preact/signals';
-import type { ConsoleEvent, Breakpoint, ControlCommand } from '../../events.js';
+import type { Breakpoint, ConsoleEvent, ControlCommand } from '../../events.js';
 import type { SelectedItem } from './selection.js';
 import { Controls } from '../components/controls.js';
 import { PlaybackScheduler } from '../playback/scheduler.js';
@@ -9,7 +9,7 @@ import { layoutFor } from '../view-model/timeline-layout.js';
 import { computeControllerChart } from '../view-model/controller-chart.js';
 import { BackgroundFilter, filterDelayMs } from './background-filter.js';
 import { EventStore } from './event-store.js';
-import { positionAt, playbackTimeOfColumn } from '../playback/animation.js';
+import { playbackTimeOfColumn, positionAt } from '../playback/animation.js';
 import { shortKey } from '../captions/format.js';
 import { KeyBrowserState } from './key-browser.js';
 import { computeFrame, type Frame } from '../view-model/frame.js';
@@ -17,7 +17,7 @@ import type { KeyListItem } from '../view-model/key-list.js';
 import { PlaybackState, reducedMotion } from '../playback/playback-state.js';
 import type { RequestTrack } from '../playback/schedule.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
-import type { Hello, ListedKeys } from './api-types.js';
+import type { Hello, ListedKeys } from '../../api-types.js';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;
@@ -168,9 +168,9 @@ export class AppState {
       else if (hello.opensOn === 'requests' && hello.hasRequests) this.view.value = 'requests';
     }
     this.hello.value = hello;
-    this.#clockOffsetMs = hello.now === undefined ? -Infinity : hello.now - performance.now();
+    this.#clockOffsetMs = hello.now - performance.now();
     this.#isReplaying = true;
-    this.controls.handleEvent({ breakpoints: hello.armed ?? [] });
+    this.controls.handleEvent({ breakpoints: hello.armed });
     this.isLive.value = true;
   }
 
@@ -231,8 +231,7 @@ export class AppState {
     if (this.isLive.value && this.isPlaying.value)
       this.scheduler.setLivePosition(this.playbackTime.value);
     if (this.#isDirty) this.#scheduleEvents();
-    else if (this.#clockOffsetMs > -Infinity)
-      this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
+    else this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
     if (!this.isPlaying.value) return;
     // Controllers write in bursts, and the first writes of a burst matter most.
     const catchesUp = this.focus.value !== 'controllers';

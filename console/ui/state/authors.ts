@@ -1,5 +1,5 @@
 // Records which user wrote each revision, and which watch event made a built-in controller do so.
-import type { ConsoleEvent, WatchCause } from '../../events.js';
+import type { EventOfType, WatchCause } from '../../events.js';
 import { nameInKey } from '../captions/key-kinds.js';
 
 export interface Author {
@@ -28,7 +28,7 @@ export class AuthorIndex {
     this.#newest = Math.max(this.#newest, revision);
   }
 
-  addCause({ user, name, cause }: Extract<ConsoleEvent, { type: 'reconciled' }>): void {
+  addCause({ user, name, cause }: EventOfType<'reconciled'>): void {
     const oldest = Math.max(cause.revision, this.#newest - maxConcurrentWrites);
     for (let revision = this.#newest; revision > oldest; revision--) {
       const author = this.get(revision);

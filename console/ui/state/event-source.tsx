@@ -4,7 +4,7 @@ import type { ConsoleEvent } from '../../events.js';
 import { restoreFromUrl } from './url-sync.js';
 import type { AppState } from './app-state.js';
 import type { LessonsState } from './lessons.js';
-import type { Hello, ListedKeys } from './api-types.js';
+import type { Hello, ListedKeys } from '../../api-types.js';
 
 /** Returns a function that disconnects. */
 export function connectEventSource(app: AppState, lessons: LessonsState): () => void {

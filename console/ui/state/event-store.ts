@@ -1,21 +1,21 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
-import type { ConsoleEvent, KeyChange } from '../../events.js';
+import type { ConsoleEvent, EventOfType, KeyChange } from '../../events.js';
 import { isBackgroundChange } from '../captions/key-kinds.js';
 import { AuthorIndex } from './authors.js';
-import { evictOldestRequest, applyRequestEvent } from './request-history.js';
+import { applyRequestEvent, evictOldestRequest } from './request-history.js';
 import {
   firstRevisionOfEntry,
   newMember,
   recordMemberStatus,
   type Column,
   type KeyRecord,
-  type ListedKey,
   type MemberRecord,
   type RequestRecord,
   type RevisionRecord,
 } from './records.js';
 import { KeyHistoryIndex, revisionsOf } from './key-history.js';
+import type { ListedKey } from '../../api-types.js';
 
 /** Older requests are evicted, except for open watches. */
 const maxRequests = 20_000;
@@ -36,7 +36,7 @@ export class EventStore {
   readonly #columnByIndex = new Map<number, number>();
   readonly #columnByRevision = new Map<number, number>();
   /** Rate events in arrival order. */
-  readonly rates: Extract<ConsoleEvent, { type: 'rate' }>[] = [];
+  readonly rates: EventOfType<'rate'>[] = [];
   #columns: Column[] = [];
   /** The column number of the first element of `#columns`. */
   #columnsStart = 0;
@@ -189,7 +189,7 @@ export class EventStore {
     }
   }
 
-  #onRequest(event: Extract<ConsoleEvent, { type: 'request' }>): void {
+  #onRequest(event: EventOfType<'request'>): void {
     const request: RequestRecord = { ...event, passed: {}, holds: [] };
     this.requests.set(event.id, request);
     if (event.verb === 'watch') this.watches.push(request);
@@ -197,14 +197,7 @@ export class EventStore {
     evictOldestRequest(this.requests);
   }
 
-  #onLogEntry({
-    index,
-    term,
-    bytes,
-    ids,
-    at,
-    member,
-  }: Extract<ConsoleEvent, { type: 'entry' }>): void {
+  #onLogEntry({ index, term, bytes, ids, at, member }: EventOfType<'entry'>): void {
     this.hasLog = true;
     this.member(member).received.record(index, at);
     const known = this.column(this.#columnByIndex.get(index) ?? Infinity);
@@ -244,7 +237,7 @@ export class EventStore {
     this.#earlierColumns = [];
   }
 
-  #onApplied({ index, revision, at, member }: Extract<ConsoleEvent, { type: 'applied' }>): void {
+  #onApplied({ index, revision, at, member }: EventOfType<'applied'>): void {
     this.member(member).applied.record(index, at);
     const column = this.column(this.#columnByIndex.get(index) ?? Infinity);
     if (column === undefined) {
@@ -264,33 +257,21 @@ export class EventStore {
       this.#columnByRevision.set(each, column.columnNumber);
   }
 
-  #onChanged(event: Extract<ConsoleEvent, { type: 'changed' }>): void {
-    const { revision, changes, at, id, user } = event;
+  #onChanged(event: EventOfType<'changed'>): void {
+    const { revision, changes, at, user } = event;
     if (user !== undefined) this.authors.add(revision, { user });
     const known = this.revisions.get(revision);
-    // Several members may report the same change, but only one knows the request that caused it.
-    if (known !== undefined && known.changes.length > 0 && known.changes.length >= changes.length) {
-      if (id !== undefined) this.revisions.set(revision, { ...known, id });
-      return;
-    }
+    // The initial key list may already have reported these changes.
+    if (known !== undefined && known.changes.length >= changes.length) return;
     this.revisions.set(revision, { ...known, ...event });
     for (const change of changes) this.keyHistories.addChange(revision, change);
     if (this.hasLog || this.#columnByRevision.has(revision) || this.#isHiddenRevision(revision))
       return;
     const column = this.#addColumn({ revision, term: 0, bytes: 0, at, appliedAt: at });
     this.#columnByRevision.set(revision, column.columnNumber);
-    if (id === undefined) return;
-    column.request = id;
-    const request = this.requests.get(id);
-    if (request) request.columnNumber = column.columnNumber;
   }
 
-  #onWatchDelivery({
-    revision,
-    ids,
-    more,
-    at,
-  }: Extract<ConsoleEvent, { type: 'delivered' }>): void {
+  #onWatchDelivery({ revision, ids, more, at }: EventOfType<'delivered'>): void {
     // A watch delivery can be reported before the change itself.
     const placeholder: RevisionRecord = { revision, changes: [], more: 0, at, member: '' };
     const known = this.revisions.get(revision) ?? placeholder;

@@ -1,7 +1,8 @@
 // The known versions of each key, from the initial key list and all later changes.
 import type { KeyChange } from '../../events.js';
-import type { KeyRecord, KeyState, ListedKey, RevisionRecord } from './records.js';
+import type { KeyRecord, KeyState, RevisionRecord } from './records.js';
 import { lastIndexAtMost } from './monotonic-series.js';
+import type { ListedKey } from '../../api-types.js';
 
 /** The limit per key. A Lease changes every few seconds. */
 const maxStatesPerKey = 10_000;

@@ -6,7 +6,7 @@ import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
 import { ActionDetector } from '../../lessons/action-detector.js';
 import type { ConsoleEvent, Time } from '../../events.js';
-import type { Hello } from './api-types.js';
+import type { Hello } from '../../api-types.js';
 
 interface OpenLesson extends LessonPosition {
   readonly beganAt: Time;
@@ -74,7 +74,7 @@ export class LessonsState {
   }
 
   /** Resets the detectors, because the server replays its buffered events on every connection. */
-  begin({ now = 0, canKill, kubeconfig = '', startedAt = 0 }: Hello): void {
+  begin({ now, canKill, kubeconfig = '', startedAt }: Hello): void {
     // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
     if (canKill && this.#latestEventAt === 0) this.isOpen.value = true;
     this.#latestEventAt = Math.max(this.#latestEventAt, now);

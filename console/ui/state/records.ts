@@ -1,8 +1,13 @@
 // The records that EventStore builds from events, for requests, columns, keys and members.
-import type { ConsoleEvent, FieldChange, Breakpoint, RequestStage, Time } from '../../events.js';
+import type {
+  Breakpoint,
+  EventOfType,
+  FieldChange,
+  MemberState,
+  RequestStage,
+  Time,
+} from '../../events.js';
 import { MonotonicSeries } from './monotonic-series.js';
-
-type EventOfType<Type extends ConsoleEvent['type']> = Extract<ConsoleEvent, { type: Type }>;
 
 export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
   user?: string;
@@ -70,7 +75,6 @@ export interface RevisionRecord extends Omit<EventOfType<'changed'>, 'type'> {
 }
 
 export type MemberStatus = EventOfType<'status'>;
-export type MemberState = EventOfType<'state'>['state'];
 
 /** A member's history. The series hold Raft log indexes. */
 export interface MemberRecord {
@@ -116,15 +120,4 @@ export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatu
   saved.record(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, savedAt);
   committed.record(raftStatus.committed, raftStatus.at);
   applied.record(raftStatus.applied, raftStatus.at);
-}
-
-/** A key as returned by GET /keys. */
-export interface ListedKey {
-  readonly key: string;
-  readonly bytes: number;
-  readonly create: number;
-  readonly mod: number;
-  readonly version: number;
-  readonly lease?: string;
-  readonly summary: string;
 }

@@ -3,7 +3,7 @@
 import { signal, useSignalEffect } from '@preact/signals';
 import type { SelectedItem } from './selection.js';
 import type { AppState } from './app-state.js';
-import type { KeyResponse, TableResponse } from './api-types.js';
+import type { KeyResponse, TableResponse } from '../../api-types.js';
 
 interface FetchedDetails {
   /** The key or key prefix. */

@@ -1,7 +1,7 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
-import type { Time } from '../../events.js';
+import type { MemberState, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import type { MemberRecord, MemberState } from '../state/records.js';
+import type { MemberRecord } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 
 export interface MemberView {

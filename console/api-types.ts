@@ -1,7 +1,6 @@
 // The console server's response types, apart from events. Errors are `{message}`, with a
 // human-readable message.
-import type { FieldChange, Breakpoint } from '../../events.js';
-import type { ListedKey } from './records.js';
+import type { Breakpoint, FieldChange } from './events.js';
 
 /** The first message of every event stream. It resets the UI's state. */
 export interface Hello {
@@ -12,19 +11,29 @@ export interface Hello {
   readonly root: string;
   readonly oldestRevision: number;
   readonly revision: number;
-  /** The armed breakpoints. */
-  readonly armed?: readonly Breakpoint[];
+  readonly armed: readonly Breakpoint[];
   /** The current time in the members' clock. */
-  readonly now?: number;
-  readonly kubeconfig?: string;
-  readonly etcdEndpoint?: string;
+  readonly now: number;
+  readonly kubeconfig?: string | undefined;
+  readonly etcdEndpoint?: string | undefined;
   /** True if the viewer can read the request log. */
-  readonly hasRequests?: boolean;
+  readonly hasRequests: boolean;
   /** True if events about the Raft log will follow. */
-  readonly hasLog?: boolean;
-  readonly opensOn?: 'requests' | 'keys';
+  readonly hasLog: boolean | undefined;
+  readonly opensOn: 'requests' | 'keys' | undefined;
   /** When the console was started. It tells a restart from a reconnect. */
-  readonly startedAt?: number;
+  readonly startedAt: number;
+}
+
+export interface ListedKey {
+  readonly key: string;
+  /** The size of the value, or 0 if the value was not read. */
+  readonly bytes: number;
+  readonly create: number;
+  readonly mod: number;
+  readonly version: number;
+  readonly lease?: string;
+  readonly summary: string;
 }
 
 export interface ListedKeys {
@@ -38,24 +47,22 @@ export interface ListedKeys {
 export interface TableResponse {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
+  /** The number of objects, which may exceed the number of rows. Hidden ones are not counted. */
   readonly count: number;
 }
 
-export interface KeyResponse {
-  readonly key: string;
+export interface HistoryEntry {
+  readonly revision: number;
+  readonly type: 'put' | 'delete';
+  readonly changes: readonly FieldChange[];
+}
+
+/** The fields of ListedKey are absent if the key does not exist at the revision. */
+export interface KeyResponse extends ListedKey {
   readonly revision: number;
   /** The value as YAML. */
   readonly value?: string;
   readonly isHidden?: true;
-  readonly bytes: number;
-  readonly create: number;
-  readonly mod: number;
-  readonly version: number;
-  readonly lease?: string;
   readonly etcdctl: string;
-  readonly history: readonly {
-    readonly revision: number;
-    readonly type: 'put' | 'delete';
-    readonly changes: readonly FieldChange[];
-  }[];
+  readonly history: readonly HistoryEntry[];
 }
