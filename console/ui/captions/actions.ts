@@ -1,16 +1,15 @@
 // Captions for the columns of the controller view: a write, its user and its cause.
-import type { KeyRevision } from '../view-model/writers.js';
 import type { EventStore } from '../state/event-store.js';
 import type { ActionView } from '../view-model/controller-chart.js';
-import { formatDuration, kindOf } from './format.js';
-import { nameInKey, resourceInKey } from './key-kinds.js';
-import type { Caption } from './types.js';
+import { formatDuration, kindOf, nameInKey, resourceInKey } from './format.js';
+import type { KeyRevision } from '../state/authors.js';
+import type { Caption } from './detail-panel.js';
 
 const describeKey = (key: string): string => `${kindOf(resourceInKey(key))} \`${nameInKey(key)}\``;
 
 /** Returns a clause such as "Pod `web` was created at revision 12". */
 export function describeChange(eventStore: EventStore, { key, revision }: KeyRevision): string {
-  const state = eventStore.key(key)?.states.findLast((each) => each.revision === revision);
+  const state = eventStore.changeOf(key, revision);
   const verb = state?.isDeleted ? 'deleted' : state?.version === 1 ? 'created' : 'updated';
   return `${describeKey(key)} was ${verb} at revision ${revision}`;
 }

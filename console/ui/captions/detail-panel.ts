@@ -1,10 +1,10 @@
 // Builds the detail panel below a caption as columns of text lines: a request, a YAML diff, a
 // transaction or disk timings.
 import type { FieldChange } from '../../events.js';
-import { formatRequestLine } from './http.js';
-import type { EventStore } from '../state/event-store.js';
-import { formatDuration, shortKey, formatBytes } from './format.js';
+import { formatBytes, formatDuration, shortKey } from './format.js';
 import type { RequestRecord } from '../state/records.js';
+import { formatRequestLine } from './requests.js';
+import type { RequestContext } from './request-events.js';
 
 export type Tone = 'plain' | 'new' | 'error' | 'dim';
 
@@ -17,6 +17,12 @@ export interface DetailPanel {
   /** `commands` is small too, but wraps long lines instead of truncating them. */
   readonly size: 'small' | 'big' | 'commands';
   readonly columns: readonly (readonly PanelLine[])[];
+}
+
+export interface Caption {
+  readonly headline: string;
+  readonly description: string;
+  readonly panel?: DetailPanel | undefined;
 }
 
 export const plain = (text: string): PanelLine => ({ text, tone: 'plain' });
@@ -77,21 +83,14 @@ export function formatYamlDiff(changes: readonly FieldChange[]): readonly PanelL
     if (parentPath !== parent && parentPath !== '') lines.push(dim(`  ${shortPath(parentPath)}:`));
     parent = parentPath;
     const indent = parentPath === '' ? '' : '  ';
-    if (old !== undefined && newValue !== undefined) {
-      lines.push(errorLine(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${newValue}`));
-    } else if (newValue === undefined) lines.push(errorLine(`- ${indent}${name}: ${old ?? ''}`));
-    else lines.push(added(`+ ${indent}${name}: ${newValue}`));
+    if (old !== undefined) lines.push(errorLine(`- ${indent}${name}: ${old}`));
+    if (newValue !== undefined) lines.push(added(`+ ${indent}${name}: ${newValue}`));
   }
   return lines;
 }
 
-export function transactionPanel({
-  txn,
-  response,
-  plural,
-  namespace,
-  name,
-}: RequestRecord): DetailPanel {
+export function transactionPanel(request: RequestRecord): DetailPanel {
+  const { txn, response, plural, namespace, name } = request;
   // A stale resourceVersion is rejected before any transaction is sent, so fall back to the
   // response.
   const expected = txn?.expected ?? response?.expected ?? 0;
@@ -109,18 +108,13 @@ export function transactionPanel({
 }
 
 /** Lists the time from appending the entry until each member persisted it. */
-export function diskTimingPanel(
-  eventStore: EventStore,
-  request: RequestRecord,
-  realTime: number,
-): DetailPanel {
-  const column =
-    request.columnNumber === undefined ? undefined : eventStore.column(request.columnNumber);
+export function diskTimingPanel({ eventStore, request, frame }: RequestContext): DetailPanel {
+  const column = eventStore.column(request.columnNumber);
   const index = column?.index;
   if (column === undefined || index === undefined) return largePanel();
   const lines = [...eventStore.members.values()]
     .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
-    .filter(({ at }) => at <= realTime)
+    .filter(({ at }) => at <= frame.realTime)
     .sort((a, b) => a.at - b.at)
     .map(({ name, at }) => plain(`${name}: on disk after ${formatDuration(at - column.at)}`));
   return largePanel(dim(`log entry ${index}, term ${column.term}`), ...lines);

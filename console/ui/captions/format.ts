@@ -1,7 +1,6 @@
-// Formats users, kinds, objects, durations and sizes for captions.
-import { isInteractive, clientNameOf, shortUserName } from './client-kinds.js';
-import type { RequestRecord } from '../state/records.js';
+// Formats kinds, durations and sizes for captions, and classifies keys.
 import { isResponsive, type MemberView } from '../view-model/members.js';
+import type { KeyChange } from '../../events.js';
 
 const kindByResource: Readonly<Record<string, string>> = {
   configmaps: 'ConfigMap',
@@ -28,43 +27,11 @@ const singular = (plural: string): string =>
     ? `${plural.slice(0, -3)}y`
     : plural.replace(/(ss|x|ch)es$/, '$1').replace(/s$/, '');
 
-const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
+export const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
 /** Converts a resource such as `deployments` to its kind, `Deployment`. */
 export const kindOf = (plural: string): string =>
   kindByResource[plural] ?? capitalize(singular(plural));
-
-/**
- * Returns a display name for the requester, which is its user. The commands of the default
- * administrator are named after their client, such as kubectl.
- */
-export function requesterName(request: RequestRecord): string {
-  const { user, agent } = request;
-  const isOwnCommand = isInteractive(request) && user === 'kubernetes-admin';
-  return user === undefined || isOwnCommand ? clientNameOf(agent) : shortUserName(user);
-}
-
-/**
- * Returns the requester as the subject of a sentence. A person's name is capitalized, but a client
- * name is not.
- */
-export function subjectOf(request: RequestRecord): string {
-  const requester = requesterName(request);
-  if (!isInteractive(request)) return 'A controller';
-  return requester === request.user && /^[a-z]+$/.test(requester)
-    ? capitalize(requester)
-    : requester;
-}
-
-/**
- * Returns the object's name. A create has no name in its URL, so the name comes from the key that
- * it writes.
- */
-export const nameOf = ({ name, txn }: RequestRecord): string =>
-  name === '' && txn !== undefined ? txn.key.slice(txn.key.lastIndexOf('/') + 1) : name;
-
-export const describeObject = (request: RequestRecord): string =>
-  nameOf(request) === '' ? request.plural : `${kindOf(request.plural)} ${nameOf(request)}`;
 
 /** Formats a duration, such as 0.4 ms, 13 ms or 2.1 s. */
 export function formatDuration(ms: number): string {
@@ -94,3 +61,22 @@ export function describeAvailability(members: readonly MemberView[]): string {
   const count = members.filter(isResponsive).length;
   return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} up`;
 }
+
+/** Events and Lease renewals are written all the time, and would push other changes out of view. */
+export const isBackgroundChange = ({ key, version }: Pick<KeyChange, 'key' | 'version'>): boolean =>
+  key.startsWith('/registry/events/') || (key.startsWith('/registry/leases/') && version > 1);
+
+/** The key of a custom resource starts with its API group. Few built-in resources do that. */
+export const isCustomResourceKey = (key: string): boolean =>
+  /^\/registry\/(?!api(?:extensions|registration)\.k8s\.io\/)[^/]+\.[^/]+\//.test(key);
+
+export const isWorkloadKey = (key: string): boolean =>
+  /^\/registry\/(?:deployments|replicasets|statefulsets|daemonsets|jobs|pods)\//.test(key);
+
+export const nameInKey = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+
+/** Returns the resource of a key, such as `pods`. Kubernetes stores Nodes under `minions`. */
+export const resourceInKey = (key: string): string => {
+  const [, , first = '', second = ''] = key.split('/');
+  return first.includes('.') ? second : first === 'minions' ? 'nodes' : first;
+};

@@ -2,12 +2,12 @@
 // entry, notified watchers and timings.
 import { revisionOf } from '../state/entry-revisions.js';
 import { requestStages, type RequestStage } from '../../events.js';
-import { formatRequestLine, formatStatusLine } from './http.js';
-import { dim, plain, transactionPanel, formatYamlDiff, type PanelLine } from './detail-panel.js';
+import { dim, formatYamlDiff, plain, transactionPanel, type PanelLine } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { formatDuration, requesterName } from './format.js';
+import { formatDuration } from './format.js';
 import type { RequestRecord, RevisionRecord } from '../state/records.js';
 import type { SelectionCaption } from './selection.js';
+import { formatLatency, formatRequestLine, formatStatusLine, requesterName } from './requests.js';
 
 const stageLabels: Readonly<Record<RequestStage, string>> = {
   client: 'received',
@@ -24,7 +24,7 @@ interface Milestone {
 
 function listMilestones(eventStore: EventStore, request: RequestRecord): readonly Milestone[] {
   const { passed, response, txn, holds } = request;
-  const column = eventStore.column(request.columnNumber ?? Infinity);
+  const column = eventStore.column(request.columnNumber);
   const index = column?.index;
   const milestones: { label: string; at: number | undefined }[] = [
     ...requestStages.map((stage) => ({ label: stageLabels[stage], at: passed[stage] })),
@@ -69,7 +69,7 @@ function watcherLines(eventStore: EventStore, { delivered }: RevisionRecord): re
 
 export function requestCaption(eventStore: EventStore, request: RequestRecord): SelectionCaption {
   const { at, response, txn, defaulted = [], member, path, method, agent, user } = request;
-  const column = eventStore.column(request.columnNumber ?? Infinity);
+  const column = eventStore.column(request.columnNumber);
   const record = revisionOf(eventStore, request);
   const milestones = listMilestones(eventStore, request);
   // Show the time since the request arrived and since the previous milestone.
@@ -96,7 +96,7 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
   return {
     headline: formatRequestLine(request),
     description: response
-      ? `${formatStatusLine(request)}, after ${formatDuration(response.at - at)}.`
+      ? `${formatStatusLine(request)}, after ${formatLatency(request)}.`
       : 'There is no response yet.',
     sheet: {
       lists: [

@@ -1,244 +1,230 @@
 // Captions for each stage of a request, from the command to the response.
-
-import { isInteractive } from './client-kinds.js';
-import { formatStatusLine, keyOfRequest } from './http.js';
+import type { EventStore } from '../state/event-store.js';
+import type { CaptionCue, Scene } from '../playback/schedule.js';
+import type { Frame } from '../view-model/frame.js';
+import type { RequestRecord } from '../state/records.js';
 import {
   added,
-  largePanel,
+  columnsPanel,
   dim,
   diskTimingPanel,
-  columnsPanel,
-  plain,
   errorLine,
-  httpPanel,
-  transactionPanel,
   formatYamlDiff,
-  type DetailPanel,
+  httpPanel,
+  largePanel,
+  plain,
+  transactionPanel,
+  type Caption,
 } from './detail-panel.js';
-import { quorumSize } from '../view-model/members.js';
 import {
-  formatDuration,
-  kindOf,
-  numberWord,
   describeObject,
-  subjectOf,
+  formatLatency,
+  formatStatusLine,
+  isInteractive,
+  keyOfRequest,
   requesterName,
-} from './format.js';
-import type { RequestRecord } from '../state/records.js';
-import type { RequestCaptionContext, RequestCaptionTemplate } from './types.js';
-import { pausedCaption, disconnectedCaption } from './breakpoints.js';
-import { rejectionCaptions } from './rejections.js';
+  subjectOf,
+} from './requests.js';
+import { rejectionCaption } from './rejections.js';
+import { kindOf, numberWord, pluralize } from './format.js';
+import { leaderOf, quorumSize } from '../view-model/members.js';
+import { revisionOf } from '../state/entry-revisions.js';
+import { breakpointNames } from '../../events.js';
 
-const isStatus = ({ request }: RequestCaptionContext): boolean =>
-  /\/status(?:\?|$)/.test(request.path);
-
-const describeHttpRequest = (): string => 'The client sends an HTTP request to the API server.';
-
-function describeRead({ request }: RequestCaptionContext): string {
-  const revision = /^\/at\/(\d+)\//.exec(request.path)?.[1];
-  if (revision !== undefined)
-    return `The value comes from the store’s history, as of revision ${revision}.`;
-  return request.verb === 'list' && request.name === ''
-    ? `A list is a range read of the keys under \`${keyOfRequest(request)}\`. It creates no revision.`
-    : 'A read adds no log entry and creates no revision.';
+export interface RequestContext {
+  readonly eventStore: EventStore;
+  readonly cue: CaptionCue;
+  readonly frame: Frame;
+  readonly request: RequestRecord;
 }
 
-function appliedPanel({ eventStore, request, revision }: RequestCaptionContext): DetailPanel {
-  const key = request.txn?.key ?? '';
-  const state = eventStore.key(key)?.states.find((each) => each.revision === revision);
-  if (state === undefined) return largePanel(plain(key));
-  return largePanel(
-    plain(key),
-    state.isDeleted
-      ? errorLine('deleted')
-      : dim(`mod_revision ${revision}, version ${state.version}`),
-  );
-}
-
-export const requestCaptions: readonly RequestCaptionTemplate[] = [
-  {
-    scene: 'request',
-    when: (context) => !isInteractive(context.request) && isStatus(context),
-    headline: () => 'A controller updates a status.',
-    description: ({ request }) =>
-      `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'request',
-    when: ({ request }) => !isInteractive(request),
-    headline: ({ request }) =>
-      `A controller ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
-    description: ({ request }) =>
-      `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'request',
-    when: ({ request, summary }) => request.verb === 'create' && /^\d+ × /.test(summary),
-    headline: ({ request, summary }) =>
-      `${subjectOf(request)} requests ${summary.split(',')[0] ?? ''}.`,
-    description: describeHttpRequest,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'request',
-    headline: ({ request }) =>
-      `${subjectOf(request)} ${verbPhrases[request.verb] ?? 'updates'} ${describeTarget(request)}.`,
-    description: describeHttpRequest,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'auth',
-    headline: () => 'Authentication and authorization',
-    description: ({ request }) =>
-      `The API server identifies the user, \`${request.user ?? 'unknown'}\`, and checks the permission to ${request.verb} ${request.plural}.`,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'defaulted',
-    headline: () => 'Defaults and admission',
-    description: () =>
+/** A caption without a panel shows the HTTP request. */
+export const requestCaptions: Partial<Record<Scene, (context: RequestContext) => Caption>> = {
+  request: startCaption,
+  auth: ({ request }) => ({
+    headline: 'Authentication and authorization',
+    description: `The API server identifies the user, \`${request.user ?? 'unknown'}\`, and checks the permission to ${request.verb} ${request.plural}.`,
+  }),
+  defaulted: ({ request }) => ({
+    headline: 'Defaults and admission',
+    description:
       'Omitted fields get default values. Admission plugins can then change or reject the object.',
-    panel: ({ request }) => columnsPanel(formatYamlDiff(request.defaulted ?? [])),
-  },
-  {
-    scene: 'validation',
-    headline: () => 'Validation',
-    description: () => 'The API server checks that the object’s fields have allowed values.',
-    panel: ({ request }) => columnsPanel(formatYamlDiff(request.defaulted ?? [])),
-  },
-  {
-    scene: 'compare',
-    headline: () => 'Write only if the key is unchanged.',
-    description: () =>
+    panel: defaultsPanel(request),
+  }),
+  validation: ({ request }) => ({
+    headline: 'Validation',
+    description: 'The API server checks that the object’s fields have allowed values.',
+    panel: defaultsPanel(request),
+  }),
+  compare: ({ request }) => ({
+    headline: 'Write only if the key is unchanged.',
+    description:
       'The store compares and writes in one transaction. This is called compare-and-swap.',
-    panel: ({ request }) => transactionPanel(request),
-  },
-  {
-    scene: 'appended',
-    when: ({ members }) => members.length > 1,
-    headline: () => 'The leader replicates the write.',
-    description: ({ leader }) =>
-      `${leader?.name ?? 'The leader'} appends an entry to its Raft log and sends it to the followers.`,
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
-  },
-  {
-    scene: 'appended',
-    headline: () => 'The write is added to the log.',
-    description: () => 'The entry is saved to disk before it is applied.',
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
-  },
-  {
-    scene: 'committed',
-    when: ({ members }) => members.length > 1,
-    headline: describeCommit,
-    description: ({ members }) => {
-      const spare = members.length - quorumSize(members.length);
-      const failures = `${numberWord(spare)} member${spare === 1 ? '' : 's'}`;
-      return `A quorum (a majority) has the entry on disk. A cluster of ${numberWord(members.length)} tolerates the failure of ${failures}.`;
-    },
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
-  },
-  {
-    scene: 'committed',
-    headline: () => 'Committed: the entry is on disk.',
-    description: () =>
-      'A single member is its own quorum. A cluster of three tolerates one failure.',
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
-  },
-  {
-    scene: 'revision',
-    headline: ({ revision }) => `Applied as revision ${revision}.`,
-    description: () => 'The store has applied the write. Each change gets the next revision.',
-    panel: appliedPanel,
-  },
-  {
-    scene: 'delivered',
-    headline: () => 'Watches receive an event.',
-    description: () => 'A watch delivers each matching change, in revision order.',
-    panel: ({ frame }) =>
-      largePanel(
-        ...frame.watchers.map(({ name, lastEvent }) =>
-          lastEvent === '' ? dim(name) : plain(`${name}: ${lastEvent}`),
-        ),
+    panel: transactionPanel(request),
+  }),
+  appended: (context) => ({ ...appendedText(context.frame), panel: diskTimingPanel(context) }),
+  committed: (context) => ({ ...committedText(context), panel: diskTimingPanel(context) }),
+  revision: appliedCaption,
+  delivered: ({ frame }) => ({
+    headline: 'Watches receive an event.',
+    description: 'A watch delivers each matching change, in revision order.',
+    panel: largePanel(
+      ...frame.watchers.map(({ name, lastEvent }) =>
+        lastEvent === '' ? dim(name) : plain(`${name}: ${lastEvent}`),
       ),
-  },
-  {
-    scene: 'response',
-    headline: ({ request }) =>
-      `${formatStatusLine(request)} in ${formatDuration((request.response?.at ?? 0) - request.at)}.`,
-    description: () =>
-      'The request is complete. Each change to a key is a dot in the store’s history.',
-    panel: ({ request }) => httpPanel(request, added(formatStatusLine(request))),
-  },
-  {
-    scene: 'read',
-    when: ({ request }) => request.verb === 'watch' && (request.response?.code ?? 0) >= 400,
-    headline: ({ request }) => `${subjectOf(request)} asks to watch ${request.plural}.`,
-    description: () => 'A watch can name a resourceVersion to receive the changes after it.',
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'read',
-    when: ({ request }) => request.verb === 'watch',
-    headline: ({ request }) => `${subjectOf(request)} watches ${request.plural}.`,
-    description: () => 'The request stays open, and the API server sends an event for each change.',
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'read',
-    headline: ({ request }) => `${subjectOf(request)} reads ${describeObject(request)}.`,
-    description: describeRead,
-    panel: ({ request }) => httpPanel(request),
-  },
-  pausedCaption,
-  disconnectedCaption,
-  {
-    scene: 'no leader',
-    headline: ({ request }) => `${subjectOf(request)} waits for a leader.`,
-    description: ({ members }) =>
-      `The request cannot continue until a quorum of ${numberWord(quorumSize(members.length))} members elects a leader.`,
-    panel: ({ request }) => httpPanel(request),
-  },
-  {
-    scene: 'no quorum',
-    headline: () => 'No quorum: the write must wait.',
-    description: ({ members }) =>
-      `The entry is not committed until more than half of the ${members.length} members have it on disk.`,
-    panel: ({ eventStore, request, frame }) => diskTimingPanel(eventStore, request, frame.realTime),
-  },
-  {
-    scene: 'connection lost',
-    headline: ({ request }) => `${subjectOf(request)} gets no response.`,
-    description: ({ request }) =>
-      `The connection to ${request.member} closed. The client cannot tell whether the write was committed.`,
-    panel: ({ request }) => httpPanel(request, errorLine('connection closed')),
-  },
-  ...rejectionCaptions,
-];
-
-const verbPhrases: Readonly<Record<string, string>> = {
-  create: 'creates',
-  update: 'updates',
-  patch: 'updates',
-  delete: 'deletes',
-  deletecollection: 'deletes',
+    ),
+  }),
+  response: ({ request }) => ({
+    headline: `${formatStatusLine(request)} in ${formatLatency(request)}.`,
+    description: 'The request is complete. Each change to a key is a dot in the store’s history.',
+    panel: httpPanel(request, added(formatStatusLine(request))),
+  }),
+  rejected: rejectionCaption,
+  read: readCaption,
+  held: heldCaption,
+  disconnected: ({ request }) => ({
+    headline: `${subjectOf(request)} disconnected.`,
+    description: ['disk', 'followers'].includes(request.holds.at(-1)?.breakpoint ?? '')
+      ? 'The write was already submitted to Raft, so it continues without the client.'
+      : 'The request is canceled. Nothing was written.',
+  }),
+  'no leader': ({ request, frame }) => ({
+    headline: `${subjectOf(request)} waits for a leader.`,
+    description: `The request cannot continue until a quorum of ${numberWord(quorumSize(frame.members.length))} members elects a leader.`,
+  }),
+  'no quorum': (context) => ({
+    headline: 'No quorum: the write must wait.',
+    description: `The entry is not committed until more than half of the ${context.frame.members.length} members have it on disk.`,
+    panel: diskTimingPanel(context),
+  }),
+  'connection lost': ({ request }) => ({
+    headline: `${subjectOf(request)} gets no response.`,
+    description: `The connection to ${request.member} closed. The client cannot tell whether the write was committed.`,
+    panel: httpPanel(request, errorLine('connection closed')),
+  }),
 };
 
-function describeTarget({ verb, plural, name }: RequestRecord): string {
-  if (verb === 'create') return `a new ${kindOf(plural)}`;
-  return name === '' ? plural : `the ${kindOf(plural)} ${name}`;
+const defaultsPanel = ({ defaulted = [] }: RequestRecord) =>
+  columnsPanel(formatYamlDiff(defaulted));
+
+function describeWrite({ verb, plural, name }: RequestRecord): string {
+  if (verb === 'create') return `creates a new ${kindOf(plural)}`;
+  const target = name === '' ? plural : `the ${kindOf(plural)} ${name}`;
+  return `${verb.startsWith('delete') ? 'deletes' : 'updates'} ${target}`;
 }
 
-/**
- * Builds the quorum caption. More members than a quorum may have persisted the entry by the time it
- * commits.
- */
-function describeCommit({ eventStore, request, members, cue }: RequestCaptionContext): string {
-  const index = eventStore.column(request.columnNumber ?? Infinity)?.index ?? Infinity;
+function startCaption({ eventStore, request }: RequestContext): Caption {
+  if (!isInteractive(request)) {
+    const isStatus = /\/status(?:\?|$)/.test(request.path);
+    return {
+      headline: `A controller ${isStatus ? 'updates a status' : describeWrite(request)}.`,
+      description: `The client is ${requesterName(request)}. Controllers use the same API as kubectl.`,
+    };
+  }
+  const changes = revisionOf(eventStore, request)?.changes ?? [];
+  const change = changes.find(({ key }) => key === request.txn?.key) ?? changes[0];
+  // The summary of a workload starts with its replicas (see value-summary.ts).
+  const replicas = request.verb === 'create' && /^\d+ × [^,]*/.exec(change?.summary ?? '')?.[0];
+  return {
+    headline: `${subjectOf(request)} ${replicas ? `requests ${replicas}` : describeWrite(request)}.`,
+    description: 'The client sends an HTTP request to the API server.',
+  };
+}
+
+const appendedText = ({ members }: Frame): Caption =>
+  members.length > 1
+    ? {
+        headline: 'The leader replicates the write.',
+        description: `${leaderOf(members)?.name ?? 'The leader'} appends an entry to its Raft log and sends it to the followers.`,
+      }
+    : {
+        headline: 'The write is added to the log.',
+        description: 'The entry is saved to disk before it is applied.',
+      };
+
+function committedText({ eventStore, request, frame, cue }: RequestContext): Caption {
+  const count = frame.members.length;
+  if (count <= 1)
+    return {
+      headline: 'Committed: the entry is on disk.',
+      description: 'A single member is its own quorum. A cluster of three tolerates one failure.',
+    };
+  const index = eventStore.column(request.columnNumber)?.index ?? Infinity;
+  // More members than a quorum may have persisted the entry by the time it commits.
   const disks = [...eventStore.members.values()].filter(
     ({ saved }) => (saved.whenReached(index) ?? Infinity) <= cue.at,
   );
-  return `Committed: ${disks.length} of ${members.length} members have it.`;
+  const spare = count - quorumSize(count);
+  return {
+    headline: `Committed: ${disks.length} of ${count} members have it.`,
+    description: `A quorum (a majority) has the entry on disk. A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`,
+  };
+}
+
+function appliedCaption({ eventStore, request }: RequestContext): Caption {
+  const key = request.txn?.key ?? '';
+  const revision = revisionOf(eventStore, request)?.revision ?? 0;
+  const state = eventStore.changeOf(key, revision);
+  const lines = [plain(key)];
+  if (state?.isDeleted) lines.push(errorLine('deleted'));
+  else if (state) lines.push(dim(`mod_revision ${revision}, version ${state.version}`));
+  return {
+    headline: `Applied as revision ${revision}.`,
+    description: 'The store has applied the write. Each change gets the next revision.',
+    panel: largePanel(...lines),
+  };
+}
+
+function readCaption({ request }: RequestContext): Caption {
+  const { verb, plural, name, path, response } = request;
+  if (verb === 'watch')
+    return (response?.code ?? 0) >= 400
+      ? {
+          headline: `${subjectOf(request)} asks to watch ${plural}.`,
+          description: 'A watch can name a resourceVersion to receive the changes after it.',
+        }
+      : {
+          headline: `${subjectOf(request)} watches ${plural}.`,
+          description: 'The request stays open, and the API server sends an event for each change.',
+        };
+  const revision = /^\/at\/(\d+)\//.exec(path)?.[1];
+  let description = 'A read adds no log entry and creates no revision.';
+  if (revision !== undefined)
+    description = `The value comes from the store’s history, as of revision ${revision}.`;
+  else if (verb === 'list' && name === '')
+    description = `A list is a range read of the keys under \`${keyOfRequest(request)}\`. It creates no revision.`;
+  return { headline: `${subjectOf(request)} reads ${describeObject(request)}.`, description };
+}
+
+function heldCaption(context: RequestContext): Caption {
+  const { request } = context;
+  const breakpoint = request.holds.at(-1)?.breakpoint ?? 'admission';
+  const panels = {
+    admission: largePanel(
+      plain(`${request.method} ${request.path.split('?')[0] ?? ''}`),
+      dim('the request as sent, before admission'),
+    ),
+    transaction: request.defaulted ? defaultsPanel(request) : transactionPanel(request),
+    disk: transactionPanel(request),
+    followers: diskTimingPanel(context),
+  };
+  // Other writes overtake one that is paused before the Raft log.
+  const blocksOthers = breakpoint === 'disk' || breakpoint === 'followers';
+  return {
+    headline: `Held before ${breakpointNames[breakpoint]}.`,
+    description: `${requesterName(request)} is waiting. The write resumes after five minutes at most. ${blocksOthers ? describeQueue(context) : 'Other writes are not blocked.'}`,
+    panel: panels[breakpoint],
+  };
+}
+
+function describeQueue({ eventStore, request, frame: { realTime } }: RequestContext): string {
+  const waiting = [...eventStore.requests.values()].filter(
+    ({ id, txn, response, endedAt }) =>
+      id !== request.id &&
+      (txn?.at ?? Infinity) <= realTime &&
+      (response?.at ?? endedAt ?? Infinity) > realTime,
+  ).length;
+  return waiting === 0
+    ? 'Later writes queue behind it.'
+    : `${pluralize(waiting, 'later write queues', 'later writes queue')} behind it.`;
 }

@@ -1,16 +1,13 @@
-// Selects the caption for a frame. The first template whose scene and condition match is used.
-// Captions use short, plain English, with real names, keys, revisions and times.
+// Selects the caption for a frame. Captions use short, plain English, with real names, keys,
+// revisions and times.
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
-import { revisionOf } from '../state/entry-revisions.js';
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
-import { dim, largePanel, plain } from './detail-panel.js';
+import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { leaderOf, membersAt } from '../view-model/members.js';
 import { pluralize } from './format.js';
 import type { Frame } from '../view-model/frame.js';
-import type { Caption, CaptionContext, CaptionTemplate, RequestCaptionContext } from './types.js';
-import { memberCaptions } from './member-events.js';
+import { logPanel, memberCaptions, storeCaptions } from './member-events.js';
 import { requestCaptions } from './request-events.js';
 import type { Hello } from '../../api-types.js';
 
@@ -46,33 +43,14 @@ export function selectCaption(
     return historyCaption(frame);
   if (cue === undefined) return introCaption(frame, endpoints);
   if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
-  const members = membersAt(eventStore, frame.realTime);
-  const context: CaptionContext = { eventStore, cue, frame, members, leader: leaderOf(members) };
   const request = eventStore.requests.get(cue.request ?? '');
-  if (request === undefined) {
-    const template = memberCaptions.find(
-      ({ scene, when }) => scene === cue.scene && (!when || when(context)),
-    );
-    return template === undefined ? introCaption(frame) : renderCaption(template, context);
-  }
-  const { revision = 0, changes = [] } = revisionOf(eventStore, request) ?? {};
-  const summary =
-    (changes.find(({ key }) => key === request.txn?.key) ?? changes[0])?.summary ?? '';
-  const captionContext: RequestCaptionContext = { ...context, request, revision, summary };
-  const template = requestCaptions.find(
-    ({ scene, when }) => scene === cue.scene && (!when || when(captionContext)),
-  );
-  return template === undefined ? introCaption(frame) : renderCaption(template, captionContext);
+  const ofRequest = request && requestCaptions[cue.scene]?.({ eventStore, cue, frame, request });
+  if (ofRequest) return { panel: httpPanel(request), ...ofRequest };
+  const context = { ...frame, eventStore, cue, name: cue.member ?? 'A member' };
+  const ofMember = memberCaptions[cue.scene]?.(context);
+  if (ofMember) return { ...ofMember, panel: logPanel(frame) };
+  return storeCaptions[cue.scene]?.(context) ?? introCaption(frame);
 }
-
-const renderCaption = <Context>(
-  { headline, description, panel }: CaptionTemplate<Context>,
-  captionContext: Context,
-): Caption => ({
-  headline: headline(captionContext),
-  description: description(captionContext),
-  panel: panel?.(captionContext),
-});
 
 export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
   headline: `The store at revision ${revision}.`,

@@ -1,26 +1,38 @@
-// Captions for a selected item: the diff of a change, the value of a key, or the entry of a column.
+// Captions for a selected item: a change, a key, a column, a member, a table or the keyboard help.
 // Long content goes into a details sheet.
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import type { SourcedLine } from '../../events.js';
-import type { SelectedItem } from '../state/selection.js';
-import { formatRequestLine } from './http.js';
 import {
   added,
   columnsPanel,
   dim,
   errorLine,
   formatYamlDiff,
+  largePanel,
   plain,
+  type Caption,
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { formatBytes, shortKey } from './format.js';
-import { causeOf, writerOf } from '../view-model/writers.js';
+import { formatBytes, formatDuration, nameInKey, pluralize, shortKey } from './format.js';
 import { describeChange } from './actions.js';
-import { nameInKey } from './key-kinds.js';
 import type { Column } from '../state/records.js';
-import type { Caption } from './types.js';
-import type { HistoryEntry, KeyResponse } from '../../api-types.js';
+import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
+import { causeOf, writerOf } from '../state/authors.js';
+import { formatRequestLine } from './requests.js';
+import type { Frame } from '../view-model/frame.js';
+import { isResponsive, leaderOf } from '../view-model/members.js';
+
+export type SelectedItem =
+  | { readonly type: 'change'; readonly key: string; readonly revision: number }
+  /** The key at the displayed revision, or at `minRevision` if the timeline has not reached that. */
+  | { readonly type: 'key'; readonly key: string; readonly minRevision?: number }
+  | { readonly type: 'help' }
+  /** The objects under a key prefix. */
+  | { readonly type: 'table'; readonly prefix: string }
+  | { readonly type: 'member'; readonly name: string }
+  | { readonly type: 'column'; readonly columnNumber: number }
+  | { readonly type: 'request'; readonly id: string };
 
 export interface SheetContent {
   readonly text?: string;
@@ -34,18 +46,21 @@ export interface SheetContent {
     readonly label: string;
     readonly lines: readonly PanelLine[];
   }[];
-  readonly lists: readonly { readonly title: string; readonly lines: readonly PanelLine[] }[];
+  readonly lists?: readonly { readonly title: string; readonly lines: readonly PanelLine[] }[];
 }
 
 export interface SelectionCaption extends Caption {
   readonly sheet?: SheetContent;
   /** Related items that can be selected next. */
-  readonly relatedItems?: readonly { readonly label: string; readonly selection: SelectedItem }[];
+  readonly relatedItems?: readonly RelatedItem[];
 }
 
-const requestLinkOf = (
-  column: Column | undefined,
-): NonNullable<SelectionCaption['relatedItems']> =>
+interface RelatedItem {
+  readonly label: string;
+  readonly selection: SelectedItem;
+}
+
+const requestLinkOf = (column: Column | undefined): RelatedItem[] =>
   column?.request === undefined
     ? []
     : [{ label: 'Show the request', selection: { type: 'request', id: column.request } }];
@@ -72,8 +87,7 @@ const isCreation = ({ type, changes }: Change): boolean =>
   type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
 
 function describeRevision(eventStore: EventStore, revision: number): string {
-  const { index, term = 0 } =
-    eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity) ?? {};
+  const { index, term = 0 } = eventStore.columnOfRevision(revision) ?? {};
   const user = eventStore.authors.get(revision)?.user;
   const cause = causeOf(eventStore, revision);
   if (user === undefined && index === undefined) return 'Written before the page was opened.';
@@ -88,9 +102,9 @@ export function changeCaption(
   revision: number,
   details: KeyResponse | undefined,
 ): SelectionCaption {
-  const column = eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity);
+  const column = eventStore.columnOfRevision(revision);
   const change = details?.history.find((entry) => entry.revision === revision);
-  const state = eventStore.key(key)?.states.find((entry) => entry.revision === revision);
+  const state = eventStore.changeOf(key, revision);
   const lines = change && !isCreation(change) ? formatYamlDiff(change.changes) : [];
   const diffLines =
     lines.length > 0
@@ -132,7 +146,7 @@ export function keyCaption(
     const lines = label === 'changed' ? formatYamlDiff(changes).slice(0, maxDiffLines) : [];
     return { revision, label: `${label}${attribution(revision)}`, lines };
   });
-  const column = eventStore.column(eventStore.columnNumberOfRevision(create) ?? Infinity);
+  const column = eventStore.columnOfRevision(create);
   const creation = eventStore.requests.get(column?.request ?? '');
   // After a compaction, only the last change may be known.
   if (historyEntries.length === 0)
@@ -155,7 +169,6 @@ export function keyCaption(
           ? 'The value of a Secret is hidden until you ask for it.'
           : collapseVerboseFields(value ?? 'The key was deleted.'),
       historyEntries,
-      lists: [],
     },
   };
 }
@@ -185,3 +198,96 @@ export function columnCaption(eventStore: EventStore, columnNumber: number): Sel
     relatedItems: requestLinkOf(column),
   };
 }
+
+export function memberCaption(eventStore: EventStore, name: string, frame: Frame): Caption {
+  const { members, realTime } = frame;
+  const member = members.find((each) => each.name === name);
+  if (member === undefined)
+    return { headline: name, description: 'This member has not reported its status yet.' };
+  const { state, role, term, silenceMs, electionTimeoutMs } = member;
+  const record = eventStore.member(name);
+  const steps = [
+    ['received', record.received],
+    ['on disk', record.saved],
+    ['committed', record.committed],
+    ['applied', record.applied],
+  ] as const;
+  const leader = leaderOf(members);
+  const roleText = role ? `${role === 'leader' ? 'the' : 'a'} ${role}` : 'running';
+  const heartbeatNote =
+    silenceMs > 0
+      ? `No heartbeat for ${formatDuration(silenceMs)}. Its election timeout is ${formatDuration(electionTimeoutMs)}.`
+      : role === 'leader'
+        ? 'It sends heartbeats to the followers.'
+        : leader
+          ? `The leader is ${leader.name}.`
+          : 'There is no leader.';
+  return {
+    headline: `${name} is ${isResponsive(member) ? roleText : state}.`,
+    description: isResponsive(member)
+      ? `Term ${term}. ${heartbeatNote}`
+      : 'It keeps the log entries on its disk.',
+    panel: largePanel(
+      ...steps.flatMap(([label, entries]) => {
+        const last = entries.valueAt(realTime);
+        return last === undefined ? [] : plain(`entry ${last}  ${label}`);
+      }),
+    ),
+  };
+}
+
+const columnGap = 3;
+
+/** Pads each column to the width of its widest cell. */
+function alignColumns(rows: readonly (readonly string[])[]): string {
+  const widths = (rows[0] ?? []).map((_, n) =>
+    Math.max(...rows.map((cells) => cells[n]?.length ?? 0)),
+  );
+  return rows
+    .map((cells) => cells.map((cell, n) => cell.padEnd((widths[n] ?? 0) + columnGap)).join(''))
+    .map((line) => line.trimEnd())
+    .join('\n');
+}
+
+export function tableCaption(
+  prefix: string,
+  revision: number,
+  table: TableResponse | undefined,
+): SelectionCaption {
+  const headline = `${shortKey(prefix)} at revision ${revision}`;
+  if (table === undefined) return { headline, description: 'Loading…' };
+  const { columns, rows, count } = table;
+  // The keys of a custom resource start with its API group, which contains a dot.
+  const [first = '', second = ''] = shortKey(prefix).split('/');
+  const plural = first.includes('.') ? `${second}.${first}` : first;
+  if (count === 0)
+    return { headline, description: 'No objects at this revision.', sheet: { text: '' } };
+  const rest = count > rows.length ? ` The first ${rows.length} are shown.` : '';
+  return {
+    headline,
+    description: `${pluralize(count, 'object')}, as \`kubectl get ${plural}\` would show.${rest} Move the time slider for other revisions.`,
+    sheet: { text: alignColumns([columns, ...rows]), isBig: true },
+  };
+}
+
+const shortcuts: readonly (readonly [string, string])[] = [
+  ['space', 'play, pause'],
+  ['← →', 'previous, next step'],
+  ['Home End', 'oldest, live'],
+  ['↑ ↓', 'previous, next key'],
+  ['Enter', 'open the selection'],
+  ['/', 'browse all keys'],
+  ['f', 'follow one request'],
+  ['l', 'lessons'],
+  ['1 2 3', 'select a member'],
+  ['Tab', 'next control'],
+  ['Esc', 'close'],
+];
+
+export const helpCaption: SelectionCaption = {
+  headline: 'Keyboard shortcuts',
+  description: 'Click any item for details. Drag the timeline to the right to go back in time.',
+  panel: columnsPanel(
+    shortcuts.map(([key, description]) => plain(`${key.padEnd(9)} ${description}`)),
+  ),
+};

@@ -1,26 +1,26 @@
 // The caption area: a headline, an explanation and a detail panel. Selections and the key browser
 // use the same area.
-import { formatRequestLine } from '../captions/http.js';
 import type { AppState } from '../state/app-state.js';
-import { type DetailPanel } from '../captions/detail-panel.js';
+import type { DetailPanel } from '../captions/detail-panel.js';
 import { actionCaption } from '../captions/actions.js';
 import { FaultButtons } from './fault-buttons.js';
-import { helpCaption } from '../captions/keyboard-help.js';
 import { PausedWriteControls } from './paused-write.js';
 import { pluralize } from '../captions/format.js';
-import { getKeyDetails, detailsError, getTable, useKeyDetails } from '../state/use-key-details.js';
+import { detailsError, getKeyDetails, getTable, useKeyDetails } from '../state/use-key-details.js';
 import { computeFlowLayout } from '../view-model/flow-layout.js';
-import { Lines, DetailsSheet } from './details-sheet.js';
+import { DetailsSheet, Lines } from './details-sheet.js';
 import { historyCaption, selectCaption } from '../captions/select-caption.js';
 import {
   changeCaption,
   columnCaption,
+  helpCaption,
   keyCaption,
+  memberCaption,
+  tableCaption,
   type SelectionCaption,
 } from '../captions/selection.js';
-import { tableCaption } from '../captions/table.js';
-import { memberCaption } from '../captions/member-details.js';
 import { requestCaption } from '../captions/request-details.js';
+import { formatRequestLine } from '../captions/requests.js';
 
 function selectionCaption(app: AppState): SelectionCaption | undefined {
   const { eventStore } = app.scheduler;
@@ -42,7 +42,7 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
     case 'column':
       return columnCaption(eventStore, selection.columnNumber);
     case 'member':
-      return memberCaption(eventStore, selection.name, app.frame.value.realTime);
+      return memberCaption(eventStore, selection.name, app.frame.value);
     case 'request': {
       const request = eventStore.requests.get(selection.id);
       return request && requestCaption(eventStore, request);

@@ -1,11 +1,13 @@
 // The controller view. Each column is a write, drawn from its user's row down to its key's row. A
 // dashed line leads from the change that the user's watch reported up to the user.
 import { actionCaption } from '../captions/actions.js';
-import { nameInKey } from '../captions/key-kinds.js';
-import { shortKey } from '../captions/format.js';
+import { nameInKey, shortKey } from '../captions/format.js';
 import type { AppState } from '../state/app-state.js';
-import type { ActionView, ControllerChart } from '../view-model/controller-chart.js';
-import { chartLimits } from '../view-model/controller-chart.js';
+import {
+  chartLimits,
+  type ActionView,
+  type ControllerChart,
+} from '../view-model/controller-chart.js';
 import { Arrowheads } from './arrowheads.js';
 import { Region, titleOffset } from './region.js';
 import { truncateKey, truncateToWidth } from './truncate-text.js';

@@ -91,7 +91,7 @@ export function DetailsSheet({
           ))}
         </section>
       )}
-      {sheet.lists.map(({ title, lines }) => (
+      {sheet.lists?.map(({ title, lines }) => (
         <section key={title}>
           <h2>{title}</h2>
           <Lines lines={lines} />

@@ -1,9 +1,9 @@
 // Controls for breakpoints: releasing a paused write, and choosing the client whose next write is
 // paused.
-import { clientNameOf } from '../captions/client-kinds.js';
 import type { AppState } from '../state/app-state.js';
 import { breakpointNames } from '../../events.js';
 import { breakpointAt } from '../view-model/request-position.js';
+import { clientNameOf } from '../captions/requests.js';
 
 export function PausedWriteControls({ app }: { readonly app: AppState }) {
   const { narrated } = app.frame.value;

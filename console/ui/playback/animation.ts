@@ -1,7 +1,6 @@
 // Animation helpers. All motion is a function of playback time, so pausing, stepping, scrubbing and
 // permalinks render identically.
-import type { Schedule } from './schedule.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { currentIndexOf, type Schedule } from './schedule.js';
 
 export const clamp = (value: number, low = 0, high = 1): number =>
   Math.min(high, Math.max(low, value));
@@ -19,7 +18,7 @@ const scrollSeconds = 0.8;
  * first event, one column takes one second.
  */
 export function positionAt({ scrolls, start }: Schedule, playbackTime: number): number {
-  const last = lastIndexAtMost(scrolls, playbackTime, ({ from }) => from);
+  const last = currentIndexOf(scrolls, playbackTime);
   const initialPosition = scrolls[0]?.columnNumber ?? 0;
   if (last < 0) return initialPosition + Math.min(0, playbackTime - start);
   // Scrolls can overlap. Each one in progress adds its part to the target of the last finished one.

@@ -1,8 +1,8 @@
 // Picks the notable events that are labeled under the time slider, preferring the newest that fit.
-import { isInteractive } from '../captions/client-kinds.js';
 import type { EventStore } from '../state/event-store.js';
-import { nameOf } from '../captions/format.js';
-import type { CaptionCue, Schedule } from './schedule.js';
+import type { CaptionCue, Scene, Schedule } from './schedule.js';
+import { isInteractive, nameOf } from '../captions/requests.js';
+import { memberStateAt } from '../state/records.js';
 
 export interface Chapter {
   readonly from: number;
@@ -20,6 +20,13 @@ interface SliderRange {
 }
 
 const gap = 18;
+const fixedTitles: Partial<Record<Scene, string>> = {
+  compacted: 'Compaction',
+  snapshot: 'Snapshot',
+  restored: 'Restore',
+  recovered: 'Recovery',
+  busy: 'Busy',
+};
 
 function titleOf(
   { scene, request: id, member, at }: CaptionCue,
@@ -34,21 +41,11 @@ function titleOf(
     case 'rejected':
       return request?.response?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {
-      const state = eventStore.member(member ?? '').states.findLast((each) => each.at <= at)?.state;
-      return `${member ?? ''} ${state === 'slow disk' ? 'slow' : (state ?? '')}`;
+      const state = memberStateAt(eventStore.members.get(member ?? ''), at);
+      return `${member ?? ''} ${state === 'slow disk' ? 'slow' : state}`;
     }
-    case 'compacted':
-      return 'Compaction';
-    case 'snapshot':
-      return 'Snapshot';
-    case 'restored':
-      return 'Restore';
-    case 'recovered':
-      return 'Recovery';
-    case 'busy':
-      return 'Busy';
     default:
-      return undefined;
+      return fixedTitles[scene];
   }
 }
 

@@ -1,12 +1,11 @@
 // Follows the writes of all users, including built-in controllers, which make no HTTP requests. It
 // gives their keys rows and schedules the columns of the controller view.
 import type { EventOfType, Time } from '../../events.js';
-import { isBackgroundNoise, isBuiltInUser } from '../captions/client-kinds.js';
-import { keyOfRequest } from '../captions/http.js';
-import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/key-kinds.js';
 import type { EventStore } from '../state/event-store.js';
 import type { PlaybackCursor } from './cursor.js';
 import type { Action } from './schedule.js';
+import { isBackgroundNoise, isBuiltInUser, keyOfRequest } from '../captions/requests.js';
+import { isCustomResourceKey, isWorkloadKey, resourceInKey } from '../captions/format.js';
 
 const maxActions = 10_000;
 const displaySeconds = 2.4;
@@ -60,7 +59,6 @@ export class ControllerNarrator {
     const action = { ...fields, from: playbackTime, at: now };
     if (schedule.actions.push(action) > maxActions) schedule.actions.splice(0, maxActions >> 1);
     if (!this.narratesActions || now <= this.lessonStart) return;
-    this.#cursor.addCue({ scene: 'action', action });
-    this.#cursor.showFor(seconds);
+    this.#cursor.announce({ scene: 'action', action }, seconds);
   }
 }

@@ -2,8 +2,8 @@
 // while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
 // backlog, so that narration can drop detail under load.
 import type { Time } from '../../events.js';
-import { isCustomResourceKey } from '../captions/key-kinds.js';
 import { Schedule, type CaptionCue } from './schedule.js';
+import { isCustomResourceKey } from '../captions/format.js';
 
 /** An idle period takes at most this many seconds of playback. */
 const maxIdleSeconds = 1;
@@ -67,8 +67,10 @@ export class PlaybackCursor {
     this.#backlogSeconds += seconds;
   }
 
-  addCue(cue: Omit<CaptionCue, 'from' | 'at'>): void {
+  /** Starts a caption, and shows it for at least this many seconds. */
+  announce(cue: Omit<CaptionCue, 'from' | 'at'>, seconds: number): void {
     this.schedule.cues.push({ ...cue, from: this.playbackTime, at: this.#eventTime });
+    this.showFor(seconds);
   }
 
   /**

@@ -1,12 +1,12 @@
 // Chooses how much of a request to narrate and how long to show each step. The first write is
 // shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
 // playback falls behind. In a lesson, only the stages that it is about get captions.
-import type { Breakpoint, Time } from '../../events.js';
+import type { Time } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
-import { isBackgroundNoise, isInteractive, isWrite } from '../captions/client-kinds.js';
 import type { EventStore } from '../state/event-store.js';
-import type { Scene, RequestTrack } from './schedule.js';
+import type { MarkerLocation, RequestTrack, Scene } from './schedule.js';
 import type { RequestRecord } from '../state/records.js';
+import { isBackgroundNoise, isInteractive, isWrite } from '../captions/requests.js';
 
 /**
  * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.
@@ -148,12 +148,12 @@ function shouldNarrateRead(
 
 const simultaneousMs = 40;
 
-/** Returns true if the request was paused at this breakpoint at about the time `now`. */
+/** Returns true if the request was paused before this location at about the time `now`. */
 export function isPausedAt(
   request: RequestRecord | undefined,
-  breakpoint: Breakpoint,
+  location: MarkerLocation,
   now: Time,
 ): boolean {
   const hold = request?.holds.at(-1);
-  return hold?.breakpoint === breakpoint && Math.abs(hold.from - now) < simultaneousMs;
+  return hold?.breakpoint === location && Math.abs(hold.from - now) < simultaneousMs;
 }

@@ -1,9 +1,9 @@
 // Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
-import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
+import type { EventOfType, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, lateHeartbeatFraction, leaderOf, membersAt } from '../view-model/members.js';
 import type { Scene } from './schedule.js';
-import type { MemberStatus } from '../state/records.js';
+import { memberStateAt, type MemberRecord, type MemberStatus } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
 
 /** Shorter heartbeat delays are normal on a busy machine and are not narrated. */
@@ -11,8 +11,6 @@ const minSilenceMs = 250;
 /** Slows playback during missed heartbeats, so that the election timers can be followed. */
 const silenceSlowdown = 3;
 const maxSilenceSeconds = 4;
-/** The minimum lag, in entries, for narrating that a member catches up. */
-const minLagEntries = 1;
 
 export class MemberNarrator {
   readonly #eventStore: EventStore;
@@ -44,18 +42,13 @@ export class MemberNarrator {
     // While the leader is known to be up, a late heartbeat only means that the machine is busy.
     if (leaderOf(members)) return false;
     if (role === 'candidate') return true;
-    const isLeaderHealthy = this.#stateOf(leader) === 'running';
-    return (
-      sinceHeartbeatMs >
-      (isLeaderHealthy
-        ? Math.max(minSilenceMs, electionTimeoutMs * lateHeartbeatFraction)
-        : minSilenceMs)
-    );
+    const lateMs =
+      this.#stateOf(leader) === 'running' ? electionTimeoutMs * lateHeartbeatFraction : 0;
+    return sinceHeartbeatMs > Math.max(minSilenceMs, lateMs);
   }
 
   #stateOf(member: string | undefined): string {
-    const record = this.#eventStore.members.get(member ?? '');
-    return record?.states.findLast(({ at }) => at <= this.#cursor.now)?.state ?? 'running';
+    return memberStateAt(this.#eventStore.members.get(member ?? ''), this.#cursor.now);
   }
 
   onRaftStatus({ role, term, member, at }: MemberStatus): void {
@@ -104,18 +97,12 @@ export class MemberNarrator {
       return;
     }
     this.#narrate('recovered', member, 2.8);
-    const newest = Math.max(...this.#persistedIndexes().map((saved) => saved ?? 0));
-    const savedIndex = this.#eventStore.member(member).saved.valueAt(this.#cursor.now) ?? 0;
-    if (newest - savedIndex >= minLagEntries) this.#recovering.set(member, newest);
+    const savedBy = ({ saved }: MemberRecord): number => saved.valueAt(this.#cursor.now) ?? 0;
+    const newest = Math.max(...[...this.#eventStore.members.values()].map(savedBy));
+    if (newest > savedBy(this.#eventStore.member(member))) this.#recovering.set(member, newest);
   }
 
-  #persistedIndexes(): (number | undefined)[] {
-    const members = [...this.#eventStore.members.values()];
-    return members.map(({ saved }) => saved.valueAt(this.#cursor.now));
-  }
-
-  onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
-    if (event.type !== 'saved') return;
+  onSaved(event: EventOfType<'saved'>): void {
     const missed = this.#recovering.get(event.by);
     if (missed === undefined || event.index < missed) return;
     this.#recovering.delete(event.by);
@@ -125,7 +112,6 @@ export class MemberNarrator {
   }
 
   #narrate(scene: Scene, member: string, seconds: number): void {
-    this.#cursor.addCue({ scene, member });
-    this.#cursor.showFor(seconds);
+    this.#cursor.announce({ scene, member }, seconds);
   }
 }

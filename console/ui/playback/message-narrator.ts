@@ -1,12 +1,12 @@
 // Schedules the messages between members. While the Raft view is open, playback waits for each
 // message to arrive, so that its effect is never drawn before it.
-import type { EventOfType, Time } from '../../events.js';
-import { isWrite } from '../captions/client-kinds.js';
+import type { EventOfType } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import type { RequestRecord } from '../state/records.js';
-import { membersAt } from '../view-model/members.js';
+import { isCommittedAt, membersAt } from '../view-model/members.js';
 import type { PlaybackCursor } from './cursor.js';
 import { clientName, flightSecondsOf, type Flight } from './schedule.js';
+import { isWrite } from '../captions/requests.js';
 
 type MessageEvent = EventOfType<'message'>;
 
@@ -48,7 +48,7 @@ export class MessageNarrator {
       kind === 'append-reply' &&
       narrated?.holds.some(({ breakpoint }) => breakpoint === 'followers') === true &&
       narrated.columnNumber === this.#eventStore.columnNumberOfEntry(index) &&
-      !this.#isCommitted(index, event.at);
+      !isCommittedAt(this.#eventStore, index, event.at);
     const isIncidental = this.#isIncidental(event);
     for (const flight of this.#toFlight(event))
       this.#add({ ...flight, isIncidental, ...(isHeld && { heldUntil: Infinity }) });
@@ -63,11 +63,6 @@ export class MessageNarrator {
     // A new leader also confirms the entries of earlier terms, which the followers already have.
     const isConfirmation = kind !== 'append' && term < currentTerm;
     return isConfirmation || (request === undefined && !startsTerm);
-  }
-
-  #isCommitted(index: number, at: Time): boolean {
-    const members = [...this.#eventStore.members.values()];
-    return members.some(({ committed }) => (committed.valueAt(at) ?? 0) >= index);
   }
 
   /** The leader reports a follower's disk when it processes the acknowledgment. */

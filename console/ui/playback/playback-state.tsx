@@ -1,7 +1,6 @@
 // The playback position and mode: playing, stepping or live. With `prefers-reduced-motion`,
 // playback jumps to the end of each caption.
 import { signal } from '@preact/signals';
-import type { EventStore } from '../state/event-store.js';
 import {
   advancePlayback,
   playbackSpeeds,
@@ -10,6 +9,7 @@ import {
   type PlaybackSpeed,
 } from './player.js';
 import type { Schedule } from './schedule.js';
+import type { PlaybackData } from '../view-model/frame.js';
 
 export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
@@ -17,9 +17,7 @@ export class PlaybackState {
   readonly playbackTime = signal(0);
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
-  readonly speed = signal<PlaybackSpeed>(
-    playbackSpeeds[0] ?? { label: 'Narrated', relativeTo: 'narration', factor: 1 },
-  );
+  readonly speed = signal<PlaybackSpeed>(playbackSpeeds[0]);
   /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #exactTime = 0;
   /** The playback time at which a step forward pauses, or Infinity if none is in progress. */
@@ -67,7 +65,7 @@ export class PlaybackState {
   }
 
   /** Seeks within the schedule, or to the columns before it, which take one second each. */
-  goTo({ schedule, eventStore }: PlaybackSource, playbackTime: number, isPlaying: boolean): void {
+  goTo({ schedule, eventStore }: PlaybackData, playbackTime: number, isPlaying: boolean): void {
     const earlierColumns =
       (schedule.scrolls[0]?.columnNumber ?? 0) - eventStore.firstColumnNumber - 1;
     const first = schedule.start - Math.max(0, earlierColumns);
@@ -76,7 +74,7 @@ export class PlaybackState {
     this.play(isPlaying);
   }
 
-  step(source: PlaybackSource, direction: 1 | -1): void {
+  step(source: PlaybackData, direction: 1 | -1): void {
     const { schedule } = source;
     const now = this.playbackTime.value;
     const until = direction < 0 ? stepBack(schedule, now) : stepForward(schedule, now);
@@ -93,9 +91,4 @@ export class PlaybackState {
     this.#exactTime = playbackTime;
     this.playbackTime.value = playbackTime;
   }
-}
-
-interface PlaybackSource {
-  readonly schedule: Schedule;
-  readonly eventStore: EventStore;
 }

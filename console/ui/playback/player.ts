@@ -1,7 +1,6 @@
 // Advances playback time. Narrated speeds leave time to read each caption, and real-time speeds
 // scale real time uniformly. Live playback speeds up when it falls behind.
-import type { Schedule } from './schedule.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { currentIndexOf, type Schedule } from './schedule.js';
 
 export interface PlaybackSpeed {
   readonly label: string;
@@ -10,7 +9,7 @@ export interface PlaybackSpeed {
   readonly factor: number;
 }
 
-export const playbackSpeeds: readonly PlaybackSpeed[] = [
+export const playbackSpeeds: readonly [PlaybackSpeed, ...PlaybackSpeed[]] = [
   { label: 'Narrated', relativeTo: 'narration', factor: 1 },
   { label: 'Faster', relativeTo: 'narration', factor: 2 },
   { label: 'Slower', relativeTo: 'narration', factor: 0.5 },
@@ -50,7 +49,7 @@ const stepMarginSeconds = 0.05;
 
 /** Returns the end of the current caption, or of the next one if playback is already there. */
 export function stepForward({ cues, end }: Schedule, playbackTime: number): number {
-  const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
+  const index = currentIndexOf(cues, playbackTime);
   const endOf = (cue: number): number =>
     Math.max(0, (cues[cue + 1]?.from ?? end) - stepMarginSeconds);
   const currentEnd = endOf(index);
@@ -61,7 +60,7 @@ export function stepForward({ cues, end }: Schedule, playbackTime: number): numb
 
 /** Returns the end of the previous caption. Before the first caption, it steps back one column. */
 export function stepBack({ cues, start }: Schedule, playbackTime: number): number {
-  const index = lastIndexAtMost(cues, playbackTime, ({ from }) => from);
+  const index = currentIndexOf(cues, playbackTime);
   const from = cues[index]?.from;
   if (from === undefined) return playbackTime <= start ? Math.ceil(playbackTime - 1.001) : start;
   return from - stepMarginSeconds;

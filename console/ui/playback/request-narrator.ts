@@ -2,8 +2,6 @@
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
 import { requestStages, type ConsoleEvent, type EventOfType } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
-import { isInteractive, isWrite } from '../captions/client-kinds.js';
-import { keyOfRequest } from '../captions/http.js';
 import type { EventStore } from '../state/event-store.js';
 import { hasQuorum, leaderOf, membersAt } from '../view-model/members.js';
 import {
@@ -19,6 +17,7 @@ import {
 import { nextLocation, type MarkerLocation, type RequestTrack, type Scene } from './schedule.js';
 import type { RequestRecord } from '../state/records.js';
 import type { PlaybackCursor } from './cursor.js';
+import { isInteractive, isWrite, keyOfRequest } from '../captions/requests.js';
 
 /**
  * Events within this time after the response, such as watch deliveries and the last disk write,
@@ -99,13 +98,7 @@ export class RequestNarrator {
     const path: RequestTrack['path'] = [{ from: playbackTime, location: 'client' }];
     // A lesson stays in the view that its text describes.
     const showsFlow = ['first', 'later'].includes(detailLevel) && this.#focus === undefined;
-    const track: RequestTrack = {
-      request: request.id,
-      from: playbackTime,
-      until: Infinity,
-      path,
-      showsFlow,
-    };
+    const track = { request: request.id, from: playbackTime, until: Infinity, path, showsFlow };
     this.#cursor.schedule.tracks.push(track);
     this.#current = { track, request, detailLevel, done: new Set() };
   }
@@ -148,11 +141,7 @@ export class RequestNarrator {
         const next = nextLocation[event.stage];
         if (next === undefined || detailLevel === 'read') return;
         const [location, scene] = next;
-        if (
-          (location === 'admission' || location === 'transaction') &&
-          isPausedAt(request, location, this.#cursor.now)
-        )
-          return;
+        if (isPausedAt(request, location, this.#cursor.now)) return;
         this.#moveTo(location);
         this.#narrate(scene);
         return;
@@ -165,8 +154,7 @@ export class RequestNarrator {
         // For this breakpoint, the write continues into the leader's log and waits there.
         if (event.breakpoint === 'followers') return;
         this.#moveTo(`before:${event.breakpoint}`);
-        this.#cursor.addCue({ scene: 'held', request: event.id });
-        this.#cursor.showFor(1.5);
+        this.#announce('held', 1.5);
         return;
       case 'released':
         if (event.breakpoint === 'admission') {
@@ -197,7 +185,7 @@ export class RequestNarrator {
     this.#moveTo('key');
     this.#cursor.showFor(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
     const members = membersAt(this.#eventStore, this.#cursor.now);
-    const writtenAt = this.#eventStore.column(this.columnNumber ?? Infinity)?.at ?? Infinity;
+    const writtenAt = this.#eventStore.column(this.columnNumber)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
     if (this.#eventStore.hasLog && !leaderOf(members) && !isSoon) this.#showWaiting('no leader');
   }
@@ -205,8 +193,7 @@ export class RequestNarrator {
   #showWaiting(scene: Scene): void {
     this.#cursor.moveTo(this.#cursor.now);
     if (scene === 'no leader') this.#moveTo('before:disk');
-    this.#cursor.addCue({ scene, request: this.#current?.track.request ?? '' });
-    this.#cursor.showFor(2.4);
+    this.#announce(scene, 2.4);
   }
 
   /** Called when the request's entry first appears in a log. */
@@ -215,15 +202,10 @@ export class RequestNarrator {
     if (last === 'log') return;
     this.#moveTo('log');
     this.#narrate('appended');
-    if (
-      this.#current?.request.holds.some(({ breakpoint }) => breakpoint === 'followers') === true
-    ) {
-      this.#cursor.addCue({ scene: 'held', request: this.#current.track.request });
-      this.#cursor.showFor(1.5);
-      return;
-    }
-    const members = membersAt(this.#eventStore, this.#cursor.now);
-    if (!hasQuorum(members)) this.#showWaiting('no quorum');
+    if (this.#current?.request.holds.some(({ breakpoint }) => breakpoint === 'followers'))
+      this.#announce('held', 1.5);
+    else if (!hasQuorum(membersAt(this.#eventStore, this.#cursor.now)))
+      this.#showWaiting('no quorum');
   }
 
   onSaved(by: string): void {
@@ -270,8 +252,7 @@ export class RequestNarrator {
       }
       track.rejectedFrom = playbackTime + (isRead ? 0 : 0.8);
       track.path.push({ from: playbackTime + (isRead ? 1 : 3), location: 'client' });
-      this.#cursor.addCue({ scene: 'rejected', request: track.request });
-      this.#cursor.showFor(isRead ? 3 : 4);
+      this.#announce('rejected', isRead ? 3 : 4);
     }
     this.#closesAt = at + afterResponseMs;
   }
@@ -284,9 +265,8 @@ export class RequestNarrator {
 
   #stop(scene: Scene): void {
     if (this.#current === undefined) return;
-    this.#cursor.addCue({ scene, request: this.#current.track.request });
     this.#current.track.rejectedFrom = this.#cursor.playbackTime;
-    this.#cursor.showFor(2.4);
+    this.#announce(scene, 2.4);
     this.#closesAt = this.#cursor.now;
   }
 
@@ -304,12 +284,16 @@ export class RequestNarrator {
 
   #narrate(scene: Scene): void {
     if (this.#current === undefined) return;
-    const { detailLevel, track, request } = this.#current;
+    const { detailLevel, request } = this.#current;
     const hasDefaults = scene !== 'defaulted' || (request.defaulted?.length ?? 0) > 0;
     const { seconds, isReadable } = hasDefaults
       ? getDisplayTime(scene, detailLevel)
       : noDefaultsDisplayTime;
-    if (isReadable) this.#cursor.addCue({ scene, request: track.request });
-    this.#cursor.showFor(seconds);
+    if (isReadable) this.#announce(scene, seconds);
+    else this.#cursor.showFor(seconds);
+  }
+
+  #announce(scene: Scene, seconds: number): void {
+    this.#cursor.announce({ scene, request: this.#current?.request.id ?? '' }, seconds);
   }
 }

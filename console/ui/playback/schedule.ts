@@ -30,7 +30,6 @@ export interface RequestTrack {
 }
 
 export type Scene =
-  | 'start'
   | 'request'
   | 'auth'
   | 'defaulted'
@@ -124,13 +123,16 @@ interface Rows {
   readonly keys: readonly string[];
 }
 
-const fromOf = ({ from }: { readonly from: number }): number => from;
+/** Returns the index of the last item that has started at this playback time, or -1. */
+export const currentIndexOf = (items: readonly { from: number }[], playbackTime: number): number =>
+  lastIndexAtMost(items, playbackTime, ({ from }) => from);
 
-/** Returns the last item that has started at this playback time. */
 export const currentOf = <T extends { readonly from: number }>(
   items: readonly T[],
   playbackTime: number,
-): T | undefined => items[lastIndexAtMost(items, playbackTime, fromOf)];
+): T | undefined => items[currentIndexOf(items, playbackTime)];
+
+type Axis = 'realTime' | 'playbackTime';
 
 export class Schedule {
   readonly cues: CaptionCue[] = [];
@@ -141,7 +143,7 @@ export class Schedule {
   readonly heartbeats: Flight[] = [];
   /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
-  readonly #keyframes: { readonly realTime: Time; readonly playbackTime: number }[] = [];
+  readonly #keyframes: Readonly<Record<Axis, number>>[] = [];
   /** The open end of the schedule: the current real time and the furthest playback time. */
   #end = { realTime: 0, playbackTime: 0 };
 
@@ -169,43 +171,19 @@ export class Schedule {
   }
 
   realTimeAt(playbackTime: number): Time {
-    const index = lastIndexAtMost(
-      this.#keyframes,
-      playbackTime,
-      (keyframe) => keyframe.playbackTime,
-    );
-    return interpolate(
-      this.#keyframes[index],
-      this.#keyframes[index + 1] ?? this.#end,
-      playbackTime,
-      'playbackTime',
-      'realTime',
-    );
+    return this.#convert(playbackTime, 'playbackTime', 'realTime');
   }
 
   playbackTimeAt(realTime: Time): number {
-    const index = lastIndexAtMost(this.#keyframes, realTime, (keyframe) => keyframe.realTime);
-    return interpolate(
-      this.#keyframes[index],
-      this.#keyframes[index + 1] ?? this.#end,
-      realTime,
-      'realTime',
-      'playbackTime',
-    );
+    return this.#convert(realTime, 'realTime', 'playbackTime');
   }
-}
 
-type Axis = 'realTime' | 'playbackTime';
-type Keyframe = Readonly<Record<Axis, number>>;
-
-function interpolate(
-  before: Keyframe | undefined,
-  after: Keyframe,
-  value: number,
-  from: Axis,
-  to: Axis,
-) {
-  if (before === undefined || value >= after[from]) return after[to];
-  const fraction = (value - before[from]) / (after[from] - before[from] || 1);
-  return before[to] + fraction * (after[to] - before[to]);
+  /** Interpolates between the two keyframes around the value. */
+  #convert(value: number, from: Axis, to: Axis): number {
+    const index = lastIndexAtMost(this.#keyframes, value, (keyframe) => keyframe[from]);
+    const [before, after = this.#end] = [this.#keyframes[index], this.#keyframes[index + 1]];
+    if (before === undefined || value >= after[from]) return after[to];
+    const fraction = (value - before[from]) / (after[from] - before[from] || 1);
+    return before[to] + fraction * (after[to] - before[to]);
+  }
 }

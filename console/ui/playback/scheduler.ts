@@ -6,7 +6,7 @@ import { RequestNarrator } from './request-narrator.js';
 import type { EventStore } from '../state/event-store.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { MemberStatus } from '../state/records.js';
-import type { CaptionCue, Schedule } from './schedule.js';
+import type { Schedule } from './schedule.js';
 import { PlaybackCursor } from './cursor.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import { MessageNarrator } from './message-narrator.js';
@@ -32,7 +32,7 @@ export class PlaybackScheduler {
   readonly #controllerNarrator: ControllerNarrator;
   /** The highest log index that each kind of log event has reported. */
   readonly #highestIndexes = new Map<string, number>();
-  #pending: ConsoleEvent[] = [];
+  readonly #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
   #compacted: number | undefined;
   /** The number of the column after the last applied one. */
@@ -66,14 +66,8 @@ export class PlaybackScheduler {
   handleEvents(events: readonly ConsoleEvent[]): void {
     for (const event of events) {
       this.eventStore.handleEvent(event);
-      const last = this.#pending.at(-1);
-      if (last === undefined || last.at <= event.at) this.#pending.push(event);
-      else
-        this.#pending.splice(
-          lastIndexAtMost(this.#pending, event.at, ({ at }) => at) + 1,
-          0,
-          event,
-        );
+      const position = lastIndexAtMost(this.#pending, event.at, ({ at }) => at) + 1;
+      this.#pending.splice(position, 0, event);
     }
   }
 
@@ -85,9 +79,7 @@ export class PlaybackScheduler {
   /** Schedules the events that are old enough. `now` is in the members' clock. */
   scheduleUpTo(now: Time): void {
     const count = lastIndexAtMost(this.#pending, now - lookAheadMs, ({ at }) => at) + 1;
-    const ready = this.#pending.slice(0, count);
-    this.#pending = this.#pending.slice(count);
-    for (const event of ready) {
+    for (const event of this.#pending.splice(0, count)) {
       if (event.type === 'message') this.#scheduleMessage(event);
       else this.#scheduleEvent(event);
     }
@@ -123,7 +115,7 @@ export class PlaybackScheduler {
         return;
       }
       case 'rate':
-        if (!this.#isBusy) this.#cursor.addCue({ scene: 'busy' });
+        if (!this.#isBusy) this.#cursor.announce({ scene: 'busy' }, 0);
         this.#busyUntil = event.at + busyMs;
         return;
       case 'state':
@@ -133,11 +125,13 @@ export class PlaybackScheduler {
       case 'status':
         this.#memberNarrator.onRaftStatus(event);
         return;
-      case 'snapshot':
-        this.#announce({ scene: 'snapshot', member: event.member, revision: event.revision });
+      case 'snapshot': {
+        const { member, revision } = event;
+        this.#cursor.announce({ scene: 'snapshot', member, revision }, announcementSeconds);
         return;
+      }
       case 'restored':
-        this.#announce({ scene: 'restored', restore: event });
+        this.#cursor.announce({ scene: 'restored', restore: event }, announcementSeconds);
         return;
       case 'late':
         this.#controllerNarrator.onLateEvent(event);
@@ -175,12 +169,7 @@ export class PlaybackScheduler {
     this.#compacted = Math.max(compacted, before ?? 0);
     if (before === undefined || compacted <= before) return;
     this.#cursor.moveTo(at);
-    this.#announce({ scene: 'compacted', revision: compacted });
-  }
-
-  #announce(cue: Omit<CaptionCue, 'from' | 'at'>): void {
-    this.#cursor.addCue(cue);
-    this.#cursor.showFor(announcementSeconds);
+    this.#cursor.announce({ scene: 'compacted', revision: compacted }, announcementSeconds);
   }
 
   get #isBusy(): boolean {
@@ -189,17 +178,11 @@ export class PlaybackScheduler {
 
   #onLogEvent(event: Extract<ConsoleEvent, { index: number }>): void {
     if (event.type === 'saved') this.messageNarrator.onSaved(event);
-    const { columnNumber } = this.#requestNarrator;
-    const narratedColumn =
-      columnNumber === undefined ? undefined : this.eventStore.column(columnNumber);
-    const isFirstReport = this.#isFirstReport(event);
-    if (
-      narratedColumn?.index !== undefined &&
-      event.index >= narratedColumn.index &&
-      isFirstReport
-    ) {
-      if (event.type === 'entry' && event.index === narratedColumn.index) {
-        this.#cursor.scrollTo(narratedColumn.columnNumber);
+    const { index = Infinity, columnNumber = 0 } =
+      this.eventStore.column(this.#requestNarrator.columnNumber) ?? {};
+    if (this.#isFirstReport(event) && event.index >= index) {
+      if (event.type === 'entry' && event.index === index) {
+        this.#cursor.scrollTo(columnNumber);
         this.#requestNarrator.onAppended();
       } else if (event.type === 'saved') this.#requestNarrator.onSaved(event.by);
       else if (event.type === 'committed') this.#requestNarrator.onCommitted();
@@ -207,7 +190,7 @@ export class PlaybackScheduler {
     }
     if (event.type === 'applied')
       this.#onColumnApplied(this.eventStore.columnNumberOfEntry(event.index));
-    this.#memberNarrator.onLogEvent(event);
+    else if (event.type === 'saved') this.#memberNarrator.onSaved(event);
   }
 
   /**
@@ -226,19 +209,12 @@ export class PlaybackScheduler {
    * deferred until its response.
    */
   #onColumnApplied(columnNumber: number | undefined): void {
-    if (
-      columnNumber === undefined ||
-      (this.#nextColumnNumber !== undefined && columnNumber < this.#nextColumnNumber)
-    )
-      return;
+    if (columnNumber === undefined || columnNumber < (this.#nextColumnNumber ?? -Infinity)) return;
     this.#nextColumnNumber = columnNumber + 1;
     if (this.#requestNarrator.columnNumber !== undefined) return;
     this.#cursor.scrollTo(this.#nextColumnNumber);
-    if (
-      this.#cursor.backlogSeconds < 1 &&
-      !this.#isBusy &&
-      !this.#controllerNarrator.narratesActions
-    )
+    const hasTime = this.#cursor.backlogSeconds < 1 && !this.#isBusy;
+    if (hasTime && !this.#controllerNarrator.narratesActions)
       this.#cursor.showFor(quietDisplaySeconds);
   }
 

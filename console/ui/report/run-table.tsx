@@ -2,7 +2,6 @@
 import { Fragment } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { LogRow, RunLog } from '../../report/report-types.js';
-import { shortUserName } from '../captions/client-kinds.js';
 import { formatDuration, pluralize } from '../captions/format.js';
 import {
   clientOf,
@@ -21,6 +20,7 @@ import {
   RequestDetails,
   type ShowKey,
 } from './request-details.js';
+import { shortUserName } from '../captions/requests.js';
 
 interface RunTableProps {
   readonly run: RunLog;

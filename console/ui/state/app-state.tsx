@@ -1,7 +1,6 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal } from '@preact/signals';
 import type { Breakpoint, ConsoleEvent, ControlCommand } from '../../events.js';
-import type { SelectedItem } from './selection.js';
 import { Controls } from '../components/controls.js';
 import { PlaybackScheduler } from '../playback/scheduler.js';
 import { initialRows } from '../view-model/key-rows.js';
@@ -18,6 +17,7 @@ import { PlaybackState, reducedMotion } from '../playback/playback-state.js';
 import type { RequestTrack } from '../playback/schedule.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
+import type { SelectedItem } from '../captions/selection.js';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;

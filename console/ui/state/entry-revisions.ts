@@ -22,7 +22,7 @@ export function revisionOf(
   eventStore: EventStore,
   { columnNumber, txn }: RequestRecord,
 ): RevisionRecord | undefined {
-  const column = columnNumber === undefined ? undefined : eventStore.column(columnNumber);
+  const column = eventStore.column(columnNumber);
   const records = column ? revisionsIn(eventStore, column) : [];
   return (
     records.find(({ changes }) => changes.some(({ key }) => key === txn?.key)) ?? records.at(-1)

@@ -1,21 +1,22 @@
 // The UI's store of received events, indexed by request, member, revision and key, so that the
 // state at any time can be looked up. PlaybackScheduler decides what is shown when.
 import type { ConsoleEvent, EventOfType, KeyChange } from '../../events.js';
-import { isBackgroundChange } from '../captions/key-kinds.js';
 import { AuthorIndex } from './authors.js';
-import { applyRequestEvent, evictOldestRequest } from './request-history.js';
 import {
+  applyRequestEvent,
   firstRevisionOfEntry,
   newMember,
   recordMemberStatus,
   type Column,
   type KeyRecord,
+  type KeyState,
   type MemberRecord,
   type RequestRecord,
   type RevisionRecord,
 } from './records.js';
 import { KeyHistoryIndex, revisionsOf } from './key-history.js';
 import type { ListedKey } from '../../api-types.js';
+import { isBackgroundChange } from '../captions/format.js';
 
 /** Older requests are evicted, except for open watches. */
 const maxRequests = 20_000;
@@ -93,12 +94,12 @@ export class EventStore {
     this.#earlierColumns = older.map((revision, n) => {
       const columnNumber = this.#columnsStart - 1 - n;
       this.#columnByRevision.set(revision, columnNumber);
-      return { columnNumber, revision, term: 0, bytes: 0, at: 0, appliedAt: 0 };
+      return { columnNumber, revision, term: 0, at: 0, appliedAt: 0 };
     });
   }
 
-  /** Returns undefined for an unknown column, so callers pass Infinity if they have no number. */
-  column(columnNumber: number): Column | undefined {
+  column(columnNumber: number | undefined): Column | undefined {
+    if (columnNumber === undefined) return undefined;
     return columnNumber >= this.#columnsStart
       ? this.#columns[columnNumber - this.#columnsStart]
       : this.#earlierColumns[this.#columnsStart - 1 - columnNumber];
@@ -116,13 +117,14 @@ export class EventStore {
     return this.#columnByRevision.get(revision);
   }
 
+  columnOfRevision(revision: number): Column | undefined {
+    return this.column(this.#columnByRevision.get(revision));
+  }
+
   /** Returns the last revision that was written at or before this column. */
   revisionUpTo(columnNumber: number): number {
-    for (
-      let each = Math.min(columnNumber, this.nextColumnNumber - 1);
-      each >= this.firstColumnNumber;
-      each--
-    ) {
+    const start = Math.min(columnNumber, this.nextColumnNumber - 1);
+    for (let each = start; each >= this.firstColumnNumber; each--) {
       const revision = this.column(each)?.revision;
       if (revision !== undefined) return revision;
     }
@@ -135,6 +137,11 @@ export class EventStore {
 
   key(key: string): KeyRecord | undefined {
     return this.keyHistories.keys.get(key);
+  }
+
+  /** Returns the state that exactly this revision gave the key. */
+  changeOf(key: string, revision: number): KeyState | undefined {
+    return this.key(key)?.states.findLast((state) => state.revision === revision);
   }
 
   handleEvent(event: ConsoleEvent): void {
@@ -173,17 +180,12 @@ export class EventStore {
       case 'reconciled':
         this.authors.addCause(event);
         return;
-      case 'message':
-      case 'armed':
-      case 'snapshot':
-      case 'restored':
-        return;
       case 'rate':
         this.rates.push(event);
         if (this.rates.length > maxRates) this.rates.splice(0, maxRates >> 1);
         return;
       default: {
-        const request = this.requests.get(event.id);
+        const request = 'id' in event && this.requests.get(event.id);
         if (request) applyRequestEvent(request, event);
       }
     }
@@ -194,20 +196,24 @@ export class EventStore {
     this.requests.set(event.id, request);
     if (event.verb === 'watch') this.watches.push(request);
     if (this.requests.size <= maxRequests) return;
-    evictOldestRequest(this.requests);
+    for (const [id, { verb, endedAt }] of this.requests) {
+      if (verb === 'watch' && endedAt === undefined) continue;
+      this.requests.delete(id);
+      return;
+    }
   }
 
   #onLogEntry({ index, term, bytes, ids, at, member }: EventOfType<'entry'>): void {
     this.hasLog = true;
     this.member(member).received.record(index, at);
-    const known = this.column(this.#columnByIndex.get(index) ?? Infinity);
+    const known = this.column(this.#columnByIndex.get(index));
     // A lagging member may report entries from before the first event. The initial key list already
     // covers those.
     if (known === undefined && index < (this.#columns[0]?.index ?? 0)) return;
-    const column = known ?? this.#addColumn({ index, term, bytes, at });
+    const column = known ?? this.#addColumn({ index, term, at });
     if (term > column.term) {
       // A new leader overwrote the entry at this index (Raft §5.3).
-      Object.assign(column, { term, bytes, at, request: undefined, revision: undefined });
+      Object.assign(column, { term, at, request: undefined, revision: undefined });
     }
     const [first] = ids;
     if (first !== undefined) column.request = first;
@@ -239,7 +245,7 @@ export class EventStore {
 
   #onApplied({ index, revision, at, member }: EventOfType<'applied'>): void {
     this.member(member).applied.record(index, at);
-    const column = this.column(this.#columnByIndex.get(index) ?? Infinity);
+    const column = this.column(this.#columnByIndex.get(index));
     if (column === undefined) {
       this.#hiddenRevision = Math.max(this.#hiddenRevision, revision ?? 0);
       return;
@@ -267,7 +273,7 @@ export class EventStore {
     for (const change of changes) this.keyHistories.addChange(revision, change);
     if (this.hasLog || this.#columnByRevision.has(revision) || this.#isHiddenRevision(revision))
       return;
-    const column = this.#addColumn({ revision, term: 0, bytes: 0, at, appliedAt: at });
+    const column = this.#addColumn({ revision, term: 0, at, appliedAt: at });
     this.#columnByRevision.set(revision, column.columnNumber);
   }
 

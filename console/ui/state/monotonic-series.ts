@@ -21,16 +21,17 @@ export function lastIndexAtMost<T>(
   return low - 1;
 }
 
+/** Returns the last item that is not later than `time`. The items must be sorted by time. */
+export const latestAt = <T extends { readonly at: number }>(items: readonly T[], time: number) =>
+  items[lastIndexAtMost(items, time, ({ at }) => at)];
+
 interface Sample {
   at: number;
   readonly value: number;
 }
 
-const atOf = (sample: Sample): number => sample.at;
-const valueOf = (sample: Sample): number => sample.value;
-
 export class MonotonicSeries {
-  #samples: Sample[] = [];
+  readonly #samples: Sample[] = [];
 
   /**
    * Records a value. A repeated or lower value is ignored, except that a repeat can move the last
@@ -47,24 +48,16 @@ export class MonotonicSeries {
 
   /** Returns the value at a time, or undefined before the first sample. */
   valueAt(at: number): number | undefined {
-    return this.#samples[lastIndexAtMost(this.#samples, at, atOf)]?.value;
+    return latestAt(this.#samples, at)?.value;
   }
 
   /** Returns the time at which the series first reached or exceeded the value. */
   whenReached(value: number): number | undefined {
-    const before = lastIndexAtMost(this.#samples, value - 1, valueOf);
+    const before = lastIndexAtMost(this.#samples, value - 1, (sample) => sample.value);
     return this.#samples[before + 1]?.at;
   }
 
   get last(): number | undefined {
     return this.#samples.at(-1)?.value;
-  }
-
-  dropOldest(count: number): void {
-    this.#samples = this.#samples.slice(count);
-  }
-
-  get length(): number {
-    return this.#samples.length;
   }
 }

@@ -5,7 +5,7 @@ import { playbackTimeOfColumn } from '../playback/animation.js';
 import type { Frame, PlaybackData } from '../view-model/frame.js';
 
 const appliedAtOf = (eventStore: EventStore, revision: number): number | undefined =>
-  eventStore.column(eventStore.columnNumberOfRevision(revision) ?? Infinity)?.appliedAt;
+  eventStore.columnOfRevision(revision)?.appliedAt;
 
 /** Returns a query such as `revision=118&t=3.402`, or an empty string if no revision is known. */
 export function buildPermalink(eventStore: EventStore, { revision, realTime }: Frame): string {

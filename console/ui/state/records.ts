@@ -1,6 +1,7 @@
 // The records that EventStore builds from events, for requests, columns, keys and members.
 import type {
   Breakpoint,
+  ConsoleEvent,
   EventOfType,
   FieldChange,
   MemberState,
@@ -29,7 +30,6 @@ export interface Column {
   readonly columnNumber: number;
   readonly index?: number;
   term: number;
-  bytes: number;
   /**
    * The entry's last and first revision. They differ if several writes were batched into the entry.
    */
@@ -97,6 +97,9 @@ export const newMember = (name: string): MemberRecord => ({
   states: [],
 });
 
+export const memberStateAt = (member: MemberRecord | undefined, at: Time): MemberState =>
+  member?.states.findLast((each) => each.at <= at)?.state ?? 'running';
+
 const maxStatuses = 20_000;
 
 /**
@@ -120,4 +123,37 @@ export function recordMemberStatus(member: MemberRecord, raftStatus: MemberStatu
   saved.record(saved.last === undefined ? raftStatus.lastIndex : raftStatus.applied, savedAt);
   committed.record(raftStatus.committed, raftStatus.at);
   applied.record(raftStatus.applied, raftStatus.at);
+}
+
+export function applyRequestEvent(request: RequestRecord, event: ConsoleEvent): void {
+  switch (event.type) {
+    case 'user':
+      request.user = event.user;
+      return;
+    case 'passed':
+      request.passed[event.stage] = event.at;
+      return;
+    case 'defaulted':
+      request.defaulted = event.changes;
+      request.lines = event.lines;
+      return;
+    case 'txn':
+      request.txn = event;
+      return;
+    case 'held':
+      request.holds.push({ breakpoint: event.breakpoint, from: event.at });
+      return;
+    case 'released': {
+      const hold = request.holds.findLast(({ breakpoint }) => breakpoint === event.breakpoint);
+      if (hold) hold.to = event.at;
+      return;
+    }
+    case 'response':
+      request.response = event;
+      return;
+    case 'ended':
+      request.endedAt = event.at;
+      return;
+    default:
+  }
 }

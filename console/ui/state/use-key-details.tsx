@@ -1,9 +1,9 @@
 // Fetches the details of the selected key or key prefix, and fetches them again when the selection
 // or revision changes.
 import { signal, useSignalEffect } from '@preact/signals';
-import type { SelectedItem } from './selection.js';
 import type { AppState } from './app-state.js';
 import type { KeyResponse, TableResponse } from '../../api-types.js';
+import type { SelectedItem } from '../captions/selection.js';
 
 interface FetchedDetails {
   /** The key or key prefix. */

@@ -1,14 +1,13 @@
 // Computes the controller view: the latest actions, with one row per user and one per key. Both are
 // sorted by first appearance, so that a cause is above its effects.
 import type { Time } from '../../events.js';
-import { requesterName } from '../captions/format.js';
-import { resourceInKey } from '../captions/key-kinds.js';
-import type { Action } from '../playback/schedule.js';
-import { causeOf, writerOf, type KeyRevision } from './writers.js';
+import { resourceInKey } from '../captions/format.js';
+import { currentIndexOf, type Action } from '../playback/schedule.js';
 import type { EventStore } from '../state/event-store.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { KeyState } from '../state/records.js';
 import type { PlaybackData } from './frame.js';
+import { causeOf, writerOf, type KeyRevision } from '../state/authors.js';
+import { requesterName } from '../captions/requests.js';
 
 export interface ActionView extends Action {
   readonly user: string;
@@ -32,7 +31,7 @@ export function describeAction(eventStore: EventStore, action: Action): ActionVi
   const request = eventStore.requests.get(action.request ?? '');
   const user = request ? requesterName(request) : writerOf(eventStore, revision);
   const cause = type === 'late event' ? { key, revision } : causeOf(eventStore, revision);
-  const state = eventStore.key(key)?.states.findLast((each) => each.revision === revision);
+  const state = eventStore.changeOf(key, revision);
   // The watch has a row of its own, because the code that writes does not see what it has yet to get.
   const suffix = type === 'late event' ? '’s watch' : '';
   return { ...action, user: `${user ?? 'unknown'}${suffix}`, cause, state };
@@ -44,7 +43,7 @@ export function computeControllerChart(
   playbackTime: number,
   since: Time,
 ): ControllerChart {
-  const end = lastIndexAtMost(schedule.actions, playbackTime, ({ from }) => from) + 1;
+  const end = currentIndexOf(schedule.actions, playbackTime) + 1;
   const actions = schedule.actions
     .slice(Math.max(0, end - chartLimits.actions), end)
     .filter(({ at }) => at > since)

@@ -3,32 +3,14 @@
 import type { RequestStage } from '../../events.js';
 import type { Layout } from './timeline-layout.js';
 import { clamp, lerp } from '../playback/animation.js';
+import type { MarkerLocation } from '../playback/schedule.js';
+import type { Frame } from './frame.js';
+import { leaderOf } from './members.js';
+import type { RequestPosition } from './request-position.js';
 
 export type FlowStop = RequestStage | 'before:admission' | 'before:transaction' | 'before:disk';
 
-export interface FlowLayout {
-  readonly width: number;
-  readonly pad: number;
-  /** The y coordinate of the path. */
-  readonly y: number;
-  readonly stops: Readonly<Record<FlowStop, number>>;
-  /** The horizontal extent of the logs. */
-  readonly logFrom: number;
-  readonly logTo: number;
-  readonly nextEntryX: number;
-  readonly entrySpacing: number;
-  readonly entrySize: number;
-  readonly memberYs: readonly number[];
-  readonly quorumX: number;
-  readonly revisionX: number;
-  readonly watchersX: number;
-  readonly watcherYs: readonly number[];
-  readonly commandY: number;
-  readonly panel: { readonly top: number; readonly width: number; readonly height: number };
-  readonly table: { readonly x: number; readonly y: number; readonly rows: number };
-  readonly fontSize: number;
-  readonly smallFontSize: number;
-}
+export type FlowLayout = Readonly<ReturnType<typeof computeFlowLayout>>;
 
 /** On a phone, the view keeps this width and pans with the request. */
 const widthOnPhone = 1180;
@@ -44,7 +26,7 @@ const stopFractions: Readonly<Record<FlowStop, number>> = {
   'before:disk': 0.955,
 };
 
-export function computeFlowLayout(layout: Layout): FlowLayout {
+export function computeFlowLayout(layout: Layout) {
   const { height, pad, isNarrow, memberYs, barY, fontSize, smallFontSize } = layout;
   const width = isNarrow ? widthOnPhone : layout.width;
   const inner = width - 2 * pad;
@@ -67,8 +49,10 @@ export function computeFlowLayout(layout: Layout): FlowLayout {
   return {
     width,
     pad,
+    /** The y coordinate of the path. */
     y,
     stops,
+    /** The horizontal extent of the logs. */
     logFrom,
     logTo,
     entrySize,
@@ -88,5 +72,58 @@ export function computeFlowLayout(layout: Layout): FlowLayout {
       height: barY - 36 - below,
     },
     table: { x: logFrom, y: tableY, rows: Math.max(0, Math.floor((barY - 36 - tableY) / 26)) },
+  };
+}
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface FlowPosition extends Point {
+  /**
+   * 1 while the request is drawn as a labeled capsule, and 0 once it has shrunk into a log entry or
+   * a response.
+   */
+  readonly expansion: number;
+  /** The x coordinate up to which the path is highlighted. */
+  readonly reachedX: number;
+}
+
+const isStop = (location: MarkerLocation, { stops }: FlowLayout): location is FlowStop =>
+  location in stops;
+
+/**
+ * The `key` location is drawn at the transaction before the write, and at the revision after it.
+ */
+function pointOf(
+  flow: FlowLayout,
+  frame: Frame,
+  location: MarkerLocation,
+  isWritten: boolean,
+): Point {
+  const { y, stops, nextEntryX, revisionX, memberYs } = flow;
+  if (location === 'key') return { x: isWritten ? revisionX : stops.transaction, y };
+  if (isStop(location, flow)) return { x: stops[location], y };
+  const leader = frame.members.findIndex((member) => member === leaderOf(frame.members));
+  return { x: nextEntryX, y: memberYs[Math.max(0, leader)] ?? y };
+}
+
+export function getFlowPosition(
+  flow: FlowLayout,
+  frame: Frame,
+  narrated: RequestPosition,
+): FlowPosition {
+  const { from, to, progress, visited, hasResponse, isRejected } = narrated;
+  const wasWritten = visited.has('log') || (flow.memberYs.length === 0 && hasResponse);
+  const start = pointOf(flow, frame, from, wasWritten && to !== 'log');
+  const end = pointOf(flow, frame, to, wasWritten);
+  const point = { x: lerp(start.x, end.x, progress), y: lerp(start.y, end.y, progress) };
+  const farthest = [...visited].map((location) => pointOf(flow, frame, location, false).x);
+  const isSmall = to === 'log' || (wasWritten && to === 'key') || (hasResponse && !isRejected);
+  return {
+    ...point,
+    expansion: isSmall ? clamp(from === 'log' || hasResponse ? 0 : 1 - progress) : 1,
+    reachedX: hasResponse ? point.x : Math.max(point.x, ...farthest),
   };
 }

@@ -5,17 +5,38 @@
 // scroll left past the `now` line, which marks the playback time. The narrated request is the one
 // that playback follows stage by stage, with a marker and captions.
 import type { Time } from '../../events.js';
-import { rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.js';
+import { drawnColumns, rowsAt, type OtherKeysRow, type TimelineRow } from './key-rows.js';
 import type { EventStore } from '../state/event-store.js';
-import { membersAt, type MemberView } from './members.js';
+import { isCommittedAt, membersAt, statusesAt, type MemberView } from './members.js';
 import { densityAt, positionAt } from '../playback/animation.js';
 import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { Column } from '../state/records.js';
-import type { ColumnView, EntryState, ViewCapacity } from './types.js';
 import { throughputAt, type Throughput } from './throughput.js';
 import { requestPositionAt, type RequestPosition } from './request-position.js';
 import { watchersAt, type WatcherView } from './watchers.js';
+import type { KeyListItem } from './key-list.js';
+
+/** An entry in one member's log is received, on disk or committed. These are also CSS classes. */
+export type EntryState = 'sent' | 'disk' | 'committed';
+
+export interface ColumnView {
+  readonly column: Column;
+  /** True once the entry has been applied to the store. */
+  readonly isApplied: boolean;
+  /** True if the column belongs to the narrated request. */
+  readonly isNarrated: boolean;
+  /** The entry's state on each member, in member order. Undefined if that member lacks it. */
+  readonly entryStates: readonly (EntryState | undefined)[];
+}
+
+export interface ViewCapacity {
+  /** The number of columns that fit between the left edge and `now`. */
+  readonly columns: number;
+  readonly rows: number;
+  readonly watchers: number;
+  /** The key browser's visible rows, which replace the keys of recent requests. */
+  readonly listed?: readonly KeyListItem[];
+}
 
 export interface MemberDeath {
   /** The member's index in `Frame.members`. */
@@ -42,7 +63,6 @@ export interface Frame {
   readonly rows: readonly TimelineRow[];
   readonly others: OtherKeysRow;
   readonly watchers: readonly WatcherView[];
-  readonly watcherCount: number;
   readonly members: readonly MemberView[];
   readonly deaths: readonly MemberDeath[];
   /** The request that is being narrated. */
@@ -51,6 +71,15 @@ export interface Frame {
   readonly throughput: Throughput | undefined;
   /** Selects the caption to show. It is the last cue that has started. */
   readonly cue: CaptionCue | undefined;
+}
+
+export interface FrameContext extends Pick<
+  Frame,
+  'playbackTime' | 'realTime' | 'position' | 'groupSize' | 'revision' | 'narrated'
+> {
+  /** The number of the column at the left edge. */
+  readonly first: number;
+  readonly view: ViewCapacity;
 }
 
 export interface PlaybackData {
@@ -80,29 +109,10 @@ export function computeFrame(
     Math.floor(position - view.columns * density),
   );
   const narrated = requestPositionAt(eventStore, schedule, playbackTime);
-  const members = membersAt(eventStore, realTime);
-  const columns = columnsAt(eventStore, {
-    first,
-    position,
-    realTime,
-    groupSize,
-    narratedColumn: narrated?.request.columnNumber,
-  });
   const revision = revisionAt(eventStore, Math.ceil(position), realTime);
-  const rows = rowsAt(eventStore, schedule, {
-    playbackTime,
-    revision,
-    first,
-    view,
-    narrated,
-    groupSize,
-  });
-  const { watchers, count } = watchersAt(eventStore, {
-    realTime,
-    columns,
-    max: view.watchers,
-    rows: rows.rows,
-  });
+  const context = { playbackTime, realTime, position, first, groupSize, revision, narrated, view };
+  const columns = columnsAt(eventStore, context);
+  const { rows, others } = rowsAt(eventStore, schedule, context);
   return {
     playbackTime,
     realTime,
@@ -111,65 +121,41 @@ export function computeFrame(
     groupSize,
     revision,
     columns,
-    ...rows,
-    watchers,
-    members,
+    rows,
+    others,
+    watchers: watchersAt(eventStore, { realTime, columns, rows }, view.watchers),
+    members: membersAt(eventStore, realTime),
     narrated,
-    compacted: compactedAt(eventStore, realTime),
-    watcherCount: count,
+    compacted: Math.max(
+      0,
+      ...statusesAt(eventStore, realTime).map(({ compacted = 0 }) => compacted),
+    ),
     throughput: throughputAt(eventStore, realTime),
     deaths: deathsAt(eventStore, columns, realTime),
     cue: currentOf(schedule.cues, playbackTime),
   };
 }
 
-function compactedAt({ members }: EventStore, realTime: Time): number {
-  const reported = [...members.values()].map(
-    ({ raftStatuses }) =>
-      raftStatuses[lastIndexAtMost(raftStatuses, realTime, ({ at }) => at)]?.compacted ?? 0,
-  );
-  return Math.max(0, ...reported);
-}
-
-interface ColumnRange {
-  readonly first: number;
-  readonly position: number;
-  readonly realTime: Time;
-  readonly narratedColumn: number | undefined;
-  readonly groupSize: number;
-}
-
-function columnsAt(
-  eventStore: EventStore,
-  { first, position, realTime, narratedColumn, groupSize }: ColumnRange,
-): ColumnView[] {
+function columnsAt(eventStore: EventStore, context: FrameContext): ColumnView[] {
+  const { position, realTime, narrated } = context;
+  const narratedColumn = narrated?.request.columnNumber;
   const columns: ColumnView[] = [];
-  // Rounds up to include the column that is scrolling in, unless it has moved by less than 0.001.
-  const last = Math.floor(position + 0.999);
   const members = [...eventStore.members.values()];
-  // A group is represented by its last column. Groups are aligned to multiples of `groupSize`, so that
-  // they scroll without flickering.
-  for (
-    let columnNumber = first - (first % groupSize) + groupSize - 1;
-    columnNumber <= last;
-    columnNumber += groupSize
-  ) {
-    const column = eventStore.column(columnNumber);
-    if (column === undefined || (column.at > realTime && column.at > 0)) continue;
-    const { index } = column;
+  // Rounds up to include the column that is scrolling in, unless it has moved by less than 0.001.
+  for (const column of drawnColumns(eventStore, context, Math.floor(position + 0.999))) {
+    if (column.at > realTime && column.at > 0) continue;
+    const { index, columnNumber } = column;
     const isApplied = isAppliedAt(column, realTime);
     const isAtOrAfterNow = columnNumber > position - 0.5;
     const isInThePast = isApplied && columnNumber <= position && !isBeforeFirstEvent(realTime);
     // Hide another request's entry at the `now` line, where it would be mistaken for the narrated
     // request.
     if (isAtOrAfterNow && !isInThePast && columnNumber !== narratedColumn) continue;
-    const isCommitted = members.some(
-      ({ committed }) => index !== undefined && (committed.valueAt(realTime) ?? 0) >= index,
-    );
+    const isCommitted = isCommittedAt(eventStore, index ?? Infinity, realTime);
     const entryStates = members.map(({ received, saved }): EntryState | undefined => {
       // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
-      if ((saved.valueAt(realTime) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
+      if ((saved.valueAt(realTime) ?? 0) >= index) return isCommitted ? 'committed' : 'disk';
       return (received.valueAt(realTime) ?? 0) >= index ? 'sent' : undefined;
     });
 

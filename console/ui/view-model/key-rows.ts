@@ -3,15 +3,13 @@
 import { changesIn } from '../state/entry-revisions.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
-import { formatBytes } from '../captions/format.js';
-import { isCustomResourceKey } from '../captions/key-kinds.js';
-import type { ViewCapacity } from './types.js';
+import { formatBytes, isCustomResourceKey, pluralize } from '../captions/format.js';
 import type { KeyListItem } from './key-list.js';
-import type { Schedule } from '../playback/schedule.js';
+import { currentIndexOf, type Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';
 import type { KeyState } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { RequestPosition } from './request-position.js';
+import type { FrameContext, ViewCapacity } from './frame.js';
 
 export interface Dot {
   readonly columnNumber: number;
@@ -33,26 +31,13 @@ export interface OtherKeysRow {
   readonly count: number;
   /** The most recently changed key. */
   readonly last: string;
-  readonly dots: readonly {
-    readonly columnNumber: number;
-    readonly revision: number;
-    readonly changes: number;
-  }[];
-}
-
-interface RowContext {
-  readonly playbackTime: number;
-  readonly revision: number;
-  readonly first: number;
-  readonly view: ViewCapacity;
-  readonly narrated: RequestPosition | undefined;
-  readonly groupSize: number;
+  readonly dots: readonly (Omit<Dot, 'isDeletion'> & { readonly changes: number })[];
 }
 
 const growSeconds = 0.7;
 
-export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowContext) {
-  const { playbackTime, revision, first, view, groupSize } = context;
+export function rowsAt(eventStore: EventStore, schedule: Schedule, context: FrameContext) {
+  const { playbackTime, view } = context;
   const sizes = sizesAt(schedule, playbackTime, view);
   // A key that the narrated request is creating gets its row before it exists.
   const pendingKey =
@@ -69,12 +54,30 @@ export function rowsAt(eventStore: EventStore, schedule: Schedule, context: RowC
         .filter(
           ({ state, dots, key }) => state !== undefined || dots.length > 0 || key === pendingKey,
         );
-  const keysWithRow = new Set(rows.map(({ key }) => key));
-  const existingCount = rows.filter(({ state }) => state !== undefined).length;
-  return {
-    rows,
-    others: othersAt(eventStore, keysWithRow, { revision, first, existingCount, groupSize }),
-  };
+  return { rows, others: othersAt(eventStore, rows, context) };
+}
+
+/**
+ * Yields the last column of each group, up to column `last`. Groups are aligned to multiples of
+ * their size, so that they scroll without flickering.
+ */
+export function* drawnColumns(eventStore: EventStore, context: FrameContext, last: number) {
+  const { first, groupSize } = context;
+  for (let n = first - (first % groupSize) + groupSize - 1; n <= last; n += groupSize) {
+    const column = eventStore.column(n);
+    if (column) yield column;
+  }
+}
+
+/** Returns the drawn columns that have changed keys by the displayed revision. */
+function changedColumns(eventStore: EventStore, context: FrameContext) {
+  const last = eventStore.columnNumberOfRevision(context.revision) ?? context.first;
+  return [...drawnColumns(eventStore, context, last)].flatMap((column) => {
+    const { columnNumber, revision } = column;
+    return revision === undefined
+      ? []
+      : { columnNumber, revision, ...changesIn(eventStore, column) };
+  });
 }
 
 /** Sorts keys by their creation, which also puts owners before their dependents. */
@@ -89,7 +92,7 @@ function sizesAt(
   playbackTime: number,
   view: ViewCapacity,
 ): Map<string, number> {
-  const index = lastIndexAtMost(rows, playbackTime, ({ from }) => from);
+  const index = currentIndexOf(rows, playbackTime);
   const current = rows[index] ?? { from: 0, keys: [] };
   const before = rows[index - 1]?.keys ?? current.keys;
   const growth = easedProgress(playbackTime, current.from, current.from + growSeconds);
@@ -105,7 +108,7 @@ function rowOf(
   eventStore: EventStore,
   key: string,
   size: number,
-  { revision, first, groupSize }: RowContext,
+  { revision, first, groupSize }: FrameContext,
 ): TimelineRow {
   const history = eventStore.key(key);
   if (history === undefined) return { key, size, state: undefined, dots: [], spans: [] };
@@ -140,63 +143,30 @@ function rowOf(
 function prefixRow(
   eventStore: EventStore,
   { key, count, bytes }: KeyListItem,
-  { revision, first, groupSize }: RowContext,
+  context: FrameContext,
 ): TimelineRow {
-  const dots: Dot[] = [];
-  const last = eventStore.columnNumberOfRevision(revision) ?? first;
-  for (
-    let columnNumber = first - (first % groupSize) + groupSize - 1;
-    columnNumber <= last;
-    columnNumber += groupSize
-  ) {
-    const column = eventStore.column(columnNumber);
-    const columnRevision = column?.revision;
-    if (column === undefined || columnRevision === undefined) continue;
-    const { changes } = changesIn(eventStore, column);
-    if (changes.some((change) => change.key.startsWith(key))) {
-      dots.push({ columnNumber, revision: columnRevision, isDeletion: false });
-    }
-  }
-  const summary = `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}${bytes === 0 ? '' : `, ${formatBytes(bytes)}`}`;
-  const state = { revision, isDeleted: false, version: 1, bytes, summary };
+  const dots = changedColumns(eventStore, context)
+    .filter(({ changes }) => changes.some((change) => change.key.startsWith(key)))
+    .map(({ columnNumber, revision }) => ({ columnNumber, revision, isDeletion: false }));
+  const summary = `${pluralize(count, 'key')}${bytes === 0 ? '' : `, ${formatBytes(bytes)}`}`;
+  const state = { revision: context.revision, isDeleted: false, version: 1, bytes, summary };
   return { key, size: 1, state, dots, spans: [[-Infinity, Infinity]] };
 }
 
-function othersAt(
-  eventStore: EventStore,
-  keysWithRow: ReadonlySet<string>,
-  {
-    revision,
-    first,
-    existingCount,
-    groupSize,
-  }: { revision: number; first: number; existingCount: number; groupSize: number },
-): OtherKeysRow {
-  const dots: { columnNumber: number; revision: number; changes: number }[] = [];
-  let lastKey = '';
-  const last = eventStore.columnNumberOfRevision(revision) ?? first;
-  for (
-    let columnNumber = first - (first % groupSize) + groupSize - 1;
-    columnNumber <= last;
-    columnNumber += groupSize
-  ) {
-    const column = eventStore.column(columnNumber);
-    const columnRevision = column?.revision;
-    if (column === undefined || columnRevision === undefined) continue;
-    const written = changesIn(eventStore, column);
-    const others = written.changes.filter(
-      (change) => !keysWithRow.has(change.key) && !eventStore.isHidden(change),
+function othersAt(eventStore: EventStore, rows: readonly TimelineRow[], context: FrameContext) {
+  const keysWithRow = new Set(rows.map(({ key }) => key));
+  let last = '';
+  const dots = changedColumns(eventStore, context).flatMap(({ changes, more, ...dot }) => {
+    const others = changes.filter(
+      (each) => !keysWithRow.has(each.key) && !eventStore.isHidden(each),
     );
-    const changes = written.more + others.length;
-    lastKey = others[0]?.key ?? lastKey;
-    if (changes > 0)
-      dots.push({ columnNumber, revision: columnRevision, changes: changes * groupSize });
-  }
-  return {
-    count: Math.max(0, eventStore.keyHistories.countAt(revision) - existingCount),
-    last: lastKey,
-    dots,
-  };
+    last = others[0]?.key ?? last;
+    const count = (more + others.length) * context.groupSize;
+    return count > 0 ? { ...dot, changes: count } : [];
+  });
+  const existingCount = rows.filter(({ state }) => state !== undefined).length;
+  const count = Math.max(0, eventStore.keyHistories.countAt(context.revision) - existingCount);
+  return { count, last, dots };
 }
 
 /**

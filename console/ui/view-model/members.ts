@@ -1,8 +1,8 @@
 // Computes the members' state at a point in time: role, health and time since the last heartbeat.
 import type { MemberState, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import type { MemberRecord } from '../state/records.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { MemberRecord, MemberStatus } from '../state/records.js';
+import { lastIndexAtMost, latestAt } from '../state/monotonic-series.js';
 
 export interface MemberView {
   readonly name: string;
@@ -30,7 +30,7 @@ function memberAt(member: MemberRecord, at: Time): MemberView {
   const { name, raftStatuses, states, saved } = member;
   const stateIndex = lastIndexAtMost(states, at, (item) => item.at);
   const state = states[stateIndex]?.state ?? 'running';
-  const last = raftStatuses[lastIndexAtMost(raftStatuses, at, (item) => item.at)];
+  const last = latestAt(raftStatuses, at);
   // Ignore a status that the member reported before it was restarted.
   const lastDeath = states.findLast((item, n) => n <= stateIndex && item.state === 'down');
   const raftStatus = state !== 'down' && last && last.at < (lastDeath?.at ?? 0) ? undefined : last;
@@ -70,19 +70,17 @@ export function membersAt(eventStore: EventStore, at: Time): readonly MemberView
   });
 }
 
-/**
- * Returns the leader that the status with the highest term names, if that leader sends no events.
- */
+export const statusesAt = ({ members }: EventStore, at: Time): MemberStatus[] =>
+  [...members.values()].flatMap(({ raftStatuses }) => latestAt(raftStatuses, at) ?? []);
+
+/** Returns true if any member knows at that time that the entry is committed. */
+export const isCommittedAt = ({ members }: EventStore, index: number, at: Time): boolean =>
+  [...members.values()].some(({ committed }) => (committed.valueAt(at) ?? 0) >= index);
+
+/** Returns the leader that the status with the highest term names, if it sends no events. */
 function reportedLeader(eventStore: EventStore, at: Time): string | undefined {
-  const statuses = [...eventStore.members.values()].flatMap(
-    ({ raftStatuses }) =>
-      raftStatuses[lastIndexAtMost(raftStatuses, at, (raftStatus) => raftStatus.at)] ?? [],
-  );
-  const {
-    leader,
-    member,
-    sinceHeartbeatMs = 0,
-  } = statuses.sort((a, b) => b.term - a.term)[0] ?? {};
+  const [status] = statusesAt(eventStore, at).sort((a, b) => b.term - a.term);
+  const { leader, member, sinceHeartbeatMs = 0 } = status ?? {};
   const sendsNoEvents = eventStore.members.get(leader ?? '')?.raftStatuses.length === 0;
   return leader !== member && sinceHeartbeatMs === 0 && sendsNoEvents ? leader : undefined;
 }

@@ -1,6 +1,11 @@
 // Computes the messages of the Raft view for a frame: where each is, and what it says.
 import { clamp } from '../playback/animation.js';
-import { flightSecondsOf, type Flight, type Schedule } from '../playback/schedule.js';
+import {
+  currentIndexOf,
+  flightSecondsOf,
+  type Flight,
+  type Schedule,
+} from '../playback/schedule.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import type { Frame } from './frame.js';
 
@@ -49,7 +54,7 @@ export function recentMessages(
   { playbackTime }: Frame,
   since: number,
 ): MessageView[] {
-  const end = lastIndexAtMost(flights, playbackTime, ({ from }) => from) + 1;
+  const end = currentIndexOf(flights, playbackTime) + 1;
   return flights
     .slice(Math.max(0, end - maxRecent), end)
     .filter(({ at }) => at > since)

@@ -4,13 +4,14 @@ import type { Breakpoint, Time } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
 import {
+  currentIndexOf,
   currentOf,
   type MarkerLocation,
-  type Schedule,
   type RequestTrack,
+  type Schedule,
 } from '../playback/schedule.js';
 import type { RequestRecord } from '../state/records.js';
-import { lastIndexAtMost } from '../state/monotonic-series.js';
+import { isCommittedAt } from './members.js';
 
 export interface RequestPosition {
   readonly track: RequestTrack;
@@ -34,7 +35,6 @@ export interface RequestPosition {
    * comparison.
    */
   readonly secondsSinceSubmit: number | undefined;
-  readonly playbackTime: number;
 }
 
 const moveSeconds = 0.55;
@@ -55,7 +55,7 @@ export function requestPositionAt(
   const request = eventStore.requests.get(track.request);
   if (request === undefined) return undefined;
   const { path } = track;
-  const pathIndex = lastIndexAtMost(path, playbackTime, ({ from }) => from);
+  const pathIndex = currentIndexOf(path, playbackTime);
   const current = path[pathIndex] ?? { from: track.from, location: 'client' as const };
   const previous = path[pathIndex - 1] ?? current;
   const { response } = request;
@@ -68,7 +68,6 @@ export function requestPositionAt(
   return {
     track,
     request,
-    playbackTime,
     from: previous.location,
     to: current.location,
     progress: easedProgress(playbackTime, current.from, current.from + moveSeconds),
@@ -103,9 +102,6 @@ export function breakpointAt(
   if (hold === undefined || (request.response?.at ?? Infinity) < realTime) return undefined;
   if (hold.breakpoint !== 'followers')
     return (hold.to ?? Infinity) >= realTime ? hold.breakpoint : undefined;
-  const index = eventStore.column(request.columnNumber ?? Infinity)?.index ?? Infinity;
-  const isCommitted = [...eventStore.members.values()].some(
-    ({ committed }) => (committed.valueAt(realTime) ?? 0) >= index,
-  );
-  return isCommitted ? undefined : hold.breakpoint;
+  const index = eventStore.column(request.columnNumber)?.index ?? Infinity;
+  return isCommittedAt(eventStore, index, realTime) ? undefined : hold.breakpoint;
 }

@@ -8,8 +8,8 @@ import { lastIndexAtMost } from '../state/monotonic-series.js';
 export interface Throughput {
   readonly perSecond: number;
   readonly writesPerSecond: number;
-  /** Median latencies in milliseconds. */
-  readonly medians: Partial<Record<RequestStage | 'response', number>>;
+  /** The median milliseconds of each stage. That of `client` is the time until the response. */
+  readonly medians: Readonly<Record<string, number | undefined>>;
 }
 
 /** Servers report their rate once per second. */
@@ -34,25 +34,15 @@ export function throughputAt(eventStore: EventStore, realTime: Time): Throughput
 }
 
 function mediansOf(samples: readonly RequestRecord[]): Throughput['medians'] {
-  const medians: Partial<Record<RequestStage | 'response', number>> = {};
-  for (const stage of requestStages) {
-    const medianMs = median(
-      samples.flatMap(({ passed }) => {
-        const at = passed[stage];
-        const before = requestStages
-          .slice(0, requestStages.indexOf(stage))
-          .map((earlier) => passed[earlier])
-          .findLast((time) => time !== undefined);
-        return at === undefined || before === undefined ? [] : [at - before];
-      }),
-    );
-    if (medianMs !== undefined) medians[stage] = medianMs;
-  }
-  const responseMs = median(
-    samples.flatMap(({ at, response }) => (response ? [response.at - at] : [])),
-  );
-  if (responseMs !== undefined) medians.response = responseMs;
-  return medians;
+  const durationOf = ({ at, passed, response }: RequestRecord, stage: RequestStage): number => {
+    if (stage === 'client') return (response?.at ?? NaN) - at;
+    const earlier = requestStages.slice(0, requestStages.indexOf(stage));
+    const before = earlier.map((each) => passed[each]).findLast((time) => time !== undefined);
+    return (passed[stage] ?? NaN) - (before ?? NaN);
+  };
+  const medianOf = (stage: RequestStage) =>
+    median(samples.map((request) => durationOf(request, stage)).filter(Number.isFinite));
+  return Object.fromEntries(requestStages.map((stage) => [stage, medianOf(stage)]));
 }
 
 const median = (values: readonly number[]): number | undefined =>
@@ -65,11 +55,8 @@ function ratesUntil({ rates, members }: EventStore, at: Time): EventStore['rates
 }
 
 /** Returns the newest requests that had completed by that time, excluding watches. */
-function requestsUntil({ requests }: EventStore, at: Time): readonly RequestRecord[] {
-  const found: RequestRecord[] = [];
-  for (const request of [...requests.values()].slice(-2000).reverse()) {
-    if ((request.response?.at ?? Infinity) <= at && request.verb !== 'watch') found.push(request);
-    if (found.length >= maxSamples) break;
-  }
-  return found;
-}
+const requestsUntil = ({ requests }: EventStore, at: Time): readonly RequestRecord[] =>
+  [...requests.values()]
+    .slice(-2000)
+    .filter(({ response, verb }) => (response?.at ?? Infinity) <= at && verb !== 'watch')
+    .slice(-maxSamples);

@@ -2,13 +2,12 @@
 // interactive clients come first, followed by watches on the displayed keys.
 import { revisionsIn } from '../state/entry-revisions.js';
 import type { Time } from '../../events.js';
-import { isInteractive } from '../captions/client-kinds.js';
-import { requesterName } from '../captions/format.js';
-import type { TimelineRow } from './key-rows.js';
+import { nameInKey } from '../captions/format.js';
 import type { EventStore } from '../state/event-store.js';
-import type { ColumnView } from './types.js';
 import type { RequestRecord } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
+import type { Frame } from './frame.js';
+import { isInteractive, requesterName } from '../captions/requests.js';
 
 export interface WatcherView {
   readonly id: string;
@@ -20,42 +19,28 @@ export interface WatcherView {
   readonly lastEvent: string;
 }
 
-interface WatcherContext {
-  readonly realTime: Time;
-  readonly columns: readonly ColumnView[];
-  readonly max: number;
-  readonly rows: readonly TimelineRow[];
-}
+type WatcherContext = Pick<Frame, 'realTime' | 'columns' | 'rows'>;
 
 interface Group {
   readonly first: RequestRecord;
   readonly ids: Set<string>;
-  readonly priority: number;
 }
 
-export function watchersAt(eventStore: EventStore, context: WatcherContext) {
+export function watchersAt(eventStore: EventStore, context: WatcherContext, max: number) {
   const groups = new Map<string, Group>();
   for (const watch of watchesAt(eventStore, context.realTime)) {
     const name = `${requesterName(watch)} ${watch.plural}`;
-    const known = groups.get(name);
-    if (known) known.ids.add(watch.id);
-    else
-      groups.set(name, {
-        first: watch,
-        ids: new Set([watch.id]),
-        priority: priorityOf(watch, context),
-      });
+    const group = groups.get(name) ?? { first: watch, ids: new Set() };
+    groups.set(name, group);
+    group.ids.add(watch.id);
   }
-  const shownGroups = [...groups.values()]
-    .sort((a, b) => b.priority - a.priority)
-    .slice(0, context.max);
-  const watchers = shownGroups.map((group) => watcherOf(eventStore, group, context));
-  return { watchers, count: groups.size };
-}
-
-function priorityOf(watch: RequestRecord, { rows }: WatcherContext): number {
-  const isShown = rows.some(({ key }) => key.includes(`/${watch.plural}/`));
-  return (isInteractive(watch) ? 2 : 0) + (isShown ? 1 : 0);
+  const priorityOf = ({ first }: Group): number =>
+    (isInteractive(first) ? 2 : 0) +
+    Number(context.rows.some(({ key }) => key.includes(`/${first.plural}/`)));
+  return [...groups.values()]
+    .sort((a, b) => priorityOf(b) - priorityOf(a))
+    .slice(0, max)
+    .map((group) => watcherOf(eventStore, group, context));
 }
 
 function watcherOf(
@@ -74,7 +59,7 @@ function watcherOf(
     const change = record.changes.find(({ key }) => key.includes(`/${first.plural}/`));
     if (change === undefined) continue;
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';
-    lastEvent = `${type} ${change.key.slice(change.key.lastIndexOf('/') + 1)}`;
+    lastEvent = `${type} ${nameInKey(change.key)}`;
   }
   const name = requesterName(first);
   // Omit the verb after a long name, which already identifies a controller.

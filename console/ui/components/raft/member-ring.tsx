@@ -2,10 +2,10 @@
 import { lerp } from '../../playback/animation.js';
 import { clientName, flightSecondsOf } from '../../playback/schedule.js';
 import type { AppState } from '../../state/app-state.js';
-import type { Point } from '../../view-model/flow-position.js';
 import { isResponsive, type MemberView } from '../../view-model/members.js';
 import { countReplies, heartbeatsAt, type MessageView } from '../../view-model/raft-messages.js';
 import type { Box } from '../region.js';
+import type { Point } from '../../view-model/flow-layout.js';
 
 const radius = 46;
 

@@ -4,12 +4,12 @@ import type { WriteLatency } from '../../../lessons/write-latency.js';
 import { formatDuration } from '../../captions/format.js';
 import type { AppState } from '../../state/app-state.js';
 import type { Column } from '../../state/records.js';
-import type { Point } from '../../view-model/flow-position.js';
 import { recentMessages } from '../../view-model/raft-messages.js';
 import { Arrowheads } from '../arrowheads.js';
 import { Region, type Box } from '../region.js';
 import { MemberRing } from './member-ring.js';
 import { MessageHistory } from './message-history.js';
+import type { Point } from '../../view-model/flow-layout.js';
 
 const captionHeight = 176;
 const cellSize = 30;

@@ -1,7 +1,6 @@
 // The shared props of the request flow view's components.
 import type { TimelineContext } from '../timeline/context.js';
-import type { FlowPosition } from '../../view-model/flow-position.js';
-import type { FlowLayout } from '../../view-model/flow-layout.js';
+import type { FlowLayout, FlowPosition } from '../../view-model/flow-layout.js';
 
 export interface FlowContext extends TimelineContext {
   readonly flow: FlowLayout;

@@ -1,17 +1,10 @@
 // The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
 // quorum indicator.
 import type { FlowContext } from './context.js';
-import type { MemberView } from '../../view-model/members.js';
-import { leaderOf, quorumSize } from '../../view-model/members.js';
+import { leaderOf, quorumSize, type MemberView } from '../../view-model/members.js';
 import { easedProgress } from '../../playback/animation.js';
 import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
-import type { ColumnView, EntryState } from '../../view-model/types.js';
-
-const cellTones: Readonly<Record<EntryState, string>> = {
-  sent: 'sent',
-  'on disk': 'disk',
-  committed: 'committed',
-};
+import type { ColumnView } from '../../view-model/frame.js';
 
 export function FlowRaftLogs(context: FlowContext) {
   const { layout, flow, frame } = context;
@@ -109,7 +102,7 @@ function MemberLog(context: MemberLogProps) {
   const isDead = tone === 'error';
   const entryState = narratedColumn?.entryStates[memberIndex];
   const isAcknowledged = frame.narrated?.breakpoint !== 'followers' || member.role === 'leader';
-  const isCounted = isAcknowledged && (entryState === 'committed' || entryState === 'on disk');
+  const isCounted = isAcknowledged && (entryState === 'committed' || entryState === 'disk');
   const pathToQuorum = `M${flow.logTo} ${y}C${flow.logTo + 34} ${y} ${flow.quorumX - 30} ${flow.y} ${flow.quorumX} ${flow.y}`;
   const size = flow.entrySize;
   return (
@@ -164,7 +157,7 @@ function Cells({ flow, frame, memberIndex, y }: MemberLogProps & { readonly y: n
         const x = flow.nextEntryX - (shift - column.columnNumber) * flow.entrySpacing;
         if (entryState === undefined || x < flow.logFrom) return null;
         const isFresh = isNarrated && (frame.narrated?.opacity ?? 0) > 0.2;
-        const cellTone = isFresh || entryState !== 'committed' ? cellTones[entryState] : '';
+        const cellTone = isFresh || entryState !== 'committed' ? entryState : '';
         return (
           <g
             key={column.columnNumber}

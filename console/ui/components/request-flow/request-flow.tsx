@@ -1,12 +1,15 @@
 // The request flow view. It shows one request from left to right: through the API server, into the
 // Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
 import { requestStages, type RequestStage } from '../../../events.js';
-import { formatRequestLine } from '../../captions/http.js';
 import type { AppState } from '../../state/app-state.js';
 import { createTimelineContext } from '../timeline/context.js';
 import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
-import { getFlowPosition, type FlowPosition } from '../../view-model/flow-position.js';
-import { computeFlowLayout, type FlowStop } from '../../view-model/flow-layout.js';
+import {
+  computeFlowLayout,
+  getFlowPosition,
+  type FlowPosition,
+  type FlowStop,
+} from '../../view-model/flow-layout.js';
 import { Arrowheads } from '../arrowheads.js';
 import { Region, titleOffset } from '../region.js';
 import { FlowResult } from './result.js';
@@ -14,9 +17,10 @@ import { FlowRaftLogs } from './raft-log.js';
 import type { FlowContext } from './context.js';
 import { truncateToWidth, widthOf } from '../truncate-text.js';
 import { clamp } from '../../playback/animation.js';
-import { formatDuration, nameOf } from '../../captions/format.js';
+import { formatDuration } from '../../captions/format.js';
 import { throughputStrokeWidth } from '../timeline/breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
+import { formatRequestLine, nameOf } from '../../captions/requests.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',

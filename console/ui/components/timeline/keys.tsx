@@ -1,13 +1,13 @@
 // The timeline's key rows, with one dot per change. All other keys share one row, which opens the
 // key browser.
 import type { AppState } from '../../state/app-state.js';
-import { writerOf } from '../../view-model/writers.js';
 import type { KeyState } from '../../state/records.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
-import { truncateToWidth, truncateKey } from '../truncate-text.js';
-import { keyOfRequest } from '../../captions/http.js';
+import { truncateKey, truncateToWidth } from '../truncate-text.js';
 import { shortKey } from '../../captions/format.js';
 import { conflictingRevision, type TimelineContext } from './context.js';
+import { keyOfRequest } from '../../captions/requests.js';
+import { writerOf } from '../../state/authors.js';
 
 /** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
 export function rowY({ layout, frame }: TimelineContext, key: string | undefined): number {

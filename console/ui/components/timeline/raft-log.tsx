@@ -2,16 +2,10 @@
 // when received, outlined when persisted and filled when committed.
 import { truncateToWidth } from '../truncate-text.js';
 import type { MemberView } from '../../view-model/members.js';
-import type { EntryState } from '../../view-model/types.js';
 import { bottomOf, type TimelineContext } from './context.js';
+import type { EntryState } from '../../view-model/frame.js';
 
 const maxSquareSize = 15;
-
-const squareClasses: Readonly<Record<EntryState, string>> = {
-  sent: 'sent',
-  'on disk': 'disk',
-  committed: 'committed',
-};
 
 export function TimelineRaftLogs(context: TimelineContext) {
   const { layout, frame, x } = context;
@@ -104,7 +98,7 @@ function Member({
         return (
           <rect
             key={column.columnNumber}
-            class={`cell ${isFresh || entryState !== 'committed' ? squareClasses[entryState] : ''}`}
+            class={`cell ${isFresh || entryState !== 'committed' ? entryState : ''}`}
             x={x(column.columnNumber) - size / 2}
             y={y - size / 2}
             width={size}
@@ -120,7 +114,7 @@ function Member({
 
 /** Returns the number of members that have an entry on disk. */
 export const countSaved = (states: readonly (EntryState | undefined)[]): number =>
-  states.filter((state) => state === 'on disk' || state === 'committed').length;
+  states.filter((state) => state === 'disk' || state === 'committed').length;
 
 export function memberStatusLabel({ state, role }: MemberView): readonly [string, string] {
   if (state !== 'running' && state !== 'slow disk') return [state, 'error'];

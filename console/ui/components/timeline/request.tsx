@@ -4,14 +4,14 @@ import { leaderOf } from '../../view-model/members.js';
 import { requestStages, type RequestStage } from '../../../events.js';
 import { truncateToWidth } from '../truncate-text.js';
 import { clamp, easedProgress, lerp } from '../../playback/animation.js';
-import { formatDuration } from '../../captions/format.js';
+import { formatDuration, pluralize } from '../../captions/format.js';
 import type { MarkerLocation } from '../../playback/schedule.js';
 import type { TimelineContext } from './context.js';
 import { rowY } from './keys.js';
 import { countSaved } from './raft-log.js';
-import { stageNote, stageTitle } from '../../captions/stage-labels.js';
 import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
+import { formatStatusLine, requesterName } from '../../captions/requests.js';
 
 export function TimelineRequest(context: TimelineContext) {
   const { narrated } = context.frame;
@@ -173,7 +173,7 @@ function StageLabel(context: TimelineContext & { stage: RequestStage }) {
   const title = narrated && isReached ? stageTitle(stage, narrated) : stageTitle(stage);
   // In projector mode, only one note fits at a time.
   const showsNote = !app.isProjector.value || narrated?.to === stage || isResponse;
-  const median = frame.throughput?.medians[stage === 'client' ? 'response' : stage];
+  const median = frame.throughput?.medians[stage];
   const medianNote = median === undefined ? '' : `median ${formatDuration(median)}`;
   const note = narrated && isReached ? (showsNote ? stageNote(stage, narrated) : '') : medianNote;
   const noteTone = isResponse ? (narrated.isRejected ? 'error strong' : 'active strong') : 'muted';
@@ -216,4 +216,44 @@ function StageLabel(context: TimelineContext & { stage: RequestStage }) {
       )}
     </g>
   );
+}
+
+const stageTitles: Readonly<Record<RequestStage, string>> = {
+  client: 'Client',
+  auth: 'Authentication, authorization',
+  admission: 'Defaults and admission',
+  validation: 'Validation',
+  transaction: 'Store transaction',
+};
+
+const stageTitle = (stage: RequestStage, narrated?: RequestPosition): string =>
+  stage === 'client' && narrated ? requesterName(narrated.request) : stageTitles[stage];
+
+function stageNote(
+  stage: RequestStage,
+  { request, hasResponse, isRejected, to }: RequestPosition,
+): string {
+  const { txn, response, defaulted = [], verb, plural, passed } = request;
+  const code = response?.code ?? 0;
+  const isRejectedHere = isRejected && passed[stage] === undefined;
+  // Other codes, such as those of a conflict or a lost quorum, are not decisions of authorization,
+  // admission or validation, so those stages show no note.
+  const isCheck = stage !== 'client' && stage !== 'transaction';
+  if (isCheck && isRejectedHere && ![400, 401, 403, 422].includes(code)) return '';
+  switch (stage) {
+    case 'client':
+      return hasResponse ? formatStatusLine(request) : `${verb} ${plural}`;
+    case 'auth':
+      if (isRejectedHere) return `denied: ${verb} ${plural}`;
+      return to === 'auth' ? `checking ${requesterName(request)}` : `allowed: ${verb} ${plural}`;
+    case 'admission':
+      if (isRejectedHere) return 'rejected';
+      return defaulted.length === 0 ? 'passed' : `${pluralize(defaulted.length, 'field')} set`;
+    case 'validation':
+      return isRejectedHere ? 'failed' : to === 'validation' ? 'checking' : 'passed';
+    case 'transaction':
+      if (txn === undefined)
+        return response?.expected ? `not at revision ${response.expected}` : '';
+      return `${txn.expected === 0 ? 'if the key is absent' : `if at revision ${txn.expected}`}: ${txn.deletes ? 'delete' : 'put'}`;
+  }
 }

@@ -16,7 +16,7 @@ import { TimelineKeys } from './keys.js';
 import { TimelineRaftLogs } from './raft-log.js';
 import { RequestMarker, TimelineRequest } from './request.js';
 import { TimelineWatchers } from './watchers.js';
-import type { ColumnView } from '../../view-model/types.js';
+import type { ColumnView } from '../../view-model/frame.js';
 
 export function Timeline({ app }: { readonly app: AppState }) {
   const context = createTimelineContext(app);

@@ -2,8 +2,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
 import { layoutFor } from '../../../../console/ui/view-model/timeline-layout.js';
-import { getFlowPosition } from '../../../../console/ui/view-model/flow-position.js';
-import { computeFlowLayout } from '../../../../console/ui/view-model/flow-layout.js';
+import {
+  computeFlowLayout,
+  getFlowPosition,
+} from '../../../../console/ui/view-model/flow-layout.js';
 import { EventStore } from '../../../../console/ui/state/event-store.js';
 import { computeFrame } from '../../../../console/ui/view-model/frame.js';
 import { buildFullScenario } from '../event-script.js';
