@@ -9,7 +9,6 @@ import { LessonDrawer } from './components/lesson-drawer.js';
 import { LessonsState } from './state/lessons.js';
 import { connectEventSource } from './state/event-source.js';
 import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.js';
-import { createTimelineContext } from './components/timeline/context.js';
 import { RequestFlow } from './components/request-flow/request-flow.js';
 import { Timeline } from './components/timeline/timeline.js';
 import { FaultControls } from './components/fault-buttons.js';
@@ -19,13 +18,15 @@ import { RaftView } from './components/raft/raft-view.js';
 import { ViewTabs } from './components/view-tabs.js';
 import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
+import { createTimelineContext } from './components/context.js';
+import { inPixels } from './components/shapes.js';
 
 function Page({ app }: { readonly app: AppState }) {
   const { width, height, scale } = app.layout.value;
   const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
   return (
     <main style={style}>
-      <Diagram app={app} />
+      <CurrentView app={app} />
       <CaptionArea app={app} />
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
@@ -36,7 +37,7 @@ function Page({ app }: { readonly app: AppState }) {
   );
 }
 
-function Diagram({ app }: { readonly app: AppState }) {
+function CurrentView({ app }: { readonly app: AppState }) {
   const view = app.isFlowView.value ? undefined : app.view.value;
   const lesson = lessons.current.value?.progress.lesson;
   if (view === 'raft')
@@ -57,7 +58,7 @@ function ErrorBanner({ app }: { readonly app: AppState }) {
   const isLost = app.hello.value !== undefined && !app.isConnected.value;
   const text = isLost
     ? 'Disconnected from the server. The page shows the last known state and will try to reconnect.'
-    : app.errorMessage.value;
+    : app.controls.errorMessage.value;
   if (text === '') return null;
   return (
     <p id="error-banner" role="alert">
@@ -71,12 +72,12 @@ function KeyFilter({ app }: { readonly app: AppState }) {
   const { pad, rulerY, fontSize, left } = app.layout.value;
   const filter = app.keyFilter.value;
   if (filter === undefined) return null;
-  const style = {
-    left: `${pad}px`,
-    top: `${rulerY - 14}px`,
-    width: `${Math.max(200, left - pad - 90)}px`,
-    fontSize: `${fontSize}px`,
-  };
+  const style = inPixels({
+    left: pad,
+    top: rulerY - 14,
+    width: Math.max(200, left - pad - 90),
+    fontSize,
+  });
   const prefix = filter.endsWith('/') ? filter.replace(/^(?!\/)/, '/registry/') : undefined;
   return (
     <>
@@ -98,10 +99,8 @@ function KeyFilter({ app }: { readonly app: AppState }) {
         <button
           id="as-table"
           type="button"
-          style={{ left: `${left - 78}px`, top: `${rulerY - 11}px`, fontSize: `${fontSize - 1}px` }}
-          onClick={() => {
-            app.select({ type: 'table', prefix });
-          }}
+          style={inPixels({ left: left - 78, top: rulerY - 11, fontSize: fontSize - 1 })}
+          onClick={app.selector({ type: 'table', prefix })}
         >
           As a table
         </button>
@@ -144,9 +143,7 @@ effect(() => {
   app.view.value = hasView ? focus : 'timeline';
 });
 // A new lesson does not wait for the rest of the previous one to be played.
-app.chartSince.subscribe(() => {
-  app.goLive();
-});
+app.chartSince.subscribe(app.goLive);
 const updateUrl = createUrlUpdater(app);
 const frame = (at: number): void => {
   app.onAnimationFrame(at);

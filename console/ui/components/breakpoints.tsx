@@ -1,8 +1,10 @@
-// The state of the write breakpoints, shared by both views. A breakpoint is unset, armed for the
-// next write, or holding a paused write.
+// The write breakpoints and their controls. A breakpoint is unset, armed for the next write, or
+// holding a paused write.
 import { breakpointNames, breakpoints, type Breakpoint } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
-import type { TimelineContext } from './timeline/context.js';
+import type { TimelineContext } from './context.js';
+import { breakpointAt } from '../view-model/request-position.js';
+import { clientNameOf } from '../captions/requests.js';
 
 export interface BreakpointState {
   readonly breakpoint: Breakpoint;
@@ -29,7 +31,7 @@ export function getBreakpointStates({
     .filter((breakpoint) => memberYs.length >= minMembers[breakpoint])
     .map((breakpoint) => {
       const isHeld = frame.narrated?.breakpoint === breakpoint;
-      const isArmed = app.armed.value.has(breakpoint);
+      const isArmed = app.controls.armed.value.has(breakpoint);
       // Without a leader, no write gets past this point, even if no breakpoint is set.
       const waitsForLeader = breakpoint === 'disk' && hasNoLeader && frame.realTime > 0;
       const isBlocking = isHeld || isArmed || waitsForLeader;
@@ -58,3 +60,52 @@ export const breakpointButtonProps = (
     void app.toggleBreakpoint(breakpoint);
   },
 });
+
+export function PausedWriteControls({ app }: { readonly app: AppState }) {
+  const { narrated } = app.frame.value;
+  const mayControl = app.hello.value?.mayControl === true;
+  // When playback is in the past, it may show a write that has since been released.
+  // The time Infinity selects the latest known state.
+  const isStillPaused =
+    narrated && breakpointAt(app.scheduler.eventStore, narrated.request, Infinity) !== undefined;
+  const breakpoint = isStillPaused === true ? narrated.breakpoint : undefined;
+  if (!mayControl || app.selection.value || app.keyFilter.value !== undefined) return null;
+  if (breakpoint !== undefined) {
+    return (
+      <div class="hold-controls">
+        <button type="button" class="active" onClick={() => void app.toggleBreakpoint(breakpoint)}>
+          Release
+        </button>
+      </div>
+    );
+  }
+  const [armed] = app.controls.armed.value;
+  if (armed === undefined) return null;
+  return (
+    <div class="hold-controls">
+      The next write from <ClientSelect app={app} /> will be held before {breakpointNames[armed]}.
+    </div>
+  );
+}
+
+const maxClients = 12;
+
+/** Offers the clients that have sent requests recently. */
+function ClientSelect({ app }: { readonly app: AppState }) {
+  const { client } = app.controls;
+  const seen = [...app.scheduler.eventStore.requests.values()]
+    .slice(-500)
+    .map(({ agent }) => clientNameOf(agent));
+  const names = [...new Set(['kubectl', client.value, ...seen.reverse()])].slice(0, maxClients);
+  return (
+    <select
+      aria-label="Client to hold"
+      value={client.value}
+      onChange={({ currentTarget }) => void app.controls.setClient(currentTarget.value)}
+    >
+      {names.map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}

@@ -4,7 +4,6 @@ import type { AppState } from '../state/app-state.js';
 import type { DetailPanel } from '../captions/detail-panel.js';
 import { actionCaption } from '../captions/actions.js';
 import { FaultButtons } from './fault-buttons.js';
-import { PausedWriteControls } from './paused-write.js';
 import { pluralize } from '../captions/format.js';
 import { detailsError, getKeyDetails, getTable, useKeyDetails } from '../state/use-key-details.js';
 import { computeFlowLayout } from '../view-model/flow-layout.js';
@@ -21,18 +20,18 @@ import {
 } from '../captions/selection.js';
 import { requestCaption } from '../captions/request-details.js';
 import { formatRequestLine } from '../captions/requests.js';
+import { inPixels } from './shapes.js';
+import { withInlineCode } from './lesson-step.js';
+import { PausedWriteControls } from './breakpoints.js';
 
 function selectionCaption(app: AppState): SelectionCaption | undefined {
   const { eventStore } = app.scheduler;
   const selection = app.selection.value;
   switch (selection?.type) {
-    case 'change':
-      return changeCaption(
-        eventStore,
-        selection.key,
-        selection.revision,
-        getKeyDetails(selection.key),
-      );
+    case 'change': {
+      const { key, revision } = selection;
+      return changeCaption(eventStore, key, revision, getKeyDetails(key));
+    }
     case 'key':
       return keyCaption(eventStore, selection.key, getKeyDetails(selection.key));
     case 'table':
@@ -52,15 +51,13 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
   }
 }
 
-const isControllerView = (app: AppState): boolean =>
-  app.view.value === 'controllers' && !app.isFlowView.value;
-
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
   const frame = app.frame.value;
   const selection = selectionCaption(app);
   if (selection) return selection;
-  if (isControllerView(app)) return actionCaption(eventStore, app.currentAction.value);
+  if (app.view.value === 'controllers' && !app.isFlowView.value)
+    return actionCaption(eventStore, app.currentAction.value);
   const filter = app.keyFilter.value;
   if (filter !== undefined) {
     const count = eventStore.keyHistories.countAt(frame.revision).toLocaleString('en');
@@ -99,12 +96,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   const captionWidth =
     isNarrow || hasSheet || showsFlow || !isTimeline ? width - 2 * pad : nowX - pad - 90;
   const end = hasSheet ? layout.barY - 42 : (layout.watcherYs[0] ?? layout.rulerY);
-  const style = {
-    left: `${pad}px`,
-    top: `${top}px`,
-    width: `${captionWidth}px`,
-    height: `${end - 12 - top}px`,
-  };
+  const style = inPixels({ left: pad, top, width: captionWidth, height: end - 12 - top });
   // The Raft view has no other place for the server's error message.
   const isRejection = app.view.value === 'raft' && app.frame.value.cue?.scene === 'rejected';
   const hasPanel =
@@ -120,7 +112,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
           {caption.headline}
         </h1>
         <p style={{ fontSize: `${descriptionSize}px` }}>
-          <InlineCode text={detailsError.value?.message ?? caption.description} />
+          {withInlineCode(detailsError.value?.message ?? caption.description)}
         </p>
         {!hasSheet && <PausedWriteControls app={app} />}
         {hasPanel && caption.panel && (
@@ -131,57 +123,30 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
         )}
         <SelectionActions app={app} caption={caption} />
         {caption.sheet && <DetailsSheet app={app} sheet={caption.sheet} />}
-        {app.selection.value && <CloseButton app={app} />}
+        {app.selection.value && (
+          <button id="close" type="button" onClick={app.closeSelection}>
+            Close
+          </button>
+        )}
       </section>
       {showsFlow && caption.panel && <FlowDetailPanel app={app} panel={caption.panel} />}
     </>
   );
 }
 
-const CloseButton = ({ app }: { readonly app: AppState }) => (
-  <button
-    id="close"
-    type="button"
-    onClick={() => {
-      app.closeSelection();
-    }}
-  >
-    Close
-  </button>
-);
-
 /**
  * The detail panel of the request flow view. It omits the request line, which that view already shows.
  */
 function FlowDetailPanel({ app, panel }: { readonly app: AppState; readonly panel: DetailPanel }) {
   const layout = app.layout.value;
-  const { top, width, height } = computeFlowLayout(layout).panel;
+  const style = inPixels({ left: layout.pad, ...computeFlowLayout(layout).panel });
   const request = app.frame.value.narrated?.request;
   const command = request ? formatRequestLine(request) : '';
   const columns = panel.columns.map((lines) => lines.filter(({ text }) => text !== command));
   return (
-    <div
-      class="flow-panel"
-      style={{
-        left: `${layout.pad}px`,
-        top: `${top}px`,
-        width: `${width}px`,
-        height: `${height}px`,
-      }}
-    >
+    <div class="flow-panel" style={style}>
       <DetailPanelView app={app} panel={{ size: 'small', columns }} />
     </div>
-  );
-}
-
-/** Renders text between backticks as code and preserves line breaks. */
-function InlineCode({ text }: { readonly text: string }) {
-  return (
-    <>
-      {text
-        .split(/(`[^`]+`)/)
-        .map((part, n) => (part.startsWith('`') ? <code key={n}>{part.slice(1, -1)}</code> : part))}
-    </>
   );
 }
 
@@ -199,13 +164,8 @@ function DetailPanelView({ app, panel }: { readonly app: AppState; readonly pane
   );
 }
 
-interface SelectionActionsProps {
-  readonly app: AppState;
-  readonly caption: SelectionCaption;
-}
-
 /** Actions for the selected item, such as replaying a request. */
-function SelectionActions({ app, caption }: SelectionActionsProps) {
+function SelectionActions({ app, caption }: { app: AppState; caption: SelectionCaption }) {
   const selection = app.selection.value;
   if (selection === undefined) return null;
   if (selection.type === 'member') {
@@ -232,13 +192,7 @@ function SelectionActions({ app, caption }: SelectionActionsProps) {
   return (
     <div class="next">
       {caption.relatedItems?.map(({ label, selection: other }) => (
-        <button
-          key={label}
-          type="button"
-          onClick={() => {
-            app.select(other);
-          }}
-        >
+        <button key={label} type="button" onClick={app.selector(other)}>
           {label}
         </button>
       ))}

@@ -1,16 +1,15 @@
 // The controller view. Each column is a write, drawn from its user's row down to its key's row. A
 // dashed line leads from the change that the user's watch reported up to the user.
 import { actionCaption } from '../captions/actions.js';
-import { nameInKey, shortKey } from '../captions/format.js';
+import { nameInKey } from '../captions/format.js';
 import type { AppState } from '../state/app-state.js';
 import {
   chartLimits,
   type ActionView,
   type ControllerChart,
 } from '../view-model/controller-chart.js';
-import { Arrowheads } from './arrowheads.js';
-import { Region, titleOffset } from './region.js';
-import { truncateKey, truncateToWidth } from './truncate-text.js';
+import { Diagram, Region, titleOffset } from './shapes.js';
+import { KeyLabel, Label, truncateToWidth } from './labels.js';
 
 const captionHeight = 150;
 const headerHeight = 48;
@@ -49,26 +48,14 @@ interface ChartProps {
   readonly geometry: ReturnType<typeof computeGeometry>;
 }
 
-export function ControllerView({
-  app,
-  showsCache,
-}: {
-  readonly app: AppState;
-  readonly showsCache: boolean;
-}) {
-  const { width, height, pad, fontSize } = app.layout.value;
+export function ControllerView({ app, showsCache }: { app: AppState; showsCache: boolean }) {
+  const { width, pad } = app.layout.value;
   const chart = app.controllerChart.value;
   const props = { app, chart, geometry: computeGeometry(app, chart, showsCache) };
   const { keysTop, bottom } = props.geometry;
-  const regionProps = { left: pad - 12, right: width - pad + 12, fontSize };
+  const regionProps = { left: pad - 12, right: width - pad + 12 };
   return (
-    <svg
-      id="diagram"
-      viewBox={`0 0 ${width} ${height}`}
-      role="group"
-      aria-label="Writes and their causes"
-      font-size={fontSize}
-    >
+    <Diagram app={app} label="Writes and their causes">
       <Region
         {...regionProps}
         title="Clients and controllers"
@@ -76,7 +63,6 @@ export function ControllerView({
         bottom={keysTop - 12}
       />
       <Region {...regionProps} title="Key-value store" top={keysTop} bottom={bottom} />
-      <Arrowheads />
       <UserRows {...props} />
       <KeyRows {...props} />
       {chart.actions.map((action, index) => (
@@ -86,30 +72,28 @@ export function ControllerView({
       {chart.actions.map((action, index) => (
         <ActionMarks key={index} {...props} action={action} index={index} />
       ))}
-    </svg>
+    </Diagram>
   );
 }
 
 function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) {
   const { pad, width, fontSize, smallFontSize } = app.layout.value;
+  const note = { x: right, y: 0, width: width - right - pad + 8, size: smallFontSize - 2 };
   const current = app.currentAction.value?.user;
   return (
     <g>
       {chart.users.map(({ name, watches }) => (
         <g key={name} class="user-row" transform={`translate(0 ${userY(name)})`}>
           <line class="rail" x1={left} x2={right - 12} />
-          <text class={name === current ? 'strong active' : 'strong'} x={pad}>
-            {truncateToWidth(name, left - pad - 14, fontSize, 600)}
-          </text>
-          {watches.length > 0 && (
-            <text class="muted" x={right} font-size={smallFontSize - 2}>
-              {truncateToWidth(
-                `watches ${watches.join(', ')}`,
-                width - right - pad + 8,
-                smallFontSize - 2,
-              )}
-            </text>
-          )}
+          <Label
+            text={name}
+            tone={name === current ? 'strong active' : 'strong'}
+            x={pad}
+            y={0}
+            width={left - pad - 14}
+            size={fontSize}
+          />
+          {watches.length > 0 && <Label {...note} text={`watches ${watches.join(', ')}`} />}
         </g>
       ))}
     </g>
@@ -118,7 +102,7 @@ function UserRows({ app, chart, geometry: { left, right, userY } }: ChartProps) 
 
 /** Compares the keys in the store with those that the delayed watch has reported so far. */
 function CacheAndStore({ app, chart: { actions, keys }, geometry }: ChartProps) {
-  const { pad, width, fontSize } = app.layout.value;
+  const { pad, width } = app.layout.value;
   const past = actions.slice(0, (app.pointedAction.value ?? actions.length) + 1);
   const keysAfter = (wanted: ActionView['type']): readonly string[] =>
     keys.filter((key) => past.some((action) => action.type === wanted && action.key === key));
@@ -155,7 +139,6 @@ function CacheAndStore({ app, chart: { actions, keys }, geometry }: ChartProps) 
         right={width - pad + 12}
         top={geometry.bottom + 12}
         bottom={geometry.bottom + cacheHeight}
-        fontSize={fontSize}
       />
       {row('Pods in the store', stored, top)}
       {row('Pods in the cache', cached, top + 29)}
@@ -168,32 +151,17 @@ function CacheAndStore({ app, chart: { actions, keys }, geometry }: ChartProps) 
 
 function KeyRows({ app, chart: { keys, actions }, geometry: { left, right, keyY } }: ChartProps) {
   const { pad, width, fontSize, smallFontSize } = app.layout.value;
+  const note = { x: right, y: 0, width: width - right - pad + 8, size: smallFontSize };
   return (
     <g>
       {keys.map((key) => {
-        const [prefix, name] = truncateKey(shortKey(key), left - pad - 6, fontSize);
         const { state } =
           actions.findLast((each) => each.type === 'write' && each.key === key) ?? {};
         return (
           <g key={key} class="key-row" transform={`translate(0 ${keyY(key)})`}>
             <line class="rail" x1={left} x2={right - 12} />
-            <text
-              class="clickable"
-              x={pad}
-              onClick={() => {
-                app.openKey(key);
-              }}
-            >
-              <tspan class="muted">{prefix}</tspan>
-              <tspan class="strong">{name}</tspan>
-            </text>
-            <text class="muted" x={right} font-size={smallFontSize}>
-              {truncateToWidth(
-                state?.isDeleted ? 'deleted' : (state?.summary ?? ''),
-                width - right - pad + 8,
-                smallFontSize,
-              )}
-            </text>
+            <KeyLabel app={app} text={key} x={pad} y={0} width={left - pad - 6} size={fontSize} />
+            <Label {...note} text={state?.isDeleted ? 'deleted' : (state?.summary ?? '')} />
           </g>
         );
       })}

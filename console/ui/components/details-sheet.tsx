@@ -2,7 +2,7 @@
 import type { FieldSource, SourcedLine } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
 import type { PanelLine } from '../captions/detail-panel.js';
-import { getKeyDetails, reveal } from '../state/use-key-details.js';
+import { fetchSelection, getKeyDetails } from '../state/use-key-details.js';
 import type { SheetContent } from '../captions/selection.js';
 
 export const Lines = ({ lines }: { readonly lines: readonly PanelLine[] }) => (
@@ -41,15 +41,9 @@ const SourcedYaml = ({ lines }: { readonly lines: readonly SourcedLine[] }) => (
   </div>
 );
 
-export function DetailsSheet({
-  app,
-  sheet,
-}: {
-  readonly app: AppState;
-  readonly sheet: SheetContent;
-}) {
+export function DetailsSheet({ app, sheet }: { app: AppState; sheet: SheetContent }) {
   const selection = app.selection.value;
-  const isHidden = selection?.type === 'key' && getKeyDetails(selection.key)?.isHidden === true;
+  const key = selection?.type === 'key' ? selection.key : '';
   const { text, isBig, sourcedLines = [] } = sheet;
   const { codeSize, terminalSize } = app.layout.value;
   const size = isBig === true ? terminalSize : codeSize;
@@ -59,13 +53,8 @@ export function DetailsSheet({
       {sourcedLines.length === 0 && text !== undefined && (
         <pre>
           {text}
-          {isHidden && (
-            <button
-              type="button"
-              onClick={() => {
-                reveal(app, selection.key);
-              }}
-            >
+          {getKeyDetails(key)?.isHidden && (
+            <button type="button" onClick={() => void fetchSelection(app, true)}>
               Show the value
             </button>
           )}
@@ -76,13 +65,7 @@ export function DetailsSheet({
           <h2>History</h2>
           {sheet.historyEntries.map(({ revision, label, lines }) => (
             <div key={revision} class="past-change">
-              <button
-                type="button"
-                onClick={() => {
-                  if (selection?.type === 'key')
-                    app.select({ type: 'change', key: selection.key, revision });
-                }}
-              >
+              <button type="button" onClick={app.keyOpener(key, revision)}>
                 {revision}
               </button>{' '}
               {label}

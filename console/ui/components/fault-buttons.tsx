@@ -1,9 +1,10 @@
 // The fault injection buttons next to each member, and its election timer.
 import { faults } from '../../events.js';
 import type { AppState } from '../state/app-state.js';
-import type { TimelineContext } from './timeline/context.js';
 import { computeFlowLayout } from '../view-model/flow-layout.js';
 import type { MemberView } from '../view-model/members.js';
+import type { TimelineContext } from './context.js';
+import { inPixels } from './shapes.js';
 
 /** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
 export function FaultControls({ app, layout, frame }: TimelineContext) {
@@ -19,7 +20,7 @@ export function FaultControls({ app, layout, frame }: TimelineContext) {
         const y = flow
           ? (flow.memberYs[n] ?? 0) + flow.entrySize / 2 + 18
           : (layout.memberYs[n] ?? 0);
-        const style = { left: `${left}px`, top: `${y}px`, fontSize: `${layout.fontSize}px` };
+        const style = inPixels({ left, top: y, fontSize: layout.fontSize });
         return <MemberControls key={member.name} app={app} member={member} style={style} />;
       })}
     </>
@@ -29,7 +30,7 @@ export function FaultControls({ app, layout, frame }: TimelineContext) {
 interface MemberControlsProps {
   readonly app: AppState;
   readonly member: MemberView;
-  readonly style: { readonly left: string; readonly top: string; readonly fontSize: string };
+  readonly style: Record<string, string>;
 }
 
 function MemberControls({ app, member, style }: MemberControlsProps) {

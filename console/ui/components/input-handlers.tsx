@@ -61,36 +61,21 @@ function navigateKeyBrowser(app: AppState, pressedKey: string): boolean {
   return true;
 }
 
-const keyActions: Readonly<Record<string, (app: AppState) => void>> = {
-  ' ': (app) => {
-    app.play();
-  },
-  ArrowRight: (app) => {
-    app.step(1);
-  },
-  ArrowLeft: (app) => {
-    app.step(-1);
-  },
-  Home: (app) => {
-    app.goTo(-Infinity);
-  },
-  End: (app) => {
-    app.goLive();
-  },
-  f: (app) => {
-    app.isFlowView.value = !app.isFlowView.value;
-  },
-  '?': (app) => {
-    app.select({ type: 'help' });
-  },
-  '/': (app) => {
-    app.openKeyBrowser('');
-  },
-  Enter: (app) => {
+const keyActions = (app: AppState, lessons: LessonsState): Record<string, () => void> => ({
+  ' ': app.togglePlay,
+  ArrowRight: app.step.bind(app, 1),
+  ArrowLeft: app.step.bind(app, -1),
+  Home: app.goTo.bind(app, -Infinity),
+  End: app.goLive,
+  f: () => (app.isFlowView.value = !app.isFlowView.value),
+  l: lessons.toggle,
+  '?': app.selector({ type: 'help' }),
+  '/': app.openKeyBrowser.bind(app, ''),
+  Enter: () => {
     const selection = app.selection.value;
     if (selection?.type === 'change') app.selection.value = { type: 'key', key: selection.key };
   },
-};
+});
 
 export function installKeyboardHandlers(app: AppState, lessons: LessonsState): void {
   addEventListener('keydown', (event) => {
@@ -109,13 +94,12 @@ export function installKeyboardHandlers(app: AppState, lessons: LessonsState): v
     // The arrow keys and the space bar scroll the request table.
     if (isHandledByInput(target, key) || app.view.value === 'requests') return;
     if (target instanceof HTMLButtonElement && (key === ' ' || key === 'Enter')) return;
-    if (key === 'l') lessons.toggle();
-    else if (!navigateChanges(app, key)) {
+    if (!navigateChanges(app, key)) {
       const member = app.frame.value.members[Number(key) - 1];
       if (member) app.select({ type: 'member', name: member.name });
-      const action = keyActions[key];
+      const action = keyActions(app, lessons)[key];
       if (action === undefined) return;
-      action(app);
+      action();
     }
     event.preventDefault();
   });

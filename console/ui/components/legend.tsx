@@ -1,5 +1,6 @@
 // The legend of the current view, above the playback bar.
 import type { AppState } from '../state/app-state.js';
+import { inPixels } from './shapes.js';
 
 /** The class of each symbol, and its meaning. */
 type Items = readonly (readonly [string, string])[];
@@ -48,7 +49,7 @@ export function Legend({ app }: { readonly app: AppState }) {
   if (isNarrow) return null;
   const items = app.isFlowView.value ? flowItems : itemsByView[app.view.value];
   return (
-    <ul id="legend" aria-label="Legend" style={{ left: `${pad}px`, top: `${barY - 30}px` }}>
+    <ul id="legend" aria-label="Legend" style={inPixels({ left: pad, top: barY - 30 })}>
       {items
         .filter(([symbol]) => memberYs.length > 0 || !symbol.startsWith('entry'))
         .map(([symbol, meaning]) => (

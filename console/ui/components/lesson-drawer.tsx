@@ -1,14 +1,33 @@
 // The lesson drawer, which shows the list of lessons or the steps of one lesson. The user runs each
 // step's command in a terminal, and the next step appears when playback has shown its effect.
 import { useEffect, useRef } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
 import { lessons as allLessons } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { CopyableCommand, InlineMarkdown, CurrentStep, FinishedStep } from './lesson-step.js';
+import { CopyableCommand, CurrentStep, FinishedStep, markdown } from './lesson-step.js';
+import type { Lesson } from '../../lessons/lesson.js';
 
 interface DrawerProps {
   readonly app: AppState;
   readonly lessons: LessonsState;
+}
+
+interface LessonButtonProps extends Pick<DrawerProps, 'lessons'> {
+  /** Without a title, the button opens the list. */
+  readonly title?: string;
+  readonly children: ComponentChildren;
+}
+
+function LessonButton({ lessons, title, children }: LessonButtonProps) {
+  const open = (): void => {
+    lessons.select(title);
+  };
+  return (
+    <button type="button" onClick={open}>
+      {children}
+    </button>
+  );
 }
 
 export function LessonDrawer({ app, lessons }: DrawerProps) {
@@ -30,7 +49,6 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
   return (
     <aside
       id="lessons"
-
       aria-label="Lessons"
       class={app.isProjector.value ? 'large' : ''}
       onKeyDown={onKeyDown}
@@ -49,23 +67,9 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
   const count = progress?.lesson.steps.length ?? 0;
   return (
     <nav>
-      {progress && (
-        <button
-          type="button"
-          onClick={() => {
-            lessons.select(undefined);
-          }}
-        >
-          All lessons
-        </button>
-      )}
+      {progress && <LessonButton lessons={lessons}>All lessons</LessonButton>}
       {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'finished'}</span>}
-      <button
-        type="button"
-        onClick={() => {
-          lessons.toggle();
-        }}
-      >
+      <button type="button" onClick={lessons.toggle}>
         Close
       </button>
     </nav>
@@ -81,17 +85,12 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
     <ol>
       {allLessons.map(({ title, minutes }, n) => (
         <li key={title}>
-          <button
-            type="button"
-            onClick={() => {
-              lessons.select(title);
-            }}
-          >
+          <LessonButton lessons={lessons} title={title}>
             <b>
               {n + 1}. {title}
             </b>
             <span>{lessons.done.value.has(title) ? '✓ done' : `${minutes} min`}</span>
-          </button>
+          </LessonButton>
         </li>
       ))}
     </ol>
@@ -110,9 +109,7 @@ function LessonView({ app, lessons }: DrawerProps) {
       <p>
         <b>Goal:</b> {lesson.goal}
       </p>
-      <p>
-        <InlineMarkdown text={lesson.introduction} />
-      </p>
+      <p>{markdown(lesson.introduction)}</p>
       {lesson.steps.slice(0, openLesson.step).map((step, n) => (
         <FinishedStep
           key={n}
@@ -130,27 +127,22 @@ function LessonView({ app, lessons }: DrawerProps) {
       {!isUnsupported && next && (
         <CurrentStep key={openLesson.step} app={app} lessons={lessons} step={next} />
       )}
-      {next === undefined && <LessonEnd lessons={lessons} />}
+      {next === undefined && <LessonEnd lessons={lessons} lesson={lesson} />}
     </>
   );
 }
 
-function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
-  const lesson = lessons.current.value?.progress.lesson;
-  const next = allLessons[allLessons.findIndex((each) => each === lesson) + 1];
+function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
+  const next = allLessons[allLessons.indexOf(lesson) + 1];
   return (
     <section>
-      {lesson && (
-        <>
-          <p>
-            <b>Recap:</b> <InlineMarkdown text={lesson.recap} />
-          </p>
-          <p>
-            <b>In a real cluster:</b> <InlineMarkdown text={lesson.realCluster} />
-          </p>
-        </>
-      )}
-      {lesson?.cleanup !== undefined && (
+      <p>
+        <b>Recap:</b> {markdown(lesson.recap)}
+      </p>
+      <p>
+        <b>In a real cluster:</b> {markdown(lesson.realCluster)}
+      </p>
+      {lesson.cleanup !== undefined && (
         <>
           <p>To delete what this lesson created:</p>
           <CopyableCommand text={lesson.cleanup} />
@@ -158,14 +150,9 @@ function LessonEnd({ lessons }: { readonly lessons: LessonsState }) {
       )}
       {next && (
         <p class="next">
-          <button
-            type="button"
-            onClick={() => {
-              lessons.select(next.title);
-            }}
-          >
+          <LessonButton lessons={lessons} title={next.title}>
             Next: {next.title}
-          </button>
+          </LessonButton>
         </p>
       )}
     </section>

@@ -22,9 +22,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const showsCommand = canKill || !command.startsWith('frontdesk learn');
   return (
     <section aria-live="polite">
-      <p>
-        <InlineMarkdown text={instruction} />
-      </p>
+      <p>{markdown(instruction)}</p>
       {prediction && <Question lessons={lessons} prediction={prediction} />}
       {showsCommand && !isAsking && <CopyableCommand text={command} />}
       {control && !mayControl && (
@@ -39,12 +37,7 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
             {showsCommand ? 'or run it from here' : 'Run it from here'}
           </button>
         )}
-        <button
-          type="button"
-          onClick={() => {
-            lessons.skip();
-          }}
-        >
+        <button type="button" onClick={lessons.skip}>
           skip
         </button>
       </p>
@@ -55,19 +48,11 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
 /** Stands in for a completed step until playback has shown it. */
 const RunningStep = ({ app, step }: Omit<CurrentStepProps, 'lessons'>) => (
   <section class="running">
-    <p>
-      <InlineMarkdown text={step.instruction} />
-    </p>
+    <p>{markdown(step.instruction)}</p>
     <pre class="summary">▸ {step.command}</pre>
     <p class="step-actions">
       {app.isPlaying.value ? 'Watch the console.' : 'Playback is paused.'}
-      <button
-        type="button"
-        class="here"
-        onClick={() => {
-          app.goLive();
-        }}
-      >
+      <button type="button" class="here" onClick={app.goLive}>
         Jump to the result
       </button>
     </p>
@@ -82,7 +67,7 @@ interface QuestionProps {
 const Question = ({ lessons, prediction: { question, choices } }: QuestionProps) => (
   <div class="prediction" role="group" aria-label="Prediction">
     <p>
-      <b>Predict:</b> <InlineMarkdown text={question} />
+      <b>Predict:</b> {markdown(question)}
     </p>
     {choices.map((text, n) => (
       <button
@@ -93,11 +78,14 @@ const Question = ({ lessons, prediction: { question, choices } }: QuestionProps)
           lessons.predict(n);
         }}
       >
-        <InlineMarkdown text={text} />
+        {markdown(text)}
       </button>
     ))}
   </div>
 );
+
+const verdictOf = ({ answer }: Prediction, choice: number | undefined): string =>
+  choice === undefined ? '' : choice === answer ? 'right' : 'wrong';
 
 function describeAnswer({ choices, answer }: Prediction, choice: number | undefined): string {
   const correct = choices[answer] ?? '';
@@ -121,17 +109,11 @@ export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepPr
       {isSkipped ? '–' : '✓'} {step.command}
     </pre>
     {step.prediction && !isSkipped && (
-      <p
-        class={
-          choice === undefined
-            ? 'answer'
-            : `answer ${choice === step.prediction.answer ? 'right' : 'wrong'}`
-        }
-      >
-        <InlineMarkdown text={describeAnswer(step.prediction, choice)} />
+      <p class={`answer ${verdictOf(step.prediction, choice)}`}>
+        {markdown(describeAnswer(step.prediction, choice))}
       </p>
     )}
-    <p>{isSkipped ? 'Skipped.' : <InlineMarkdown text={step.explanation} />}</p>
+    <p>{isSkipped ? 'Skipped.' : markdown(step.explanation)}</p>
     {isLast && step.etcdctl && (
       <>
         <p>{step.etcdctl.purpose}</p>
@@ -167,18 +149,18 @@ export function CopyableCommand({ text }: { readonly text: string }) {
   );
 }
 
+/** Renders text between backticks as code. It makes no links, because the text may be a user's. */
+export const withInlineCode = (text: string) =>
+  text.split(/`([^`]+)`/).map((part, n) => (n % 2 === 1 ? <code key={n}>{part}</code> : part));
+
 /** Renders Markdown `code` and [links](https://…). */
-export const InlineMarkdown = ({ text }: { readonly text: string }) => (
-  <>
-    {text.split(/(`[^`]+`|\[[^\]]+\]\([^)]+\))/).map((part, n) => {
-      if (part.startsWith('`')) return <code key={n}>{part.slice(1, -1)}</code>;
-      const [, label, url] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
-      if (url === undefined) return part;
-      return (
-        <a key={n} href={url} target="_blank" rel="noreferrer">
-          {label}
-        </a>
-      );
-    })}
-  </>
-);
+export const markdown = (text: string) =>
+  text.split(/(\[[^\]]+\]\([^)]+\))/).map((part, n) => {
+    const [, label, url] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
+    if (url === undefined) return withInlineCode(part);
+    return (
+      <a key={n} href={url} target="_blank" rel="noreferrer">
+        {label}
+      </a>
+    );
+  });

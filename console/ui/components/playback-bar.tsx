@@ -1,22 +1,25 @@
 // The playback bar: play and step buttons, the time slider with its chapters, and the settings.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { widthOf } from './truncate-text.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';
 import { SettingsMenu } from './view-tabs.js';
+import { inPixels } from './shapes.js';
+import { widthOf } from './labels.js';
 
 const icons = {
-  play: 'M5 3l10 6-10 6z',
-  pause: 'M4 3h3.5v12H4zM10.5 3H14v12h-3.5z',
-  back: 'M3 3h2v12H3zM15 3v12L6 9z',
-  next: 'M13 3h2v12h-2zM3 3v12l9-6z',
+  Play: 'M5 3l10 6-10 6z',
+  Pause: 'M4 3h3.5v12H4zM10.5 3H14v12h-3.5z',
+  'Previous step': 'M3 3h2v12H3zM15 3v12L6 9z',
+  'Next step': 'M13 3h2v12h-2zM3 3v12l9-6z',
 };
 
-const Icon = ({ name }: { readonly name: keyof typeof icons }) => (
-  <svg viewBox="0 0 18 18" aria-hidden="true">
-    <path d={icons[name]} />
-  </svg>
+const IconButton = ({ label, onClick }: { label: keyof typeof icons; onClick: () => void }) => (
+  <button type="button" aria-label={label} onClick={onClick}>
+    <svg viewBox="0 0 18 18" aria-hidden="true">
+      <path d={icons[label]} />
+    </svg>
+  </button>
 );
 
 interface PlaybackBarProps {
@@ -27,75 +30,33 @@ interface PlaybackBarProps {
 export function PlaybackBar({ app, lessons }: PlaybackBarProps) {
   const { pad, barY, fontSize, isNarrow } = app.layout.value;
   const isPlaying = app.isPlaying.value;
-  const style = {
-    left: `${pad}px`,
-    right: `${pad}px`,
-    top: `${barY}px`,
-    fontSize: `${fontSize}px`,
-  };
+  const style = inPixels({ left: pad, right: pad, top: barY, fontSize });
   const { schedule } = app.scheduler;
   const isBehind = schedule.end - app.playbackTime.value > 3 || !isPlaying;
   return (
     <footer id="bar" class={isNarrow ? 'narrow' : ''} style={style}>
-      <button
-        id="play"
-        type="button"
-        aria-label={isPlaying ? 'Pause' : 'Play'}
-        onClick={() => {
-          app.play();
-        }}
-      >
-        <Icon name={isPlaying ? 'pause' : 'play'} />
-      </button>
+      <IconButton label={isPlaying ? 'Pause' : 'Play'} onClick={app.togglePlay} />
       <span class="steps">
-        <button
-          type="button"
-          aria-label="Previous step"
-          onClick={() => {
-            app.step(-1);
-          }}
-        >
-          <Icon name="back" />
-        </button>
-        <button
-          type="button"
-          aria-label="Next step"
-          onClick={() => {
-            app.step(1);
-          }}
-        >
-          <Icon name="next" />
-        </button>
+        <IconButton label="Previous step" onClick={app.step.bind(app, -1)} />
+        <IconButton label="Next step" onClick={app.step.bind(app, 1)} />
       </span>
       <TimeSlider app={app} />
-      <button
-        type="button"
-        class={isBehind ? 'live' : 'live is-now'}
-        onClick={() => {
-          app.goLive();
-        }}
-      >
+      <button type="button" class={isBehind ? 'live' : 'live is-now'} onClick={app.goLive}>
         {app.isConnected.value ? 'Live' : 'Offline'}
       </button>
       <SettingsMenu app={app} />
-      <LessonsButton lessons={lessons} />
+      <button
+        type="button"
+        class="outlined"
+        aria-pressed={lessons.isOpen.value}
+        title="Show or hide the lessons (l)"
+        onClick={lessons.toggle}
+      >
+        Lessons
+      </button>
     </footer>
   );
 }
-
-const LessonsButton = ({ lessons }: Pick<PlaybackBarProps, 'lessons'>) => (
-  <button
-    type="button"
-    class="outlined"
-    aria-pressed={lessons.isOpen.value}
-    title="Show or hide the lessons (l)"
-    onClick={() => {
-      lessons.toggle();
-    }}
-  >
-    Lessons
-  </button>
-);
 
 function TimeSlider({ app }: { readonly app: AppState }) {
   const { schedule, eventStore } = app.scheduler;
@@ -113,12 +74,7 @@ function TimeSlider({ app }: { readonly app: AppState }) {
   useLayoutEffect(() => {
     setWidth(slider.current?.clientWidth ?? 0);
   }, [app.layout.value]);
-  const range = {
-    first,
-    end,
-    width,
-    widthOf: (title: string) => widthOf(title, Infinity, fontSize),
-  };
+  const range = { first, end, width, widthOf: (title: string) => widthOf(title, fontSize) };
   const marks = isNarrow ? [] : chapters(schedule, eventStore, range);
   const current = marks.find(
     ({ from, until }) => from <= playbackTime + 0.01 && playbackTime < until,

@@ -3,6 +3,7 @@ import type { Signal } from '@preact/signals';
 import { playbackSpeeds } from '../playback/player.js';
 import { Switch } from '../report/run-table.js';
 import type { AppState } from '../state/app-state.js';
+import { inPixels } from './shapes.js';
 
 export function ViewTabs({ app }: { readonly app: AppState }) {
   const { pad, barY, isNarrow } = app.layout.value;
@@ -16,7 +17,7 @@ export function ViewTabs({ app }: { readonly app: AppState }) {
   ] as const;
   const current = app.isFlowView.value ? 'flow' : app.view.value;
   return (
-    <div id="tabs" role="tablist" style={{ right: `${pad}px`, top: `${barY - 33}px` }}>
+    <div id="tabs" role="tablist" style={inPixels({ right: pad, top: barY - 33 })}>
       {tabs
         .filter(([, , isAvailable]) => isAvailable)
         .map(([view, title]) => (

@@ -136,16 +136,12 @@ export class PlaybackScheduler {
       case 'late':
         this.#controllerNarrator.onLateEvent(event);
         return;
-      case 'written':
-      case 'reconciled':
-      case 'armed':
-        return;
       default:
         if (event.type === 'response') {
           this.#controllerNarrator.onResponse(event);
           this.#scheduleClientMessage(event.id, event.code);
         }
-        this.#requestNarrator.handleEvent(event);
+        if ('id' in event) this.#requestNarrator.handleEvent(event);
     }
   }
 

@@ -1,7 +1,6 @@
 // The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal } from '@preact/signals';
 import type { Breakpoint, ConsoleEvent, ControlCommand } from '../../events.js';
-import { Controls } from '../components/controls.js';
 import { PlaybackScheduler } from '../playback/scheduler.js';
 import { initialRows } from '../view-model/key-rows.js';
 import { layoutFor } from '../view-model/timeline-layout.js';
@@ -18,6 +17,7 @@ import type { RequestTrack } from '../playback/schedule.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
 import type { SelectedItem } from '../captions/selection.js';
+import { Controls } from './controls.js';
 
 /** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const maxFrameSeconds = 0.1;
@@ -29,18 +29,13 @@ export class AppState {
   readonly hello = signal<Hello | undefined>(undefined);
   readonly isConnected = signal(false);
   readonly controls = new Controls();
-  readonly errorMessage = this.controls.errorMessage;
-  readonly armed = this.controls.armed;
   readonly #playback = new PlaybackState();
   readonly playbackTime = this.#playback.playbackTime;
   readonly isPlaying = this.#playback.isPlaying;
   readonly isLive = this.#playback.isLive;
   readonly speed = this.#playback.speed;
   readonly selection = signal<SelectedItem | undefined>(undefined);
-  /**
-   * True for the request flow view, which shows one request from left to right, and false for the
-   * timeline.
-   */
+  /** True while the request flow view is open, which shows one request from left to right. */
   readonly isFlowView = signal(false);
   /** The view that is shown unless the request flow view is open. */
   readonly view = signal<'timeline' | 'raft' | 'controllers' | 'requests'>('timeline');
@@ -137,16 +132,25 @@ export class AppState {
     this.selection.value = selection;
   }
 
-  closeSelection(): void {
+  /** Returns a click handler that selects the item. */
+  selector(item: SelectedItem): () => void {
+    return this.select.bind(this, item);
+  }
+
+  readonly closeSelection = (): void => {
     this.selection.value = undefined;
     this.#playback.resume();
-  }
+  };
 
   /** Opens a key prefix, a key, or one change to a key. */
   openKey(key: string, revision?: number): void {
     if (key.endsWith('/')) this.openKeyBrowser(shortKey(key));
     else if (revision === undefined) this.select({ type: 'key', key });
     else this.select({ type: 'change', key, revision });
+  }
+
+  keyOpener(key: string, revision?: number): () => void {
+    return this.openKey.bind(this, key, revision);
   }
 
   /** Resets the state for a new event stream. It does not depend on a server connection. */
@@ -170,7 +174,7 @@ export class AppState {
     this.hello.value = hello;
     this.#clockOffsetMs = hello.now - performance.now();
     this.#isReplaying = true;
-    this.controls.handleEvent({ breakpoints: hello.armed });
+    this.controls.setArmed(hello.armed);
     this.isLive.value = true;
   }
 
@@ -189,7 +193,8 @@ export class AppState {
     this.#clockOffsetMs = Math.max(this.#clockOffsetMs, last.at - performance.now());
     if (this.#backgroundFilter) this.#backgroundFilter.add(events);
     else this.scheduler.handleEvents(events);
-    for (const event of events) if (event.type === 'armed') this.controls.handleEvent(event);
+    for (const event of events)
+      if (event.type === 'armed') this.controls.setArmed(event.breakpoints, event.client);
     // Rendering is deferred to the next frame, because hundreds of messages can arrive per second.
     this.#isDirty = true;
   }
@@ -270,10 +275,11 @@ export class AppState {
     if (this.isFlowTemporary) this.isFlowView.value = true;
   }
 
-  play(isPlaying = !this.isPlaying.value): void {
+  readonly togglePlay = (): void => {
+    const isPlaying = !this.isPlaying.value;
     this.#playback.play(isPlaying);
     if (isPlaying) this.selection.value = undefined;
-  }
+  };
 
   trackOf(request: string): RequestTrack | undefined {
     return this.scheduler.schedule.tracks.findLast((track) => track.request === request);
@@ -292,9 +298,9 @@ export class AppState {
     if (isPlaying) this.selection.value = undefined;
   }
 
-  goLive(): void {
+  readonly goLive = (): void => {
     this.goTo(this.scheduler.schedule.end, true);
-  }
+  };
 
   /** Scrolls the timeline to a column position. */
   scrollToColumn(columnNumber: number): void {

@@ -203,7 +203,7 @@ export class EventStore {
     }
   }
 
-  #onLogEntry({ index, term, bytes, ids, at, member }: EventOfType<'entry'>): void {
+  #onLogEntry({ index, term, ids, at, member }: EventOfType<'entry'>): void {
     this.hasLog = true;
     this.member(member).received.record(index, at);
     const known = this.column(this.#columnByIndex.get(index));

@@ -69,9 +69,9 @@ export class LessonsState {
     return this.isOpen.value && window - drawerWidth >= minPageWidth ? drawerWidth : 0;
   }
 
-  toggle(): void {
+  readonly toggle = (): void => {
     this.isOpen.value = !this.isOpen.value;
-  }
+  };
 
   /** Resets the detectors, because the server replays its buffered events on every connection. */
   begin({ now, canKill, kubeconfig = '', startedAt }: Hello): void {
@@ -151,11 +151,11 @@ export class LessonsState {
     this.#update({ choice });
   }
 
-  skip(): void {
+  readonly skip = (): void => {
     const progress = this.current.value?.progress;
     progress?.skip(this.#latestEventAt);
     this.#update(progress?.position ?? {});
-  }
+  };
 
   #update(changes: Partial<OpenLesson>): void {
     const openLesson = this.current.value && { ...this.current.value, ...changes };

@@ -21,57 +21,42 @@ const details = signal<FetchedDetails | undefined>(undefined);
 export const detailsError = signal<FetchError | undefined>(undefined);
 let latestUrl = '';
 
-async function fetchDetails(
-  subject: string,
-  path: string,
-  query: Record<string, string>,
-): Promise<void> {
-  const url = `${path}?${new URLSearchParams(query).toString()}`;
+function queryOf(app: AppState, selection: SelectedItem | undefined): Record<string, string> {
+  const revision = app.revision.peek();
+  if (selection?.type === 'table') {
+    const at = app.frame.peek().realTime.toFixed(0);
+    return { folder: selection.prefix, revision: String(revision), at };
+  }
+  if (selection?.type === 'change')
+    return { key: selection.key, revision: String(selection.revision) };
+  if (selection?.type !== 'key') return {};
+  return { key: selection.key, revision: String(Math.max(revision, selection.minRevision ?? 0)) };
+}
+
+/** @param revealsSecret Asks for a Secret's value, which the server otherwise hides. */
+export async function fetchSelection(app: AppState, revealsSecret = false): Promise<void> {
+  const query = queryOf(app, app.selection.peek());
+  const subject = query['key'] ?? query['folder'];
+  if (subject === undefined) return;
+  const search = new URLSearchParams({ ...query, ...(revealsSecret && { reveal: '1' }) });
+  const url = `${'key' in query ? 'key' : 'table'}?${search.toString()}`;
   latestUrl = url;
   const response = await fetch(url).catch(() => undefined);
   // Safe because the server shares these types.
-  const body = (await response?.json()) as
-    (FetchedDetails['body'] & Partial<FetchError>) | undefined;
+  const body = (await response?.json()) as (FetchedDetails['body'] & FetchError) | undefined;
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.
   if (latestUrl !== url) return;
   const isOk = response?.ok === true && body !== undefined;
-  const { message = 'The server is not responding.', oldest } = body ?? {};
-  detailsError.value = isOk ? undefined : { message, ...(oldest !== undefined && { oldest }) };
+  detailsError.value = isOk ? undefined : (body ?? { message: 'The server is not responding.' });
   details.value = isOk ? { subject, body } : undefined;
-}
-
-function fetchSelection(
-  selection: SelectedItem,
-  revision: number,
-  at: number,
-  reveal: boolean,
-): void {
-  const minRevision = selection.type === 'key' ? (selection.minRevision ?? 0) : 0;
-  const params = {
-    revision: String(Math.max(revision, minRevision)),
-    ...(reveal && { reveal: '1' }),
-  };
-  if (selection.type === 'table')
-    void fetchDetails(selection.prefix, 'table', {
-      ...params,
-      folder: selection.prefix,
-      at: at.toFixed(0),
-    });
-  else if (selection.type === 'change')
-    void fetchDetails(selection.key, 'key', {
-      key: selection.key,
-      revision: String(selection.revision),
-    });
-  else if (selection.type === 'key')
-    void fetchDetails(selection.key, 'key', { ...params, key: selection.key });
 }
 
 export function useKeyDetails(app: AppState): void {
   useSignalEffect(() => {
-    const selection = app.selection.value;
-    const revision = app.revision.value;
     detailsError.value = undefined;
-    if (selection) fetchSelection(selection, revision, app.frame.peek().realTime, false);
+    // Reading the signals subscribes to them.
+    app.revision.valueOf();
+    if (app.selection.value) void fetchSelection(app);
   });
 }
 
@@ -83,12 +68,4 @@ export function getKeyDetails(key: string): KeyResponse | undefined {
 export function getTable(prefix: string): TableResponse | undefined {
   const current = details.value;
   return current?.subject === prefix && 'rows' in current.body ? current.body : undefined;
-}
-
-/** Fetches a Secret's value, which the server returns only on explicit request. */
-export function reveal(app: AppState, key: string): void {
-  const { realTime } = app.frame.peek();
-  const selected = app.selection.peek();
-  const selection: SelectedItem = selected?.type === 'key' ? selected : { type: 'key', key };
-  fetchSelection(selection, app.revision.peek(), realTime, true);
 }

@@ -4,8 +4,8 @@ import { clientName, flightSecondsOf } from '../../playback/schedule.js';
 import type { AppState } from '../../state/app-state.js';
 import { isResponsive, type MemberView } from '../../view-model/members.js';
 import { countReplies, heartbeatsAt, type MessageView } from '../../view-model/raft-messages.js';
-import type { Box } from '../region.js';
 import type { Point } from '../../view-model/flow-layout.js';
+import type { Box } from '../shapes.js';
 
 const radius = 46;
 
@@ -108,9 +108,7 @@ function Member(props: MemberProps) {
       class={`clickable member ${isUp ? role : 'failed'}`}
       transform={`translate(${point.x} ${point.y})`}
       data-member={name}
-      onClick={() => {
-        app.select({ type: 'member', name });
-      }}
+      onClick={app.selector({ type: 'member', name })}
     >
       <circle r={radius} />
       {isUp && role !== 'leader' && (

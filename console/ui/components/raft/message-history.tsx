@@ -4,7 +4,7 @@ import { lerp } from '../../playback/animation.js';
 import { clientName } from '../../playback/schedule.js';
 import type { MemberView } from '../../view-model/members.js';
 import type { MessageView } from '../../view-model/raft-messages.js';
-import type { Box } from '../region.js';
+import type { Box } from '../shapes.js';
 
 const nameWidth = 104;
 const minColumnWidth = 28;

@@ -5,11 +5,10 @@ import { formatDuration } from '../../captions/format.js';
 import type { AppState } from '../../state/app-state.js';
 import type { Column } from '../../state/records.js';
 import { recentMessages } from '../../view-model/raft-messages.js';
-import { Arrowheads } from '../arrowheads.js';
-import { Region, type Box } from '../region.js';
 import { MemberRing } from './member-ring.js';
 import { MessageHistory } from './message-history.js';
-import type { Point } from '../../view-model/flow-layout.js';
+import { Cell, Diagram, Region, type Box } from '../shapes.js';
+import type { EntryState } from '../../view-model/frame.js';
 
 const captionHeight = 176;
 const cellSize = 30;
@@ -23,7 +22,7 @@ interface RaftViewProps {
 }
 
 export function RaftView({ app, latencies }: RaftViewProps) {
-  const { width, height, pad, barY, fontSize } = app.layout.value;
+  const { width, pad, barY } = app.layout.value;
   const frame = app.frame.value;
   const messages = recentMessages(app.scheduler.schedule, frame, app.chartSince.value);
   const [middle, bottom] = [Math.round(width * 0.44), barY - 46];
@@ -33,17 +32,10 @@ export function RaftView({ app, latencies }: RaftViewProps) {
   const lower = { ...logs, top: logsBottom + 12, bottom };
   const lowerTitle = latencies ? 'Latency of your writes' : 'Messages, in order';
   return (
-    <svg
-      id="diagram"
-      viewBox={`0 0 ${width} ${height}`}
-      role="group"
-      aria-label="Raft"
-      font-size={fontSize}
-    >
-      <Arrowheads />
-      <Region {...ring} title="Members" fontSize={fontSize} />
-      <Region {...logs} title="Raft logs" fontSize={fontSize} />
-      <Region {...lower} title={lowerTitle} fontSize={fontSize} />
+    <Diagram app={app} label="Raft">
+      <Region {...ring} title="Members" />
+      <Region {...logs} title="Raft logs" />
+      <Region {...lower} title={lowerTitle} />
       <MemberRing app={app} box={ring} messages={messages} />
       <Logs app={app} box={logs} />
       {latencies ? (
@@ -51,7 +43,7 @@ export function RaftView({ app, latencies }: RaftViewProps) {
       ) : (
         <MessageHistory box={lower} members={frame.members} messages={messages} />
       )}
-    </svg>
+    </Diagram>
   );
 }
 
@@ -83,10 +75,10 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
       )}
       {[...eventStore.members.values()].map(({ name, received, saved, committed }, row) => {
         const y = box.top + 57 + row * (cellSize + 8);
-        const stateOf = (index: number): string | undefined => {
+        const stateOf = (index: number): EntryState | 'free' => {
           const has = (series: typeof saved): boolean => (series.valueAt(realTime) ?? 0) >= index;
           if (has(saved)) return has(committed) ? 'committed' : 'disk';
-          return has(received) ? 'sent' : undefined;
+          return has(received) ? 'sent' : 'free';
         };
         const savedAt = saved.whenReached(last?.index ?? Infinity) ?? Infinity;
         return (
@@ -95,7 +87,14 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
               {name}
             </text>
             {entries.map(({ index }, n) => (
-              <Cell key={index} x={xOf(n)} y={y} index={index} state={stateOf(index)} />
+              <Cell
+                key={index}
+                x={xOf(n) + cellSize / 2}
+                y={y}
+                index={index}
+                size={cellSize}
+                state={stateOf(index)}
+              />
             ))}
             {last && savedAt <= realTime && (
               <text class="muted" x={box.right - 12} y={y} text-anchor="end" font-size={12}>
@@ -108,27 +107,6 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
     </g>
   );
 }
-
-interface CellProps extends Point {
-  readonly index: number;
-  /** The class of the entry, or undefined if the member lacks it. */
-  readonly state: string | undefined;
-}
-
-const Cell = ({ x, y, index, state }: CellProps) => (
-  <g transform={`translate(${x} ${y - cellSize / 2})`}>
-    <rect class={state ? `cell ${state}` : 'free'} width={cellSize} height={cellSize} rx={4} />
-    <text
-      class={state === 'committed' ? 'on strong' : 'strong'}
-      x={cellSize / 2}
-      y={cellSize / 2}
-      text-anchor="middle"
-      font-size={index < 1000 ? 14 : 10}
-    >
-      {state && index}
-    </text>
-  </g>
-);
 
 function LatencyBars({ box, rows }: { readonly box: Box; readonly rows: readonly WriteLatency[] }) {
   const left = box.left + 150;

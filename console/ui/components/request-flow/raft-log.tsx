@@ -1,10 +1,14 @@
 // The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
 // quorum indicator.
-import type { FlowContext } from './context.js';
 import { leaderOf, quorumSize, type MemberView } from '../../view-model/members.js';
 import { easedProgress } from '../../playback/animation.js';
 import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
 import type { ColumnView } from '../../view-model/frame.js';
+import { cellStateOf, type FlowContext } from '../context.js';
+import { Cell } from '../shapes.js';
+
+type LogProps = FlowContext & { narratedColumn: ColumnView | undefined };
+type MemberLogProps = LogProps & { member: MemberView; memberIndex: number };
 
 export function FlowRaftLogs(context: FlowContext) {
   const { layout, flow, frame } = context;
@@ -63,11 +67,7 @@ export function FlowRaftLogs(context: FlowContext) {
 }
 
 /** A write enters only the leader's log. From there, its entry is copied to each follower. */
-function PathsToLogs({
-  flow,
-  frame,
-  narratedColumn,
-}: FlowContext & { narratedColumn: ColumnView | undefined }) {
+function PathsToLogs({ flow, frame, narratedColumn }: LogProps) {
   const leader = leaderOf(frame.members);
   if (leader === undefined) return null;
   const leaderY = flow.memberYs[frame.members.indexOf(leader)] ?? flow.y;
@@ -89,14 +89,8 @@ function PathsToLogs({
   );
 }
 
-type MemberLogProps = FlowContext & {
-  member: MemberView;
-  memberIndex: number;
-  narratedColumn: ColumnView | undefined;
-};
-
 function MemberLog(context: MemberLogProps) {
-  const { flow, frame, member, memberIndex, narratedColumn } = context;
+  const { app, flow, frame, member, memberIndex, narratedColumn } = context;
   const y = flow.memberYs[memberIndex] ?? flow.y;
   const [status, tone] = memberStatusLabel(member);
   const isDead = tone === 'error';
@@ -104,17 +98,12 @@ function MemberLog(context: MemberLogProps) {
   const isAcknowledged = frame.narrated?.breakpoint !== 'followers' || member.role === 'leader';
   const isCounted = isAcknowledged && (entryState === 'committed' || entryState === 'disk');
   const pathToQuorum = `M${flow.logTo} ${y}C${flow.logTo + 34} ${y} ${flow.quorumX - 30} ${flow.y} ${flow.quorumX} ${flow.y}`;
+  const pathClass = isDead ? 'path dead' : 'path';
   const size = flow.entrySize;
   return (
     <g>
-      <line
-        class={`path ${isDead ? 'dead' : ''}`}
-        x1={flow.logFrom}
-        x2={flow.logTo}
-        y1={y}
-        y2={y}
-      />
-      <path class={`path ${isDead ? 'dead' : ''}`} d={pathToQuorum} />
+      <path class={pathClass} d={pathToQuorum} />
+      <line class={pathClass} x1={flow.logFrom} x2={flow.logTo} y1={y} y2={y} />
       {isCounted && (
         <path class="path active" d={pathToQuorum} opacity={frame.narrated?.opacity ?? 0} />
       )}
@@ -122,69 +111,31 @@ function MemberLog(context: MemberLogProps) {
         class="clickable"
         x={flow.logFrom + 6}
         y={y - size / 2 - 17}
-        font-size={flow.fontSize}
-        onClick={() => {
-          context.app.select({ type: 'member', name: member.name });
-        }}
+        onClick={app.selector({ type: 'member', name: member.name })}
       >
         <tspan class="strong">{member.name}</tspan>
         <tspan class={tone}>{` ${status}`}</tspan>
         {member.term > 0 && !isDead && <tspan class="muted">{`, term ${member.term}`}</tspan>}
       </text>
-      <Cells {...context} y={y} />
+      {cellsOf(context, y)}
       {entryState === undefined && !isDead && (
-        <rect
-          class="free"
-          x={flow.nextEntryX - size / 2}
-          y={y - size / 2}
-          width={size}
-          height={size}
-          rx={4}
-        />
+        <Cell x={flow.nextEntryX} y={y} size={size} state="free" />
       )}
     </g>
   );
 }
 
 /** Renders one log's entries, which scroll left with the timeline position. */
-function Cells({ flow, frame, memberIndex, y }: MemberLogProps & { readonly y: number }) {
-  const size = flow.entrySize;
-  const shift = frame.position;
-  return (
-    <>
-      {frame.columns.map(({ column, entryStates, isNarrated }) => {
-        const entryState = entryStates[memberIndex];
-        const x = flow.nextEntryX - (shift - column.columnNumber) * flow.entrySpacing;
-        if (entryState === undefined || x < flow.logFrom) return null;
-        const isFresh = isNarrated && (frame.narrated?.opacity ?? 0) > 0.2;
-        const cellTone = isFresh || entryState !== 'committed' ? entryState : '';
-        return (
-          <g
-            key={column.columnNumber}
-            opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}
-          >
-            <rect
-              class={`cell ${cellTone}`}
-              x={x - size / 2}
-              y={y - size / 2}
-              width={size}
-              height={size}
-              rx={4}
-            />
-            <text
-              class={cellTone === 'committed' ? 'on strong' : 'strong'}
-              x={x}
-              y={y}
-              font-size={
-                String(column.index ?? '').length > 3 ? flow.smallFontSize - 3 : flow.fontSize
-              }
-              text-anchor="middle"
-            >
-              {column.index}
-            </text>
-          </g>
-        );
-      })}
-    </>
-  );
-}
+const cellsOf = ({ flow, frame, memberIndex }: MemberLogProps, y: number) =>
+  frame.columns.map((view) => {
+    const { columnNumber, index } = view.column;
+    const state = view.entryStates[memberIndex];
+    const x = flow.nextEntryX - (frame.position - columnNumber) * flow.entrySpacing;
+    if (state === undefined || x < flow.logFrom) return null;
+    const size = flow.entrySize;
+    return (
+      <g key={columnNumber} opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}>
+        <Cell x={x} y={y} size={size} index={index} state={cellStateOf(frame, view, state)} />
+      </g>
+    );
+  });

@@ -2,7 +2,6 @@
 // Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
 import { requestStages, type RequestStage } from '../../../events.js';
 import type { AppState } from '../../state/app-state.js';
-import { createTimelineContext } from '../timeline/context.js';
 import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
 import {
   computeFlowLayout,
@@ -10,17 +9,16 @@ import {
   type FlowPosition,
   type FlowStop,
 } from '../../view-model/flow-layout.js';
-import { Arrowheads } from '../arrowheads.js';
-import { Region, titleOffset } from '../region.js';
 import { FlowResult } from './result.js';
 import { FlowRaftLogs } from './raft-log.js';
-import type { FlowContext } from './context.js';
-import { truncateToWidth, widthOf } from '../truncate-text.js';
 import { clamp } from '../../playback/animation.js';
 import { formatDuration } from '../../captions/format.js';
-import { throughputStrokeWidth } from '../timeline/breakpoints.js';
+import { streamWidth } from '../timeline/breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
 import { formatRequestLine, nameOf } from '../../captions/requests.js';
+import { createTimelineContext, type FlowContext } from '../context.js';
+import { Diagram, Region, titleOffset } from '../shapes.js';
+import { truncateToWidth, widthOf } from '../labels.js';
 
 const titles: Readonly<Record<RequestStage, string>> = {
   client: '',
@@ -36,36 +34,26 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   const flow = computeFlowLayout(layout);
   const { narrated } = frame;
   const marker = narrated && getFlowPosition(flow, frame, narrated);
-  const flowContext: FlowContext = { ...context, flow, marker };
-  const { width, height } = layout;
+  const flowContext: FlowContext = { ...context, flow };
+  const { width } = layout;
   // On a narrow screen, pan to keep the request visible.
   const pan = clamp(width * 0.45 - (marker?.x ?? 0), Math.min(0, width - flow.width), 0);
   const end = layout.memberYs.length === 0 ? flow.revisionX - 30 : flow.stops['before:disk'];
+  const pathTo = (x: number): string => `M${flow.stops.client} ${flow.y}H${x}`;
   return (
-    <svg id="diagram" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Request flow">
-      <Arrowheads />
+    <Diagram app={app} label="Request flow">
       <g transform={`translate(${pan})`}>
         {!layout.isNarrow && <Regions {...flowContext} />}
-        <line class="path" x1={flow.stops.client} x2={end} y1={flow.y} y2={flow.y} />
+        <path class="path" d={pathTo(end)} />
         {frame.throughput && (
-          <line
-            class="stream"
-            x1={flow.stops.client}
-            x2={end}
-            y1={flow.y}
-            y2={flow.y}
-            stroke-width={throughputStrokeWidth(frame.throughput)}
-          />
+          <path class="stream" d={pathTo(end)} stroke-width={streamWidth(frame.throughput)} />
         )}
         <FlowRaftLogs {...flowContext} />
         <FlowResult {...flowContext} />
         {narrated && marker && (
-          <line
+          <path
             class={`path ${narrated.isRejected ? 'error' : 'active'}`}
-            x1={flow.stops.client}
-            x2={Math.min(marker.reachedX, end)}
-            y1={flow.y}
-            y2={flow.y}
+            d={pathTo(Math.min(marker.reachedX, end))}
             opacity={narrated.opacity}
           />
         )}
@@ -76,12 +64,12 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
         {narrated && marker && <FlowMarker {...flowContext} narrated={narrated} marker={marker} />}
       </g>
       <RequestLine {...flowContext} />
-    </svg>
+    </Diagram>
   );
 }
 
 function Regions({ flow }: FlowContext) {
-  const { y, stops, logFrom, quorumX, memberYs, table, width, pad, fontSize } = flow;
+  const { y, stops, logFrom, quorumX, memberYs, table, width, pad } = flow;
   const [first, last = y] = [memberYs[0], memberYs.at(-1)];
   return (
     <g>
@@ -91,7 +79,6 @@ function Regions({ flow }: FlowContext) {
         right={logFrom - 34}
         top={y - 88}
         bottom={y + 50}
-        fontSize={fontSize}
       />
       {first !== undefined && (
         <Region
@@ -101,7 +88,6 @@ function Regions({ flow }: FlowContext) {
           right={quorumX + flow.smallFontSize * 3}
           top={first - 78}
           bottom={last + 54}
-          fontSize={fontSize}
         />
       )}
       {table.rows > 1 && (
@@ -112,7 +98,6 @@ function Regions({ flow }: FlowContext) {
           right={width - pad + 12}
           top={table.y - titleOffset}
           bottom={table.y + Math.min(table.rows, 5) * 26 - 6}
-          fontSize={fontSize}
         />
       )}
     </g>
@@ -132,10 +117,7 @@ function RequestLine({ app, layout, flow, frame }: FlowContext) {
       class="mono clickable"
       x={pad}
       y={flow.commandY}
-      font-size={fontSize}
-      onClick={() => {
-        if (request) app.select({ type: 'request', id: request.id });
-      }}
+      onClick={request && app.selector({ type: 'request', id: request.id })}
     >
       {text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text}
     </text>
@@ -175,9 +157,7 @@ function FlowStage({ app, flow, frame, stage }: FlowContext & { readonly stage: 
     <g
       class={narrated ? 'clickable' : ''}
       text-anchor="middle"
-      onClick={() => {
-        if (narrated) app.select({ type: 'request', id: narrated.request.id });
-      }}
+      onClick={narrated && app.selector({ type: 'request', id: narrated.request.id })}
     >
       <circle class={`stage ${tone}`} cx={x} cy={y} r={8} />
       <text class={isHere ? 'strong' : 'muted'} x={x} y={y - 33} font-size={flow.fontSize + 1}>
@@ -204,16 +184,10 @@ function FlowBreakpoints(context: FlowContext) {
           ? flow.logTo + 16
           : flow.stops[`before:${breakpoint.breakpoint}` as FlowStop];
         const ys = isFollowers ? flow.memberYs : [flow.y];
-        const top = Math.min(...ys);
+        const [top, bottom] = [Math.min(...ys) - 26, Math.max(...ys) + 26];
         return (
           <g key={breakpoint.breakpoint} {...breakpointButtonProps(app, breakpoint)}>
-            <rect
-              class="hit-area"
-              x={x - 14}
-              y={top - 26}
-              width={28}
-              height={Math.max(...ys) - top + 52}
-            />
+            <rect class="hit-area" x={x - 14} y={top} width={28} height={bottom - top} />
             {ys.map((y) => (
               <line key={y} x1={x} x2={x} y1={y - 13} y2={y + 13} />
             ))}
@@ -234,14 +208,10 @@ function FlowMarker({
   marker,
 }: FlowContext & { narrated: RequestPosition; marker: FlowPosition }) {
   const isWaiting = narrated.breakpoint !== undefined || narrated.to === 'before:disk';
-  const name = truncateToWidth(
-    nameOf(narrated.request) || narrated.request.plural,
-    96,
-    flow.fontSize,
-    600,
-  );
+  const { request } = narrated;
+  const name = truncateToWidth(nameOf(request) || request.plural, 96, flow.fontSize, 600);
   const label = isWaiting ? `${name} ${formatDuration(narrated.ms)}` : name;
-  const fullWidth = widthOf(label, 200, flow.fontSize) + 26;
+  const fullWidth = Math.min(200, widthOf(label, flow.fontSize)) + 26;
   const width = 16 + (fullWidth - 16) * marker.expansion;
   const height = 16 + (markerHeight - 16) * marker.expansion;
   const tone = narrated.isRejected ? 'error' : 'active';
@@ -269,7 +239,6 @@ function FlowMarker({
           class={isWaiting ? `strong ${tone}` : 'on strong'}
           x={x}
           y={marker.y}
-          font-size={flow.fontSize}
           text-anchor="middle"
         >
           {label}

@@ -1,11 +1,10 @@
 // The end of the request flow view: the current revision, the notified watchers and the affected
 // keys.
-import type { FlowContext } from './context.js';
-import { FlowKeyTable } from './keys.js';
-import { truncateToWidth } from '../truncate-text.js';
 import { easedProgress, lerp } from '../../playback/animation.js';
-
-const deliverySeconds = 0.7;
+import type { FlowContext } from '../context.js';
+import { deliverySeconds } from '../timeline/keys.js';
+import { KeyLabel, Label } from '../labels.js';
+import { formatBytes } from '../../captions/format.js';
 
 export function FlowResult(context: FlowContext) {
   const { flow, frame } = context;
@@ -24,13 +23,7 @@ export function FlowResult(context: FlowContext) {
         cy={flow.y}
         r={radius}
       />
-      <text
-        class="muted"
-        x={flow.revisionX}
-        y={flow.y - radius - 16}
-        font-size={flow.fontSize}
-        text-anchor="middle"
-      >
+      <text class="muted" x={flow.revisionX} y={flow.y - radius - 16} text-anchor="middle">
         revision
       </text>
       <text
@@ -55,7 +48,11 @@ const pathToWatcher = ({ flow }: FlowContext, n: number): string => {
 
 function Watchers({ app, layout, flow, frame }: FlowContext) {
   const { schedule } = app.scheduler;
-  const maxWidth = flow.width - flow.pad - flow.watchersX;
+  const label = {
+    x: flow.watchersX,
+    width: flow.width - flow.pad - flow.watchersX,
+    size: layout.fontSize,
+  };
   return (
     <>
       {frame.watchers.map(({ id, name, description, delivered, lastEvent }, n) => {
@@ -78,24 +75,51 @@ function Watchers({ app, layout, flow, frame }: FlowContext) {
                 opacity={frame.narrated.opacity}
               />
             )}
-            <text class="strong" x={flow.watchersX} y={y - 10} font-size={layout.fontSize + 1}>
-              {truncateToWidth(name, maxWidth, layout.fontSize + 1, 600)}
-            </text>
-            <text
-              class={isFresh && progress === 1 ? 'active' : 'muted'}
-              x={flow.watchersX}
-              y={y + 11}
-              font-size={layout.fontSize}
-            >
-              {truncateToWidth(
-                isFresh && progress === 1 ? lastEvent : description,
-                maxWidth,
-                layout.fontSize,
-              )}
-            </text>
+            <Label {...label} text={name} tone="strong" y={y - 10} size={layout.fontSize + 1} />
+            {isFresh && progress === 1 ? (
+              <Label {...label} text={lastEvent} tone="active" y={y + 11} />
+            ) : (
+              <Label {...label} text={description} y={y + 11} />
+            )}
           </g>
         );
       })}
     </>
+  );
+}
+
+const rowHeight = 26;
+const titles = ['revision', 'version', 'size'] as const;
+/** The column spacing, in multiples of the font size. */
+const columnSpacing = 5.4;
+
+/** Lists the affected keys with their revision, version and size. */
+function FlowKeyTable({ app, flow, frame, layout }: FlowContext) {
+  const { table, fontSize } = flow;
+  if (layout.isNarrow || table.rows < 2) return null;
+  const { narrated, revision } = frame;
+  const xOf = (column: number) => flow.width - flow.pad - (2 - column) * columnSpacing * fontSize;
+  const cells = (texts: readonly (string | number)[], y: number, tone: string) =>
+    texts.map((text, n) => (
+      <text key={n} class={tone} x={xOf(n)} y={y} text-anchor="end">
+        {text}
+      </text>
+    ));
+  const label = { app, x: table.x + 6, width: xOf(-0.7) - table.x, size: fontSize };
+  return (
+    <g>
+      <g font-size={flow.smallFontSize}>{cells(titles, table.y, 'muted')}</g>
+      {frame.rows.slice(0, table.rows - 1).map(({ key, state }, n) => {
+        const y = table.y + rowHeight * (n + 1);
+        const isNarrated = key === narrated?.request.txn?.key && narrated.visited.has('log');
+        const tone = isNarrated && state?.revision === revision ? 'active' : '';
+        return (
+          <g key={key} class={state ? 'clickable' : 'faint'} onClick={app.keyOpener(key)}>
+            <KeyLabel {...label} text={key} y={y} tone={tone} />
+            {state && cells([state.revision, state.version, formatBytes(state.bytes)], y, tone)}
+          </g>
+        );
+      })}
+    </g>
   );
 }

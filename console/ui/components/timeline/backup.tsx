@@ -1,8 +1,8 @@
 // Draws a snapshot on the timeline. A restore starts a new timeline, so the changes that it
 // discarded are drawn in a diagram of their own.
-import { truncateToWidth } from '../truncate-text.js';
-import type { TimelineContext } from './context.js';
 import { nameInKey } from '../../captions/format.js';
+import type { TimelineContext } from '../context.js';
+import { truncateToWidth } from '../labels.js';
 
 export function BackupMarks(context: TimelineContext) {
   const { app, layout, frame, x } = context;

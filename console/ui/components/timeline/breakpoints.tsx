@@ -1,37 +1,25 @@
 // The breakpoints and the throughput indicator on the timeline's `now` line.
-import type { TimelineContext } from './context.js';
 import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
 import type { Throughput } from '../../view-model/throughput.js';
+import type { TimelineContext } from '../context.js';
 
 /** Draws a high request rate as a single line whose width reflects the rate. */
 export function ThroughputIndicator({ layout, frame }: TimelineContext) {
-  const { nowX, markerYs, logY, fontSize } = layout;
+  const { nowX, markerYs, logY } = layout;
   const { throughput } = frame;
   if (throughput === undefined) return null;
+  const path = `M${nowX} ${markerYs.client}V${logY + 12}`;
   return (
     <g>
-      <line
-        class="stream"
-        x1={nowX}
-        x2={nowX}
-        y1={markerYs.client}
-        y2={logY + 12}
-        stroke-width={throughputStrokeWidth(throughput)}
-      />
-      <text
-        class="halo strong active"
-        x={nowX - 24}
-        y={markerYs.client}
-        font-size={fontSize}
-        text-anchor="end"
-      >
+      <path class="stream" d={path} stroke-width={streamWidth(throughput)} />
+      <text class="halo strong active" x={nowX - 24} y={markerYs.client} text-anchor="end">
         {throughput.perSecond.toLocaleString('en')} req/s
       </text>
     </g>
   );
 }
 
-export const throughputStrokeWidth = ({ perSecond }: Throughput): number =>
+export const streamWidth = ({ perSecond }: Throughput): number =>
   Math.min(28, 2 + 2 * Math.log2(1 + perSecond / 10));
 
 /**

@@ -3,11 +3,13 @@
 import type { AppState } from '../../state/app-state.js';
 import type { KeyState } from '../../state/records.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
-import { truncateKey, truncateToWidth } from '../truncate-text.js';
 import { shortKey } from '../../captions/format.js';
-import { conflictingRevision, type TimelineContext } from './context.js';
 import { keyOfRequest } from '../../captions/requests.js';
 import { writerOf } from '../../state/authors.js';
+import { conflictingRevision, type TimelineContext } from '../context.js';
+import type { Layout } from '../../view-model/timeline-layout.js';
+import { KeyLabel, Label, truncateToWidth, widthOf } from '../labels.js';
+import { easedProgress, lerp } from '../../playback/animation.js';
 
 /** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
 export function rowY({ layout, frame }: TimelineContext, key: string | undefined): number {
@@ -17,6 +19,13 @@ export function rowY({ layout, frame }: TimelineContext, key: string | undefined
     y += layout.keyHeight * row.size;
   }
   return y;
+}
+
+/** The text to the right of a row. A phone has no room for it. */
+function RowNote({ layout, y, text }: { layout: Layout; y: number; text: string }) {
+  const { right, width, pad, fontSize, isNarrow } = layout;
+  if (isNarrow || text === '') return null;
+  return <Label text={text} x={right} y={y} width={width - right - pad} size={fontSize} />;
 }
 
 export function TimelineKeys(context: TimelineContext) {
@@ -44,16 +53,14 @@ function isListed({ app, frame: { cue }, row }: RowProps): boolean {
 
 function KeyRow(context: RowProps) {
   const { app, layout, frame, x, row, y } = context;
-  const { left, nowX, right, pad, fontSize, isNarrow, width } = layout;
+  const { left, nowX, pad, fontSize, isNarrow, width } = layout;
   const { key, state, spans, size } = row;
   const compactedColumn =
     row.dots.findLast(({ revision }) => revision <= frame.compacted)?.columnNumber ?? -Infinity;
   const isHighlighted = app.keyBrowser.highlightedKey.value === key;
-  const [prefix, name] = truncateKey(
-    shortKey(key),
-    isNarrow ? width - 80 : left - pad - 14,
-    fontSize,
-  );
+  const label = isNarrow
+    ? { y: y - 15, width: width - 80, size: fontSize - 1 }
+    : { y, width: left - pad - 14, size: fontSize };
   return (
     <g opacity={size}>
       {isListed(context) && (
@@ -70,25 +77,11 @@ function KeyRow(context: RowProps) {
           y2={y}
         />
       ))}
-      <text
-        class={`clickable ${state === undefined ? 'faint' : ''}`}
-        x={pad}
-        y={isNarrow ? y - 15 : y}
-        font-size={isNarrow ? fontSize - 1 : fontSize}
-        onClick={() => {
-          app.openKey(key);
-        }}
-      >
-        {isHighlighted && <tspan class="active">{'› '}</tspan>}
-        <tspan class="muted">{prefix}</tspan>
-        <tspan class={isHighlighted ? 'strong active' : 'strong'}>{name}</tspan>
-      </text>
+      <g class={state ? '' : 'faint'}>
+        <KeyLabel {...label} app={app} text={key} x={pad} tone={isHighlighted ? 'active' : ''} />
+      </g>
       <Dots {...context} />
-      {!isNarrow && state !== undefined && (
-        <text class="muted" x={right} y={y} font-size={fontSize}>
-          {truncateToWidth(describeValue(app, state), width - right - pad, fontSize)}
-        </text>
-      )}
+      {state && <RowNote layout={layout} y={y} text={describeValue(app, state)} />}
     </g>
   );
 }
@@ -145,9 +138,7 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
           cy={y}
           r={dot.columnNumber === narratedColumn ? layout.dotRadius + 1 : layout.dotRadius}
           opacity={fade(dot.columnNumber)}
-          onClick={() => {
-            app.openKey(key, dot.revision);
-          }}
+          onClick={app.keyOpener(key, dot.revision)}
         >
           <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}, by ${writerOf(app.scheduler.eventStore, dot.revision) ?? 'an unknown user'}`}</title>
         </circle>
@@ -157,7 +148,7 @@ function Dots({ app, layout, frame, x, fade, row, y }: RowProps) {
 }
 
 function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: number }) {
-  const { left, nowX, pad, fontSize, isNarrow, right, width } = layout;
+  const { left, nowX, pad, fontSize, isNarrow } = layout;
   const { count, dots, last } = frame.others;
   const open = (): void => {
     app.openKeyBrowser('');
@@ -173,9 +164,7 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
           cy={y}
           r={layout.dotRadius * Math.min(1, 3 / frame.density)}
           opacity={fade(columnNumber)}
-          onClick={() => {
-            app.select({ type: 'column', columnNumber });
-          }}
+          onClick={app.selector({ type: 'column', columnNumber })}
         >
           <title>{`revision ${revision}: ${changes} of these keys`}</title>
         </circle>
@@ -189,15 +178,57 @@ function OtherKeys({ app, layout, frame, x, fade, y }: TimelineContext & { y: nu
       >
         {`${count.toLocaleString('en')} ${frame.rows.length > 0 ? 'other ' : ''}${count === 1 ? 'key' : 'keys'}`}
       </text>
-      {!isNarrow && (
-        <text class="muted" x={right} y={y} font-size={fontSize}>
-          {truncateToWidth(
-            last === '' ? '' : `last: ${shortKey(last)}`,
-            width - right - pad,
-            fontSize,
-          )}
-        </text>
-      )}
+      <RowNote layout={layout} y={y} text={last && `last: ${shortKey(last)}`} />
+    </g>
+  );
+}
+
+export const deliverySeconds = 0.7;
+
+/** The watcher rows, with one dot for each delivered change. */
+export function TimelineWatchers(context: TimelineContext) {
+  const { layout, frame, x, fade, app } = context;
+  const { left, nowX, pad, fontSize, watcherYs: ys, isNarrow } = layout;
+  const { schedule } = app.scheduler;
+  const narratedKey = frame.narrated?.request.txn?.key;
+  const maxWidth = isNarrow ? nowX - pad : left - pad - 22;
+  return (
+    <g>
+      {frame.watchers.map(({ id, name, description, delivered, lastEvent }, n) => {
+        const y = ys[n];
+        if (y === undefined) return null;
+        const isDelivering = delivered.some(
+          ({ at }) => frame.playbackTime < schedule.playbackTimeAt(at) + deliverySeconds,
+        );
+        const shortName = truncateToWidth(name, maxWidth * 0.62, fontSize, 600);
+        const rest = maxWidth - widthOf(shortName, fontSize);
+        return (
+          <g key={id}>
+            <line class="rail" x1={left} x2={nowX} y1={y} y2={y} />
+            <text x={pad} y={isNarrow ? y - 12 : y} font-size={isNarrow ? fontSize - 1 : fontSize}>
+              <tspan class="strong">{shortName}</tspan>
+              <tspan class="muted">{`\u2002${truncateToWidth(description, rest, fontSize)}`}</tspan>
+            </text>
+            {delivered.map(({ columnNumber, at }) => {
+              const start = schedule.playbackTimeAt(at);
+              const progress = easedProgress(frame.playbackTime, start, start + deliverySeconds);
+              const isNarrated = columnNumber === frame.narrated?.request.columnNumber;
+              const from = narratedKey === undefined ? y : rowY(context, narratedKey);
+              return (
+                <circle
+                  key={columnNumber}
+                  class={isNarrated ? 'fill-active' : 'fill-ink'}
+                  cx={x(columnNumber)}
+                  cy={lerp(from, y, progress)}
+                  r={4.5}
+                  opacity={fade(columnNumber)}
+                />
+              );
+            })}
+            {!isDelivering && <RowNote layout={layout} y={y} text={lastEvent} />}
+          </g>
+        );
+      })}
     </g>
   );
 }

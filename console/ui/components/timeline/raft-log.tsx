@@ -1,9 +1,10 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
-import { truncateToWidth } from '../truncate-text.js';
 import type { MemberView } from '../../view-model/members.js';
-import { bottomOf, type TimelineContext } from './context.js';
 import type { EntryState } from '../../view-model/frame.js';
+import { bottomOf, cellStateOf, type TimelineContext } from '../context.js';
+import { truncateToWidth } from '../labels.js';
+import { Cell } from '../shapes.js';
 
 const maxSquareSize = 15;
 
@@ -56,15 +57,8 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
   );
 }
 
-function Member({
-  app,
-  layout,
-  frame,
-  x,
-  fade,
-  member,
-  memberIndex,
-}: TimelineContext & { member: MemberView; memberIndex: number }) {
+function Member(context: TimelineContext & { member: MemberView; memberIndex: number }) {
+  const { app, layout, frame, x, fade, member, memberIndex } = context;
   const { left, nowX, pad, fontSize, isNarrow } = layout;
   const y = layout.memberYs[memberIndex];
   if (y === undefined) return null;
@@ -82,30 +76,20 @@ function Member({
         x={pad}
         y={isNarrow ? y - 16 : y}
         font-size={isNarrow ? fontSize - 1 : fontSize}
-        onClick={() => {
-          app.select({ type: 'member', name: member.name });
-        }}
+        onClick={app.selector({ type: 'member', name: member.name })}
       >
         <tspan class="strong">
           {isNarrow ? member.name : truncateToWidth(member.name, maxWidth, fontSize, 600)}
         </tspan>
         <tspan class={tone}>{`\u2002${status}`}</tspan>
       </text>
-      {frame.columns.map(({ column, entryStates, isNarrated }) => {
-        const entryState = entryStates[memberIndex];
-        if (entryState === undefined) return null;
-        const isFresh = isNarrated && (frame.narrated?.opacity ?? 0) > 0.2;
+      {frame.columns.map((view) => {
+        const [n, state] = [view.column.columnNumber, view.entryStates[memberIndex]];
+        if (state === undefined) return null;
         return (
-          <rect
-            key={column.columnNumber}
-            class={`cell ${isFresh || entryState !== 'committed' ? entryState : ''}`}
-            x={x(column.columnNumber) - size / 2}
-            y={y - size / 2}
-            width={size}
-            height={size}
-            rx={Math.min(3, size / 4)}
-            opacity={fade(column.columnNumber)}
-          />
+          <g key={n} opacity={fade(n)}>
+            <Cell x={x(n)} y={y} size={size} state={cellStateOf(frame, view, state)} />
+          </g>
         );
       })}
     </g>

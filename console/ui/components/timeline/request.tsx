@@ -2,16 +2,16 @@
 // log and back up, labeled with the elapsed real time.
 import { leaderOf } from '../../view-model/members.js';
 import { requestStages, type RequestStage } from '../../../events.js';
-import { truncateToWidth } from '../truncate-text.js';
 import { clamp, easedProgress, lerp } from '../../playback/animation.js';
 import { formatDuration, pluralize } from '../../captions/format.js';
 import type { MarkerLocation } from '../../playback/schedule.js';
-import type { TimelineContext } from './context.js';
 import { rowY } from './keys.js';
 import { countSaved } from './raft-log.js';
 import { ThroughputIndicator, TimelineBreakpoints } from './breakpoints.js';
 import type { RequestPosition } from '../../view-model/request-position.js';
 import { formatStatusLine, requesterName } from '../../captions/requests.js';
+import type { TimelineContext } from '../context.js';
+import { Label, truncateToWidth } from '../labels.js';
 
 export function TimelineRequest(context: TimelineContext) {
   const { narrated } = context.frame;
@@ -95,12 +95,9 @@ function RequestPath(context: TimelineContext & { narrated: RequestPosition }) {
       )}
       <line class={`request-path ${tone}`} x1={nowX} x2={nowX} y1={markerYs.client} y2={y} />
       {isReturning && (
-        <line
+        <path
           class={`request-path thin ${narrated.isRejected ? 'error' : 'ink'}`}
-          x1={nowX}
-          x2={nowX}
-          y1={y}
-          y2={lowestY}
+          d={`M${nowX} ${y}V${lowestY}`}
         />
       )}
       {isTentative && <circle class="tentative" cx={nowX} cy={keyY} r={layout.dotRadius + 1} />}
@@ -117,7 +114,7 @@ export function RequestMarker(context: TimelineContext) {
   if (narrated === undefined) return null;
   const y = markerY(context, narrated);
   const tone = narrated.isRejected ? 'error' : 'active';
-  const { nowX, fontSize, isNarrow, watcherYs, rulerY } = layout;
+  const { nowX, isNarrow, watcherYs, rulerY } = layout;
   const isWaiting = narrated.breakpoint !== undefined || narrated.to === 'before:disk';
   // Hide the elapsed time among the rows, where it would cover earlier changes.
   const labelOpacity = clamp(((watcherYs[0] ?? rulerY) - 18 - y) / 10);
@@ -129,20 +126,20 @@ export function RequestMarker(context: TimelineContext) {
           class={`halo strong ${tone}`}
           x={nowX - 20}
           y={y}
-          font-size={fontSize}
           text-anchor="end"
           opacity={isWaiting ? 1 : labelOpacity}
         >
           {formatDuration(narrated.ms)}
         </text>
       )}
-      {!isNarrow && <QuorumCount {...context} memberCount={frame.members.length} />}
+      {!isNarrow && <QuorumCount {...context} />}
     </g>
   );
 }
 
 /** Shows how many members have persisted the narrated request's entry. */
-function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberCount: number }) {
+function QuorumCount({ layout, frame }: TimelineContext) {
+  const memberCount = frame.members.length;
   const column = frame.columns.find(({ isNarrated }) => isNarrated);
   if (column === undefined || memberCount < 2) return null;
   const savedCount = countSaved(column.entryStates);
@@ -154,7 +151,6 @@ function QuorumCount({ layout, frame, memberCount }: TimelineContext & { memberC
       class={hasQuorum ? 'active strong' : 'muted'}
       x={layout.right + termLabelWidth}
       y={layout.logY}
-      font-size={layout.fontSize}
     >
       {`${savedCount} of ${memberCount}${hasQuorum ? ': committed' : ' on disk'}`}
     </text>
@@ -177,41 +173,23 @@ function StageLabel(context: TimelineContext & { stage: RequestStage }) {
   const medianNote = median === undefined ? '' : `median ${formatDuration(median)}`;
   const note = narrated && isReached ? (showsNote ? stageNote(stage, narrated) : '') : medianNote;
   const noteTone = isResponse ? (narrated.isRejected ? 'error strong' : 'active strong') : 'muted';
-  const openFlowView = (): void => {
-    if (!narrated) return;
-    app.isFlowView.value = true;
-  };
+  const titleTone = isReached ? 'strong' : 'muted';
+  const label = { x: right, width: width - right - pad, size: fontSize };
+  const openFlowView = narrated && (() => (app.isFlowView.value = true));
   if (app.keyFilter.value !== undefined) return null;
   return (
     <g class={narrated ? 'clickable' : ''} onClick={openFlowView}>
       <circle class={isReached ? `fill-${tone}` : 'stop'} cx={nowX} cy={y} r={4} />
       {isNarrow ? (
-        <text
-          class={isReached ? 'strong' : 'muted'}
-          x={nowX - 18}
-          y={y}
-          font-size={fontSize}
-          text-anchor="end"
-        >
+        <text class={titleTone} x={nowX - 18} y={y} text-anchor="end">
           {stage === 'client' && note !== ''
             ? truncateToWidth(note, nowX - 40, fontSize, 600)
             : title}
         </text>
       ) : (
         <>
-          <text
-            class={isReached ? 'strong' : 'muted'}
-            x={right}
-            y={note === '' ? y : y - 10}
-            font-size={fontSize}
-          >
-            {truncateToWidth(title, width - right - pad, fontSize, isReached ? 600 : 400)}
-          </text>
-          {note !== '' && (
-            <text class={noteTone} x={right} y={y + 10} font-size={smallFontSize}>
-              {truncateToWidth(note, width - right - pad, smallFontSize, 500)}
-            </text>
-          )}
+          <Label {...label} text={title} tone={titleTone} y={note === '' ? y : y - 10} />
+          <Label {...label} text={note} tone={noteTone} y={y + 10} size={smallFontSize} />
         </>
       )}
     </g>

@@ -1,6 +1,11 @@
 // Renders the timeline as SVG. Columns are log entries, and rows are watchers, keys and Raft logs.
 // It has no animations of its own: every frame is drawn from the view model and the layout.
 import type { AppState } from '../../state/app-state.js';
+import { BackupMarks } from './backup.js';
+import { TimelineKeys, TimelineWatchers } from './keys.js';
+import { TimelineRaftLogs } from './raft-log.js';
+import { RequestMarker, TimelineRequest } from './request.js';
+import type { ColumnView } from '../../view-model/frame.js';
 import {
   bottomOf,
   conflictingRevision,
@@ -8,28 +13,16 @@ import {
   labelInterval,
   minLabelSize,
   type TimelineContext,
-} from './context.js';
-import { Region, titleOffset } from '../region.js';
-import { Arrowheads } from '../arrowheads.js';
-import { BackupMarks } from './backup.js';
-import { TimelineKeys } from './keys.js';
-import { TimelineRaftLogs } from './raft-log.js';
-import { RequestMarker, TimelineRequest } from './request.js';
-import { TimelineWatchers } from './watchers.js';
-import type { ColumnView } from '../../view-model/frame.js';
+} from '../context.js';
+import { Diagram, Region, titleOffset } from '../shapes.js';
 
 export function Timeline({ app }: { readonly app: AppState }) {
   const context = createTimelineContext(app);
   const { layout, frame } = context;
-  const { width, height, nowX, markerYs, watcherYs, rulerY, pad } = layout;
+  const { nowX, markerYs, watcherYs, rulerY, pad } = layout;
   const top = (watcherYs[0] ?? rulerY) - 14;
   return (
-    <svg
-      id="diagram"
-      viewBox={`0 0 ${width} ${height}`}
-      role="group"
-      aria-label={`Store at revision ${frame.revision}`}
-    >
+    <Diagram app={app} label={`Store at revision ${frame.revision}`}>
       <rect
         class="grab"
         x={pad}
@@ -41,7 +34,6 @@ export function Timeline({ app }: { readonly app: AppState }) {
       <CompactedArea {...context} />
       <line class="rail" x1={nowX} x2={nowX} y1={markerYs.client} y2={bottomOf(layout)} />
       <Columns {...context} />
-      <Arrowheads />
       <BackupMarks {...context} />
       <TimelineWatchers {...context} />
       <TimelineKeys {...context} />
@@ -49,25 +41,13 @@ export function Timeline({ app }: { readonly app: AppState }) {
       <TimelineRequest {...context} />
       <ColumnLabels {...context} />
       <RequestMarker {...context} />
-    </svg>
+    </Diagram>
   );
 }
 
 function Regions({ app, layout }: TimelineContext) {
-  const {
-    pad,
-    width,
-    left,
-    nowX,
-    right,
-    rulerY,
-    logY,
-    markerYs,
-    memberYs,
-    fontSize,
-    smallFontSize,
-  } = layout;
-  const regionProps = { left: pad - 12, right: width - pad + 12, fontSize };
+  const { pad, width, left, nowX, right, rulerY, logY, markerYs, memberYs, smallFontSize } = layout;
+  const regionProps = { left: pad - 12, right: width - pad + 12 };
   const isBrowsing = app.keyFilter.value !== undefined;
   const heading = (label: string, y: number) => (
     <text class="muted" x={left - 14} y={y} font-size={smallFontSize} text-anchor="end">
@@ -142,20 +122,18 @@ function Columns({ layout, frame, x, fade }: TimelineContext) {
   const path = `M0 ${rulerY + 14}V${markerYs['before:disk'] - 11}${inLog}`;
   return (
     <g>
-      {frame.columns.map((columnView) => {
-        const { column, isNarrated, isApplied } = columnView;
-        if (isNarrated && frame.narrated && frame.narrated.opacity > 0.05 && !isApplied)
-          return null;
-        return (
-          <path
-            key={column.columnNumber}
-            class="column-line"
-            d={path}
-            transform={`translate(${x(column.columnNumber)})`}
-            opacity={isNarrated ? 0 : fade(column.columnNumber)}
-          />
-        );
-      })}
+      {frame.columns.map(
+        ({ column: { columnNumber: n }, isNarrated }) =>
+          !isNarrated && (
+            <path
+              key={n}
+              class="column-line"
+              d={path}
+              transform={`translate(${x(n)})`}
+              opacity={fade(n)}
+            />
+          ),
+      )}
     </g>
   );
 }
@@ -180,14 +158,8 @@ function ColumnLabels(context: TimelineContext) {
 }
 
 /** Labels a column with its revision above the keys and its log index above the logs. */
-function ColumnLabel({
-  app,
-  layout,
-  frame,
-  x,
-  fade,
-  columnView,
-}: TimelineContext & { readonly columnView: ColumnView }) {
+function ColumnLabel(context: TimelineContext & { readonly columnView: ColumnView }) {
+  const { app, layout, frame, x, fade, columnView } = context;
   const { column, isNarrated, isApplied } = columnView;
   const { rulerY, logY, fontSize, smallFontSize } = layout;
   const labelX = x(column.columnNumber);
@@ -196,9 +168,7 @@ function ColumnLabel({
   const isConflict =
     frame.narrated?.isRejected === true && column.revision === (conflictingRevision(frame) ?? 0);
   const tone = isConflict ? 'error' : isNarrated && isApplied ? 'active' : '';
-  const select = (): void => {
-    app.select({ type: 'column', columnNumber: column.columnNumber });
-  };
+  const select = app.selector({ type: 'column', columnNumber: column.columnNumber });
   const { revision, firstRevision = revision } = column;
   const hasSpace =
     `${firstRevision ?? ''}–${revision ?? ''}`.length * (fontSize - 3) * 0.62 < layout.columnWidth;

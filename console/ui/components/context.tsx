@@ -1,8 +1,9 @@
-// The shared props of the timeline's components: the frame, the layout and the column geometry.
-import type { AppState } from '../../state/app-state.js';
-import type { Layout } from '../../view-model/timeline-layout.js';
-import { clamp } from '../../playback/animation.js';
-import type { Frame } from '../../view-model/frame.js';
+// The shared props of the timeline and the request flow view: the frame, the layout and the columns.
+import type { AppState } from '../state/app-state.js';
+import type { Layout } from '../view-model/timeline-layout.js';
+import type { ColumnView, EntryState, Frame } from '../view-model/frame.js';
+import { clamp } from '../playback/animation.js';
+import type { FlowLayout } from '../view-model/flow-layout.js';
 
 export interface TimelineContext {
   readonly app: AppState;
@@ -43,3 +44,11 @@ export function conflictingRevision({ narrated, rows }: Frame): number | undefin
   return rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.state
     ?.revision;
 }
+
+export interface FlowContext extends TimelineContext {
+  readonly flow: FlowLayout;
+}
+
+/** Only the entry of the narrated request stays highlighted after its commit. */
+export const cellStateOf = ({ narrated }: Frame, { isNarrated }: ColumnView, state: EntryState) =>
+  state !== 'committed' || (isNarrated && (narrated?.opacity ?? 0) > 0.2) ? state : 'earlier';

@@ -44,14 +44,8 @@ export class Controls {
       await this.send({ type: 'hold', breakpoint, client });
   }
 
-  handleEvent({
-    breakpoints,
-    client,
-  }: {
-    readonly breakpoints: readonly Breakpoint[];
-    readonly client?: string;
-  }): void {
+  setArmed(breakpoints: readonly Breakpoint[], client = ''): void {
     this.armed.value = new Set(breakpoints);
-    if (client !== undefined && client !== '') this.client.value = client;
+    if (client !== '') this.client.value = client;
   }
 }
