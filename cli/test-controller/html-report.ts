@@ -1,10 +1,15 @@
-// The HTML form of a sweep's report: a grid of faults and steps, and for each finding the faulty run
+// The HTML form of a sweep's report: a grid of steps and faults, and for each finding the faulty run
 // beside a clean one.
 import type { EndedRun } from '../../checkers/test-controller/sweep.js';
 import { cleanRunId } from '../../checkers/test-controller/results.js';
 import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/types.js';
 import type { Recording } from '../../console/report/recording.js';
-import type { Outcome, ReportFinding, ResultGrid } from '../../console/report/report-types.js';
+import type {
+  HoldPurpose,
+  Outcome,
+  ReportFinding,
+  ResultGrid,
+} from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
 import { diagnosisLines, findingLines, formatters, inconclusiveLines } from './report.js';
 
@@ -27,6 +32,15 @@ const verdicts = {
 
 const titleOf = (id: string): string => (id === cleanRunId ? 'Clean run' : `Run ${id}`);
 
+/** The ID of a run is `STEP/FAULT`, followed by the target if the fault has several. */
+function parseId(id: string): { fault: string; place: string } {
+  const [step = '', fault = '', ...target] = id.split('/');
+  return { fault, place: [step, ...target].join('/') };
+}
+
+const holdPurposeOf = (id: string): HoldPurpose | undefined =>
+  (['crash', 'conflict'] as const).find((fault) => fault === parseId(id).fault);
+
 export class SweepRecorder {
   readonly #recordings = new Map<string, Recording>();
   /** The output can quote any run, so the Secrets of all runs must be known. */
@@ -41,7 +55,7 @@ export class SweepRecorder {
       const isFirst = !this.#recordings.has(id);
       // The first deviation is the one that a finding describes. A failed clean run ends the sweep.
       if (id === cleanRunId ? isFirst || !hasPassed : isFirst && !hasPassed)
-        this.#recordings.set(id, recording);
+        this.#recordings.set(id, { ...recording, holdPurpose: holdPurposeOf(id) });
     } catch (error) {
       this.#failure ??= { error };
     }
@@ -84,12 +98,12 @@ function listFindings({
   warnings,
   notes,
 }: TestControllerReport): Entry[] {
-  const entry = (outcome: Outcome, id: string, title: string, lines: string[]): Entry => ({
-    outcome,
-    id,
-    title: `${id}: ${title}`,
-    text: lines.join('\n'),
-  });
+  const entry = (outcome: Outcome, id: string, title: string, lines: string[]): Entry => {
+    // The page shows the command below the text, where it is never scrolled out of view.
+    const replay = runs.find((run) => run.id === id)?.replay;
+    const text = lines.filter((line) => !replay || !line.endsWith(replay)).join('\n');
+    return { outcome, id, title: `${id}: ${title}`, text, ...(replay && { replay }) };
+  };
   return [
     ...(diagnosis ? [entry('warning', cleanRunId, 'inconclusive', diagnosisLines(diagnosis))] : []),
     ...findings.map((it) => entry('error', it.run, it.summary, findingLines(it).slice(1))),
@@ -103,25 +117,31 @@ function listFindings({
   ];
 }
 
-/** The ID of a run is `STEP/FAULT`, followed by the target if the fault has several. */
+/** Each row is a step or one of its targets, and each column a fault. */
 function toGrid(runs: readonly SweepRun[], entries: readonly Entry[]): ResultGrid {
-  const distinct = (part: number): string[] => [
-    ...new Set(runs.map(({ id }) => id.split('/')[part] ?? '')),
-  ];
-  const steps = distinct(0).sort((a, b) => Number(a) - Number(b));
+  const parsed = runs.map((run) => ({ run, ...parseId(run.id) }));
+  const faults = [...new Set(parsed.map(({ fault }) => fault))];
+  const places = [...new Set(parsed.map(({ place }) => place))];
   const toCell = ({ id, result, fault, reason }: SweepRun) => {
     const index = entries.findIndex((entry) => entry.id === id);
     const tooltip = [`${id}: ${result}`, fault, reason].filter(Boolean).join('\n');
     return { ...marks[result], tooltip, finding: index < 0 ? undefined : index };
   };
   return {
-    title: 'Fault',
-    columns: steps.map((step) => `Step ${step}`),
-    rows: distinct(1).map((type) => ({
-      title: type,
-      cells: steps.map((step) =>
-        runs.filter(({ id }) => `${id}/`.startsWith(`${step}/${type}/`)).map(toCell),
-      ),
-    })),
+    title: 'Step and target',
+    columns: faults,
+    legend: Object.entries(marks)
+      .filter(([result]) => runs.some((run) => run.result === result))
+      .map(([result, mark]) => ({ ...mark, tooltip: result.replace('-', ' ') })),
+    rows: places
+      .sort((a, b) => parseInt(a) - parseInt(b))
+      .map((place) => ({
+        title: `Step ${place.replace('/', ': ').replace('/', ' ')}`,
+        cells: faults.map((fault) =>
+          parsed
+            .filter((it) => it.place === place && it.fault === fault)
+            .map(({ run }) => toCell(run)),
+        ),
+      })),
   };
 }

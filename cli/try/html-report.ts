@@ -7,7 +7,22 @@ import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-
 
 const phaseOutcomes = { passed: 'passed', failed: 'error', skipped: 'skipped' } as const;
 
-function summarize(report: TryReport, argv: readonly string[], text: string): ReportSummary {
+const maxOutputLines = 200;
+/** A command's lines are cut off at this length. */
+const cutLineLength = 500;
+
+/** The last lines of the progress, and of the output of the user's commands. */
+export class OutputTail {
+  readonly lines: string[] = [];
+
+  readonly add = (line: string): void => {
+    // The ellipsis lets the report recognize the start of a Secret's value before it.
+    const marked = line.length === cutLineLength ? `${line}…` : line;
+    if (this.lines.push(marked) > maxOutputLines) this.lines.shift();
+  };
+}
+
+function summarize({ report, argv, text, output }: TryResult): ReportSummary {
   const { ok, errors, command, phases, notes } = report;
   const active = report.findings
     .filter(({ ignored }) => !ignored)
@@ -17,6 +32,7 @@ function summarize(report: TryReport, argv: readonly string[], text: string): Re
     const awaited = (command.waitingFor ?? []).map((it) => `${describeObject(it)}: ${it.reason}`);
     failures.push([`The command exited with code ${command.exitCode}`, ...awaited].join('\n'));
   }
+  const lastLines = output.lines.length > 0 ? ['', 'The output ended with:', ...output.lines] : [];
   const findings: ReportFinding[] = [
     ...active.map(({ severity, object, rule, message, phase }) => ({
       outcome: severity,
@@ -31,7 +47,7 @@ function summarize(report: TryReport, argv: readonly string[], text: string): Re
     ...failures.map((error) => ({
       outcome: 'error' as const,
       title: error.replace(/(?:: |\n)[^]*/, ''),
-      text: error,
+      text: [error, ...lastLines].join('\n'),
     })),
   );
   const rows = phases.map(({ name, result }) => {
@@ -53,11 +69,12 @@ interface TryResult {
   readonly argv: readonly string[];
   /** The report as the terminal shows it. */
   readonly text: string;
+  readonly output: OutputTail;
   readonly cluster: CheckedCluster;
 }
 
-export const writeTryReport = (path: string, { report, argv, text, cluster }: TryResult) =>
+export const writeTryReport = (path: string, result: TryResult) =>
   writeHtmlReport(path, async () => ({
-    summary: summarize(report, argv, text),
-    runs: new Map([['Requests', await cluster.failureReports.record()]]),
+    summary: summarize(result),
+    runs: new Map([['Requests', await result.cluster.failureReports.record()]]),
   }));

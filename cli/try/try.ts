@@ -11,7 +11,7 @@ import { printable } from '../../runtime/sanitize.js';
 import { splitShorthands } from '../client/flags.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { tryFlags } from './flags.js';
-import { writeTryReport } from './html-report.js';
+import { OutputTail, writeTryReport } from './html-report.js';
 import { formatters } from './report.js';
 
 type Flags = FlagValues<typeof tryFlags>;
@@ -29,7 +29,11 @@ const flagOf: OptionNamer = (option) =>
 export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
   runInterruptibly(async (signal) => {
     const { flags, options } = parseCommandLine(argv);
-    const log = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
+    const tail = new OutputTail();
+    const log = (line: string): void => {
+      tail.add(line);
+      process.stderr.write(`${printable(line)}\n`);
+    };
     const settings = resolveOptions({ ...options, onProgress: log, signal }, flagOf);
     const keepMs = readKeepOnFailureMs();
     const { output = 'text' } = flags;
@@ -48,7 +52,7 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
           process.stdout.write(formatters[output](report, settings));
           const text = formatters.text(report, settings);
           if (flags.report !== undefined)
-            await writeTryReport(flags.report, { report, argv, text, cluster });
+            await writeTryReport(flags.report, { report, argv, text, output: tail, cluster });
           if (report.ok) return;
           await keepOnFailure(
             { consoleLink: cluster.consoleLink, kubeconfigPath },

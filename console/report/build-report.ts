@@ -74,7 +74,12 @@ async function buildRunLog(
       remaining -= diff.length;
       return { key: redactor.text(write.key), revision: write.revision, type: write.type, diff };
     });
-    rows[index] = { ...redactRequest(request, redactor), ...(changes.length > 0 && { changes }) };
+    const { fault } = request;
+    rows[index] = {
+      ...redactRequest(request, redactor),
+      ...(changes.length > 0 && { changes }),
+      ...(fault?.type === 'hold' && { fault: { ...fault, type: recording.holdPurpose ?? 'hold' } }),
+    };
     if (count % rowsPerYield === 0) await yieldToEventLoop();
   }
   const omission = `To limit the size, ${omitted} diffs far from the first selected request and from the end are left out.`;

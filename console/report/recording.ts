@@ -5,6 +5,7 @@ import { decodeUtf8 } from '../../runtime/utf8.js';
 import type { KeyValueStore } from '../../store/index.js';
 import type { ResourceOfKey } from '../viewer-permissions.js';
 import { rangeOf, readHistory, typeOfChange } from '../stored-value.js';
+import type { HoldPurpose } from './report-types.js';
 
 export interface RecordedWrite {
   readonly key: string;
@@ -23,6 +24,8 @@ export interface Recording {
   /** Each version of each Secret that the store still has. */
   readonly secrets: readonly Uint8Array[];
   readonly isLogFull: boolean;
+  /** The name under which the report shows an injected hold. */
+  readonly holdPurpose?: HoldPurpose | undefined;
   readonly omissions: readonly string[];
 }
 

@@ -20,6 +20,8 @@ const hidden = '[redacted]';
 /** Credentials that are recognized by their form. A first group is kept. */
 const credentialPatterns: readonly RegExp[] = [
   /()-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
+  // The last lines of a command's output can start in the middle of a key.
+  /()(?:^[\w+/=]+\n){1,200}-----END [A-Z ]*PRIVATE KEY-----/gm,
   // The base64 form of PEM, as in a kubeconfig.
   /()LS0tLS1CRUdJTi[\w+/=]*/g,
   /()\beyJ[\w-]{8,}\.[\w-]+\.?[\w-]*/g,

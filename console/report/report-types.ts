@@ -1,5 +1,8 @@
 // The data of a failure report, which the console and the HTML file both display.
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import type {
+  FaultAction,
+  RequestRecord,
+} from '../../apiserver/apimachinery/test-control-types.js';
 
 /** The change of one key. */
 export interface ObjectChange {
@@ -10,8 +13,12 @@ export interface ObjectChange {
   readonly diff: string;
 }
 
+/** The faults of a sweep that hold a request while they do something else. */
+export type HoldPurpose = 'crash' | 'conflict';
+
 /** A request, or a write of an in-process client, which has no request and a negative ID. */
-export interface LogRow extends RequestRecord {
+export interface LogRow extends Omit<RequestRecord, 'fault'> {
+  readonly fault?: { readonly id: number; readonly type: FaultAction['type'] | HoldPurpose };
   readonly changes?: readonly ObjectChange[];
 }
 
@@ -39,6 +46,8 @@ export interface ReportFinding extends TextSection {
   readonly runs?: readonly string[];
   /** The object that the finding is about, whose requests a click shows. */
   readonly objectName?: string | undefined;
+  /** The command that repeats the run. */
+  readonly replay?: string;
 }
 
 export interface GridCell {
@@ -49,10 +58,12 @@ export interface GridCell {
   readonly finding?: number | undefined;
 }
 
-/** The results of phases, or of each fault at each step. */
+/** The results of phases, or of each fault at each step or write. */
 export interface ResultGrid {
   readonly title: string;
   readonly columns: readonly string[];
+  /** The marks in the cells, each with its meaning as the tooltip. */
+  readonly legend?: readonly GridCell[];
   readonly rows: readonly {
     readonly title: string;
     /** The results in each column. */

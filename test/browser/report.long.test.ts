@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { startCluster, type Cluster } from '../../cluster/index.js';
+import { buildReport, renderReport } from '../../console/report/build-report.js';
 import { ApiClient } from '../support/api-client.js';
 import { configMaps } from '../support/controlled-cluster.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
@@ -68,6 +69,41 @@ describeWithBrowser('the failure page', (executablePath) => {
     await ui.page.getByRole('button', { name: 'Show its neighbors' }).click();
     await rows().getByText('default/earlier-6', { exact: true }).waitFor();
     expect(await ui.page.locator('tr[aria-selected=true]').innerText()).toMatch(/earlier-7\s/);
+  });
+
+  it('shows a crash beside the clean run, and gives each text the same pane', async () => {
+    const request = (id: number, kind: string, more = {}) => ({
+      ...cluster.requests().at(-1),
+      id,
+      kind,
+      resource: kind,
+      ...more,
+    });
+    const run = (...requests) => ({ requests, writes: [], secrets: [], omissions: [] });
+    const held = request(1, 'Secret', { fault: { id: 1, type: 'hold' } });
+    const runs = new Map([
+      ['Faulty', { ...run(held), holdPurpose: 'crash' }],
+      ['Clean', run(request(1, 'Secret'), request(2, 'ValidatingWebhookConfiguration'))],
+    ]);
+    const text = 'line\n'.repeat(100);
+    const findings = [{ outcome: 'error', title: 'lost', text, runs: [...runs.keys()] }];
+    const summary = { title: 'sweep', findings, sections: [{ title: 'Output', text }] };
+    const path = join(directory, 'sweep.html');
+    writeFileSync(path, await renderReport(await buildReport({ summary, runs })));
+    await ui.page.goto(pathToFileURL(path).href);
+    expect(await rows().allInnerTexts()).toEqual([
+      expect.stringMatching(/Secret.*injected crash$/s),
+      expect.not.stringContaining('only in'),
+      expect.stringMatching(/Validating.*only in this run$/s),
+    ]);
+    const overflows = (all) => all.map((it) => it.scrollWidth - it.clientWidth);
+    expect(await ui.page.locator('.rows').evaluateAll(overflows)).toEqual([0, 0]);
+    const pane = ui.page.locator('.texts pre');
+    await pane.evaluate((it) => (it.scrollTop = 100));
+    const before = await rows().first().boundingBox();
+    await ui.page.getByRole('button', { name: 'Output' }).click();
+    expect(await pane.evaluate((it) => it.scrollTop)).toBe(0);
+    expect(await rows().first().boundingBox()).toEqual(before);
   });
 
   it('opens a console on the failure, and stays still until live updates are on', async () => {

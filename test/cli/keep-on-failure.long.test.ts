@@ -146,6 +146,17 @@ it(
 );
 
 it(
+  'frontdesk try --report shows the output of a command that failed',
+  async () => {
+    const command = ['--phases=install', '--', 'sh', '-c', 'echo out-$?; echo err-$? >&2; exit 3'];
+    await start([program, 'try', '--report=command.html', ...command], '').ended;
+    const [{ text }] = readReport(readFileSync(join(directory, 'command.html'), 'utf8')).findings;
+    for (const part of ['exited with code 3', 'out-0', 'err-0']) expect(text).toContain(part);
+  },
+  timeoutMs,
+);
+
+it(
   'frontdesk try does not wait after a success, and rejects a value without a unit',
   async () => {
     const manifest = '{apiVersion: v1, kind: ConfigMap, metadata: {name: good}}';
@@ -183,9 +194,13 @@ it(
       output: expect.stringMatching(/FINDING[^]*the run 1\/watch-lag failed/),
     });
     const { grid, findings, runs } = readReport(readFileSync(`${directory}/sweep.html`, 'utf8'));
-    expect(grid.rows).toMatchObject([
-      { title: 'watch-lag', cells: [[{ label: '✗', finding: 0 }]] },
-    ]);
+    expect(grid).toMatchObject({
+      columns: ['watch-lag'],
+      legend: [{ label: '✗', tooltip: 'failed' }],
+      rows: [{ title: 'Step 1', cells: [[{ label: '✗', finding: 0 }]] }],
+    });
+    expect(findings[0].replay).toContain('--replay 1/watch-lag');
+    expect(findings[0].text).not.toContain('--replay');
     expect(findings[0].runs).toEqual(['Run 1/watch-lag', 'Clean run']);
     const withFault = runs.map((run) => [run.title, run.rows.some(({ fault }) => fault)]);
     expect(withFault).toEqual([

@@ -26,6 +26,9 @@ export const noFilter: RowFilter = { search: '', user: '', client: '', resource:
 /** Equal requests, oldest first. */
 export type RowGroup = readonly [LogRow, ...LogRow[]];
 
+/** The writes of in-process clients are known from the store, without a request. */
+export const isRequest = ({ id }: LogRow): boolean => id > 0;
+
 export const clientOf = ({ userAgent }: LogRow): string =>
   clientNameOf(userAgent).replace(/^kubernetes-client-/, '');
 
@@ -63,11 +66,18 @@ export function filterRows(rows: readonly LogRow[], filter: RowFilter): readonly
   );
 }
 
+const keyOf = ({ user, verb, resource, subresource, name, generateName }: LogRow): string =>
+  [user, verb, resource, subresource, generateName ?? name].join('\n');
+
+/** Returns the requests of `run` that `other` never made, with any result. */
+export function requestsOnlyIn(run: RunLog, other: RunLog): ReadonlySet<LogRow> {
+  const keys = new Set(other.rows.map(keyOf));
+  return new Set(run.rows.filter((row) => isRequest(row) && !keys.has(keyOf(row))));
+}
+
 /** Returns the request of `other` that corresponds to the focus of `run`: the same, and as often. */
 export function counterpartOf(run: RunLog, other: RunLog): number | undefined {
   const focus = run.rows.find(({ id }) => id === run.focusId);
-  const keyOf = ({ user, verb, resource, subresource, name, generateName }: LogRow): string =>
-    [user, verb, resource, subresource, generateName ?? name].join('\n');
   if (focus === undefined) return other.focusId;
   const isSame = (row: LogRow): boolean => keyOf(row) === keyOf(focus);
   const candidates = other.rows.filter(isSame);

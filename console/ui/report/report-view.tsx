@@ -15,7 +15,13 @@ interface ReportViewProps {
 
 export function ReportView({ report, onShowKey, children }: ReportViewProps) {
   const { title, verdict, sections, grid, findings = [], runs, failedAt } = report;
-  const [selected, select] = useState(0);
+  // A section takes the place of the finding's text, so that the runs stay where they are.
+  const [{ selected, section }, show] = useState<{ selected: number; section?: TextSection }>({
+    selected: 0,
+  });
+  const select = (index: number): void => {
+    show({ selected: index });
+  };
   const finding = findings[selected];
   const shownRuns = finding?.runs
     ? finding.runs.flatMap((name) => runs.filter((run) => run.title === name))
@@ -27,37 +33,45 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
         <h1 title={title}>{title}</h1>
         {children}
       </header>
-      <div class="texts findings">
+      <div class={finding ? 'texts findings' : 'texts'}>
         {grid && <Grid grid={grid} selected={selected} onSelect={select} />}
         {finding && (
           <ul aria-label="Findings">
-            {findings.map(({ outcome, title: text }, index) => (
-              <li key={index}>
-                <button
-                  type="button"
-                  aria-current={index === selected}
-                  onClick={() => {
-                    select(index);
-                  }}
-                >
-                  <span class={`badge ${outcome}`}>{outcome}</span> {text}
-                </button>
-              </li>
+            {findings.map((each, index) => (
+              <Item
+                key={index}
+                isCurrent={!section && index === selected}
+                onClick={select.bind(null, index)}
+              >
+                <span class={`badge ${each.outcome}`}>{each.outcome}</span> {each.title}
+              </Item>
+            ))}
+            {sections.map((each) => (
+              <Item
+                key={each.title}
+                isCurrent={each === section}
+                onClick={show.bind(null, { selected, section: each })}
+              >
+                {each.title}
+              </Item>
             ))}
           </ul>
         )}
-        {finding && <Text section={finding} />}
-      </div>
-      <div class="texts">
-        {sections.map((section) => (
-          <Text key={section.title} section={section} isClosed={finding !== undefined} />
+        {(finding ? [section ?? finding] : sections).map((each) => (
+          <Text key={`${selected} ${each.title}`} {...each} />
         ))}
       </div>
+      {finding?.replay && (
+        <p class="replay">
+          Replay: <code>{finding.replay}</code>
+        </p>
+      )}
       <div class={shownRuns.length > 1 ? 'runs side-by-side' : 'runs'}>
         {shownRuns.map((run) => (
           <RunTable
             key={`${selected} ${run.title}`}
             run={run}
+            other={shownRuns.find((each) => each !== run)}
             focusId={counterpartOf(shownRuns[0] ?? run, run)}
             hasTitle={runs.length > 1}
             initialSearch={finding?.objectName ?? ''}
@@ -70,10 +84,24 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
   );
 }
 
-const Text = ({ section, isClosed = false }: { section: TextSection; isClosed?: boolean }) => (
-  <details open={!isClosed}>
-    <summary>{section.title}</summary>
-    <pre tabIndex={0}>{section.text}</pre>
+interface ItemProps {
+  readonly isCurrent: boolean;
+  readonly onClick: () => void;
+  readonly children: ComponentChildren;
+}
+
+const Item = ({ isCurrent, onClick, children }: ItemProps) => (
+  <li>
+    <button type="button" aria-current={isCurrent} onClick={onClick}>
+      {children}
+    </button>
+  </li>
+);
+
+const Text = ({ title, text }: TextSection) => (
+  <details open>
+    <summary>{title}</summary>
+    <pre tabIndex={0}>{text}</pre>
   </details>
 );
 
@@ -85,6 +113,14 @@ interface GridProps {
 
 const Grid = ({ grid, selected, onSelect }: GridProps) => (
   <table class="grid" aria-label={grid.title}>
+    <caption>
+      {grid.legend?.map(({ label, outcome, tooltip }) => (
+        <span key={label}>
+          <span class={`badge ${outcome}`}>{label}</span>
+          {tooltip}
+        </span>
+      ))}
+    </caption>
     <thead>
       <tr>
         {[grid.title, ...grid.columns].map((title, index) => (

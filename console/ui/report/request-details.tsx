@@ -2,12 +2,10 @@
 import type { ComponentChildren } from 'preact';
 import type { LogRow, ObjectChange } from '../../report/report-types.js';
 import { formatDuration, shortKey } from '../captions/format.js';
+import { isRequest } from './log-view.js';
 
 /** Opens a key's history, which only the console has. */
 export type ShowKey = ((change: ObjectChange) => void) | undefined;
-
-/** The writes of in-process clients are known from the store, without a request. */
-export const isRequest = ({ id }: LogRow): boolean => id > 0;
 
 export const formatStatus = (row: LogRow): string =>
   isRequest(row) ? String(row.code ?? (row.open ? 'open' : 'closed')) : '';
@@ -19,6 +17,8 @@ const faultEffects: Readonly<Record<NonNullable<LogRow['fault']>['type'], string
   error: 'The request was rejected without being executed.',
   delay: 'The request was delayed.',
   hold: 'The request was held.',
+  crash: 'The server executed the request, and the controller was killed before the response.',
+  conflict: 'Another client changed the object while the request was on its way.',
   'lost-response': 'The server executed the request, but the client did not get the result.',
   'watch-lag': 'The events of this watch arrived late.',
   'watch-stall': 'The watch delivered no events for a while.',

@@ -8,23 +8,21 @@ import {
   filterRows,
   groupRepeats,
   isBackground,
+  isRequest,
   noFilter,
+  requestsOnlyIn,
   statusFilters,
   type RowFilter,
   type RowGroup,
 } from './log-view.js';
-import {
-  describeTarget,
-  formatStatus,
-  isRequest,
-  RequestDetails,
-  type ShowKey,
-} from './request-details.js';
+import { describeTarget, formatStatus, RequestDetails, type ShowKey } from './request-details.js';
 import { shortUserName } from '../captions/requests.js';
 
 interface RunTableProps {
   readonly run: RunLog;
   readonly focusId: number | undefined;
+  /** The run that is shown beside this one. */
+  readonly other: RunLog | undefined;
   readonly hasTitle: boolean;
   readonly initialSearch: string;
   readonly failedAt: string | undefined;
@@ -36,40 +34,44 @@ const rowsPerStep = 100;
 const columns = ['Time', 'User', 'Client', 'Request', 'Name', 'Duration', 'Status', 'Result'];
 
 export function RunTable(props: RunTableProps) {
-  const { run, focusId, hasTitle, initialSearch, failedAt, onShowKey } = props;
+  const { run, other, focusId, hasTitle, initialSearch, failedAt, onShowKey } = props;
   const [filter, setFilter] = useState<RowFilter>({ ...noFilter, search: initialSearch });
   const [isGrouped, setGrouped] = useState(true);
-  const [showsBackground, setShowsBackground] = useState(false);
+  const [showsAll, setShowsAll] = useState(false);
   const [selectedId, setSelectedId] = useState(focusId);
   const { rows } = run;
+  const unique = useMemo(() => requestsOnlyIn(run, other ?? run), [run, other]);
   const isFiltered = Object.values(filter).some(Boolean);
   const groups = useMemo(() => {
-    const showsAll = showsBackground || filter.resource !== '';
-    const matching = filterRows(showsAll ? rows : rows.filter((row) => !isBackground(row)), filter);
+    const isShown = (row: LogRow) => showsAll || filter.resource !== '' || !isBackground(row);
+    const matching = filterRows(rows.filter(isShown), filter);
     return isGrouped ? groupRepeats(matching, failedAt) : matching.map((row): RowGroup => [row]);
-  }, [rows, filter, isGrouped, showsBackground, failedAt]);
+  }, [rows, filter, isGrouped, showsAll, failedAt]);
   const selectedGroup =
     groups.find((group) => group.some(({ id }) => id === selectedId)) ?? groups.at(-1);
   const selected = selectedGroup?.find(({ id }) => id === selectedId) ?? selectedGroup?.[0];
-  const count = groups.reduce((sum, group) => sum + group.length, 0);
+  const showContext = (): void => {
+    setSelectedId(selected?.id);
+    setFilter(noFilter);
+    if (selected && isBackground(selected)) setShowsAll(true);
+    if (!isFiltered) setGrouped(false);
+  };
+  const count = `${groups.flat().length.toLocaleString('en')} of ${pluralize(rows.length, 'request')}`;
   return (
     <section class="run" aria-label={run.title}>
       <header>
         {hasTitle && <h2>{run.title}</h2>}
         <Filters rows={rows} filter={filter} onChange={setFilter} />
         <Switch label="Group repeats" isOn={isGrouped} onChange={setGrouped} />
-        <Switch
-          label="Leases, Events, discovery"
-          isOn={showsBackground}
-          onChange={setShowsBackground}
-        />
-        <span class="dim">{`${count.toLocaleString('en')} of ${pluralize(rows.length, 'request')}`}</span>
+        <Switch label="Leases, Events, discovery" isOn={showsAll} onChange={setShowsAll} />
+        <span class="dim">{count}</span>
       </header>
       {run.omissions.length > 0 && <p class="dim">{run.omissions.join(' ')}</p>}
       <div class="columns">
         <Rows
-          key={JSON.stringify([filter, isGrouped, showsBackground])}
+          key={JSON.stringify([filter, isGrouped, showsAll])}
           groups={groups}
+          unique={unique}
           selected={selectedGroup}
           failedAt={failedAt}
           onSelect={setSelectedId}
@@ -77,15 +79,7 @@ export function RunTable(props: RunTableProps) {
         {selected && (
           <RequestDetails key={selected.id} row={selected} onShowKey={onShowKey}>
             {(isFiltered || selectedGroup?.length !== 1) && (
-              <button
-                type="button"
-                onClick={() => {
-                  setSelectedId(selected.id);
-                  setFilter(noFilter);
-                  if (isBackground(selected)) setShowsBackground(true);
-                  if (!isFiltered) setGrouped(false);
-                }}
-              >
+              <button type="button" onClick={showContext}>
                 {isFiltered ? 'Show its neighbors' : 'Show each repeat'}
               </button>
             )}
@@ -167,13 +161,15 @@ const Filters = ({ rows, filter, onChange }: FiltersProps) => (
 
 interface RowsProps {
   readonly groups: readonly RowGroup[];
+  /** The requests that the other run never made. */
+  readonly unique: ReadonlySet<LogRow>;
   readonly selected: RowGroup | undefined;
   readonly failedAt: string | undefined;
   readonly onSelect: (id: number) => void;
 }
 
 /** Opens with the selected row in the middle, and then scrolls only when the user does. */
-function Rows({ groups, selected, failedAt, onSelect }: RowsProps) {
+function Rows({ groups, unique, selected, failedAt, onSelect }: RowsProps) {
   const center = selected ? groups.indexOf(selected) : 0;
   const [from, setFrom] = useState(Math.max(0, center - rowsPerStep));
   const [to, setTo] = useState(center + rowsPerStep);
@@ -205,7 +201,12 @@ function Rows({ groups, selected, failedAt, onSelect }: RowsProps) {
         <tbody>
           {groups.slice(from, to).map((group) => (
             <Fragment key={group[0].id}>
-              <Row group={group} isSelected={group === selected} onSelect={onSelect} />
+              <Row
+                group={group}
+                unique={unique}
+                isSelected={group === selected}
+                onSelect={onSelect}
+              />
               {group === lastBeforeFailure && (
                 <tr class="moment">
                   <td colSpan={columns.length}>{`Failed at ${formatTime(failedAt ?? '')}`}</td>
@@ -227,12 +228,12 @@ function Rows({ groups, selected, failedAt, onSelect }: RowsProps) {
 /** Times are in UTC, like those in objects and in the logs of a CI job. */
 const formatTime = (time: string): string => time.slice(11, 23);
 
-interface RowProps extends Pick<RowsProps, 'onSelect'> {
+interface RowProps extends Pick<RowsProps, 'unique' | 'onSelect'> {
   readonly group: RowGroup;
   readonly isSelected: boolean;
 }
 
-function Row({ group, isSelected, onSelect }: RowProps) {
+function Row({ group, unique, isSelected, onSelect }: RowProps) {
   const [row] = group;
   const { id, time, user, resource, namespace, name, path, code = 0, fault, changed } = row;
   const target = resource === '' ? path : [namespace, name].filter(Boolean).join('/');
@@ -241,6 +242,7 @@ function Row({ group, isSelected, onSelect }: RowProps) {
   const unchanged = changed === false ? 'no change' : row.reason;
   return (
     <tr
+      class={unique.has(row) ? 'unique' : ''}
       aria-selected={isSelected}
       onClick={() => {
         onSelect(id);
@@ -251,15 +253,14 @@ function Row({ group, isSelected, onSelect }: RowProps) {
       </td>
       <td title={user}>{shortUserName(user)}</td>
       <td title={row.userAgent}>{clientOf(row)}</td>
-      <td title={request} class={group.length > 1 ? 'repeated' : ''}>
-        {request}
-      </td>
-      <td title={target}>{target}</td>
+      <td class={group.length > 1 ? 'repeated' : ''}>{request}</td>
+      <td>{target}</td>
       <td>{isRequest(row) && formatDuration(row.durationMs)}</td>
       <td class={code >= 400 ? 'error' : ''}>{formatStatus(row)}</td>
       <td>
         {changed === true ? <span class="change">{`revision ${revisions}`}</span> : unchanged}{' '}
         {fault && <mark>{`injected ${fault.type}`}</mark>}
+        {unique.has(row) && <span class="badge warning">only in this run</span>}
       </td>
     </tr>
   );
