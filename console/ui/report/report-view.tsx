@@ -13,15 +13,22 @@ interface ReportViewProps {
   readonly children?: ComponentChildren;
 }
 
+interface Selection {
+  /** An index of the findings. */
+  readonly selected: number;
+  /** It takes the place of the finding's text, so that the runs stay where they are. */
+  readonly section?: TextSection;
+}
+
+interface SelectionProps {
+  readonly selection: Selection;
+  readonly onSelect: (selection: Selection) => void;
+}
+
 export function ReportView({ report, onShowKey, children }: ReportViewProps) {
   const { title, verdict, sections, grid, findings = [], runs, failedAt } = report;
-  // A section takes the place of the finding's text, so that the runs stay where they are.
-  const [{ selected, section }, show] = useState<{ selected: number; section?: TextSection }>({
-    selected: 0,
-  });
-  const select = (index: number): void => {
-    show({ selected: index });
-  };
+  const [selection, select] = useState<Selection>({ selected: 0 });
+  const { selected, section } = selection;
   const finding = findings[selected];
   const shownRuns = finding?.runs
     ? finding.runs.flatMap((name) => runs.filter((run) => run.title === name))
@@ -34,29 +41,8 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
         {children}
       </header>
       <div class={finding ? 'texts findings' : 'texts'}>
-        {grid && <Grid grid={grid} selected={selected} onSelect={select} />}
-        {finding && (
-          <ul aria-label="Findings">
-            {findings.map((each, index) => (
-              <Item
-                key={index}
-                isCurrent={!section && index === selected}
-                onClick={select.bind(null, index)}
-              >
-                <span class={`badge ${each.outcome}`}>{each.outcome}</span> {each.title}
-              </Item>
-            ))}
-            {sections.map((each) => (
-              <Item
-                key={each.title}
-                isCurrent={each === section}
-                onClick={show.bind(null, { selected, section: each })}
-              >
-                {each.title}
-              </Item>
-            ))}
-          </ul>
-        )}
+        {grid && <Grid grid={grid} selection={selection} onSelect={select} />}
+        {finding && <FindingList report={report} selection={selection} onSelect={select} />}
         {(finding ? [section ?? finding] : sections).map((each) => (
           <Text key={`${selected} ${each.title}`} {...each} />
         ))}
@@ -84,19 +70,27 @@ export function ReportView({ report, onShowKey, children }: ReportViewProps) {
   );
 }
 
-interface ItemProps {
-  readonly isCurrent: boolean;
-  readonly onClick: () => void;
-  readonly children: ComponentChildren;
+function FindingList({ report, selection, onSelect }: SelectionProps & { report: Report }) {
+  const item = (own: Selection, label: ComponentChildren) => (
+    <li>
+      <button
+        type="button"
+        aria-current={own.selected === selection.selected && own.section === selection.section}
+        onClick={onSelect.bind(null, own)}
+      >
+        {label}
+      </button>
+    </li>
+  );
+  return (
+    <ul aria-label="Findings">
+      {report.findings?.map(({ outcome, title }, selected) =>
+        item({ selected }, [<span class={`badge ${outcome}`}>{outcome}</span>, ` ${title}`]),
+      )}
+      {report.sections.map((section) => item({ ...selection, section }, section.title))}
+    </ul>
+  );
 }
-
-const Item = ({ isCurrent, onClick, children }: ItemProps) => (
-  <li>
-    <button type="button" aria-current={isCurrent} onClick={onClick}>
-      {children}
-    </button>
-  </li>
-);
 
 const Text = ({ title, text }: TextSection) => (
   <details open>
@@ -105,13 +99,7 @@ const Text = ({ title, text }: TextSection) => (
   </details>
 );
 
-interface GridProps {
-  readonly grid: ResultGrid;
-  readonly selected: number;
-  readonly onSelect: (finding: number) => void;
-}
-
-const Grid = ({ grid, selected, onSelect }: GridProps) => (
+const Grid = ({ grid, selection, onSelect }: SelectionProps & { grid: ResultGrid }) => (
   <table class="grid" aria-label={grid.title}>
     <caption>
       {grid.legend?.map(({ label, outcome, tooltip }) => (
@@ -141,9 +129,9 @@ const Grid = ({ grid, selected, onSelect }: GridProps) => (
                   class={`badge ${outcome}`}
                   title={tooltip}
                   disabled={finding === undefined}
-                  aria-current={finding === selected}
+                  aria-current={finding === selection.selected}
                   onClick={() => {
-                    onSelect(finding ?? selected);
+                    onSelect({ selected: finding ?? selection.selected });
                   }}
                 >
                   {label}
