@@ -9,6 +9,7 @@ const warningTypes = [
   'status-after-restart',
   'other-command',
   'depends-on-history',
+  'stale-rollback',
   'fresh-creation',
   'drift',
   'upgrade-leftover',

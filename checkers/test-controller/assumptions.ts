@@ -2,7 +2,7 @@
 // it into a note, or it follows from a design that some controllers choose, which is a warning.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
-import { groupOf, isCorrectable, isEmptyOrUnset, type Difference } from './compare.js';
+import { groupOf, isCorrectable, isEmptyOrUnset, isPod, type Difference } from './compare.js';
 import type { RunType } from './fault-types.js';
 import { isStatusPath, valueAt } from './flatten.js';
 import { isGeneratedKey, type State } from './normalize.js';
@@ -27,6 +27,7 @@ export interface Circumstances {
   /** For a fault that follows its step, the state before it. */
   readonly before?: State | undefined;
   readonly span?: Span | undefined;
+  readonly hidesUpdate?: boolean | undefined;
   readonly periodicWrites: ReadonlySet<string>;
 }
 
@@ -124,6 +125,19 @@ function dependsOnHistory(difference: Difference, { span }: Circumstances): bool
   return span.isOverwritten && side === 'missing';
 }
 
+/**
+ * A controller that trusts its cache rolls back to the older spec and then forward again, as those of
+ * Deployments and StatefulSets do. That replaces Pods and shows in its records of revisions.
+ */
+function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circumstances): boolean {
+  const { type, object, field = '' } = difference;
+  const group = groupOf(state, object);
+  if (hidesUpdate !== true) return false;
+  if (type === 'surplus') return isPod(group);
+  const isRevision = group.histories[0]?.kind === 'ControllerRevision' && field === 'revision';
+  return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
+}
+
 const designChoices: readonly Rule<WarningType>[] = [
   rule('fresh-creation', '', (_, { fault }) => fault === 'fresh-creation'),
   rule('drift', '', (_, { fault }) => fault === 'drift'),
@@ -143,6 +157,7 @@ const designChoices: readonly Rule<WarningType>[] = [
       hasSameValue(difference, before, state),
   ),
   rule('depends-on-history', '', dependsOnHistory),
+  rule('stale-rollback', '', isTraceOfRollback),
 ];
 
 export interface Remark {
@@ -183,6 +198,7 @@ const warningSuffixes: Readonly<Record<string, string>> = {
   drift: '; the controller did not undo the change of another client',
   'upgrade-leftover': '; the old version left it',
   'depends-on-history': ', if a step follows before the controller has finished the previous one',
+  'stale-rollback': '; the controller followed the older spec in a stale view',
   'fresh-creation': ' in a fresh creation of the same spec',
 };
 

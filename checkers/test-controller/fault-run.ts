@@ -235,9 +235,9 @@ export class FaultRun {
 
   #classify(index: number, state: State, unmet: readonly Difference[]): Classification {
     const { periodicWrites } = this.#options.baseline;
-    const { type: fault, span } = this.#applied ?? {};
-    const differences = this.#findDifferences(index, state, unmet);
-    return classify(differences, { fault, span, state, before: this.#before, periodicWrites });
+    const { type: fault, span, hidesUpdate } = this.#applied ?? {};
+    const circumstances = { fault, span, hidesUpdate, state, before: this.#before, periodicWrites };
+    return classify(this.#findDifferences(index, state, unmet), circumstances);
   }
 
   #findDifferences(index: number, state: State, unmet: readonly Difference[]): Difference[] {

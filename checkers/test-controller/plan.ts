@@ -37,6 +37,8 @@ export interface PlannedRun {
   readonly matches?: readonly RequestMatch[];
   /** For a stale view, the index of the step whose action is the last that it shows. */
   readonly staleIndex?: number;
+  /** For a stale view, whether it shows an older spec of objects that were only updated since. */
+  readonly hidesUpdate?: boolean;
   readonly span?: Span;
   /** For drift, the key of the object and the merge patch. Without a patch, it is deleted. */
   readonly drift?: { readonly key: string; readonly patch?: JsonObject };
@@ -194,10 +196,15 @@ function planStaleViews({ baseline, steps, index, plan }: StepContext): PlannedR
         streamed.includes(resourceNameOf(record))),
   );
   const matches = [...resourcesOf(reads).values()];
+  const changed = changedByStep(baseline, index);
+  const isUpdate =
+    changed.length > 0 &&
+    changed.every(({ isNew, stepChanges }) => !isNew && !stepChanges.includes(wholeObject));
   const view = (path: string, what: string, staleIndex: number, ofWhat: RequestMatch[]) =>
     plan('stale-view', path, {
       description: `restart onto a view of ${what}`,
       staleIndex,
+      hidesUpdate: isUpdate && staleIndex < index,
       matches: ofWhat,
       notApplicable: ofWhat.length === 0 ? `${neverStale} what the steps write` : undefined,
     });

@@ -19,16 +19,23 @@ const gone = { exists: false };
 const changed = (field, latest = widget({})) => [{ latest, changes: new Map([[field, 1]]) }];
 const seed = (value) => widget({ spec: { seed: value } });
 const overwritten = { span: { isOverwritten: true } };
+const lives = (kind) => ({
+  clean: [object(kind, { name: 'p' })],
+  before: [object(kind, { name: 'p', uid: 'a' })],
+  actual: [{ latest: object(kind, { name: 'p', uid: 'a' }), ...gone }, object(kind, { name: 'p' })],
+});
+const rollback = { fault: 'stale-view', hidesUpdate: true };
 const deletion = { span: { endsWithDeletion: true } };
 
 /** Returns `error`, or the name of the note or warning, for each difference. */
-function judge({ clean, actual, before, fault = 'crash', span, periodic = [] }) {
+function judge({ clean, actual, before, fault = 'crash', span, hidesUpdate, periodic = [] }) {
   const baseline = baselineOf(typeof clean === 'function' ? clean : () => clean);
   const [state, earlier] = [actual, before ?? []].map((it) => baseline.normalize(snapshotOf(it)));
   const writes = fault === 'restart' ? writesBetween(earlier, state) : [];
   const { errors, warnings, notes } = classify([...writes, ...compare(baseline.states(0), state)], {
     fault,
     span,
+    hidesUpdate,
     state,
     before: earlier,
     periodicWrites: new Set(periodic),
@@ -127,6 +134,13 @@ it.each([
       actual: [widget({ status: { count: 2 } })],
     },
     { clean: spec({ size: 3 }), actual: spec({ size: 2 }) },
+  ],
+  ['stale-rollback', { ...rollback, ...lives('Pod') }, lives('PersistentVolumeClaim')],
+  ['stale-rollback', { ...rollback, ...lives('Pod') }, { hidesUpdate: false }],
+  [
+    'stale-rollback',
+    { ...rollback, clean: [widget({})], actual: [widget({}, { annotations: { history: '1' } })] },
+    { clean: spec({ size: 2 }), actual: spec({ size: 1 }) },
   ],
 ])('%s covers its case, and not a nearby mistake (%#)', (name, accepted, mistake) => {
   expect(judge(accepted)).toEqual([name]);
