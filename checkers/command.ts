@@ -60,7 +60,7 @@ export function findProgram(program: string): string | undefined {
   return directories
     .map((directory) => resolvePath(directory, program))
     .find((path) => {
-      const stats = readOr(undefined, () => statSync(path));
+      const stats = orElse(undefined, () => statSync(path));
       return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
     });
 }
@@ -184,19 +184,19 @@ function readOutput(stream: Readable | null, output: CommandOutput): () => strin
 }
 
 function isTreeRunnable(pid: string): boolean {
-  return readOr([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
+  return orElse([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
     const read = (file: string): string =>
-      readOr('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
+      orElse('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
     // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
     if (/\) [RD] [^)]*$/.test(read('stat'))) return true;
     return (read('children').match(/\d+/g) ?? []).some(isTreeRunnable);
   });
 }
 
-/** A process can exit while its files are being read. */
-function readOr<T>(fallback: T, read: () => T): T {
+/** Returns `fallback` if `use` throws, as when a process exits while its files are being read. */
+export function orElse<T>(fallback: T, use: () => T): T {
   try {
-    return read();
+    return use();
   } catch {
     return fallback;
   }

@@ -10,12 +10,13 @@ import {
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
-import { inNamespace, type Environment } from './environment.js';
+import type { Environment } from './environment.js';
 import { Command } from '../command.js';
 import type { Difference } from './compare.js';
 import { keyOfItem } from './flatten.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
+import { inNamespace } from './setup.js';
 
 export interface ActionContext {
   readonly environment: Environment;

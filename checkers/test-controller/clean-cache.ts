@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { bundlePath } from '../../apiserver/paths.js';
 import { dayMs } from '../../runtime/time-units.js';
-import { findProgram } from '../command.js';
+import { findProgram, orElse } from '../command.js';
 import type { Checkpoint } from './clean-run.js';
 import type { Settings } from './settings.js';
 
@@ -16,22 +16,13 @@ const maxEntries = 10;
 /** A shell changes these between two commands. */
 const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
 
-/** The cache only saves time, so a failure to read or write it is not an error. */
-function tryOr<T>(fallback: T, use: () => T): T {
-  try {
-    return use();
-  } catch {
-    return fallback;
-  }
-}
-
 /** Covers the inputs, the environment and the files that the command names, but not their imports. */
 function keyOf(settings: Inputs): string {
   const { command, podBehaviorFile = '' } = settings;
   const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
   const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
   const files = [...paths, ...words].map((path) =>
-    tryOr([], () => {
+    orElse([], () => {
       const stats = fs.statSync(path);
       return stats.isFile() ? [stats.size, stats.mtimeMs] : [];
     }),
@@ -44,6 +35,7 @@ function keyOf(settings: Inputs): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
+/** The cache only saves time, so a failure to read or write it is not an error. */
 export class CleanRunCache {
   readonly #directory: string;
   readonly #path: string;
@@ -54,7 +46,7 @@ export class CleanRunCache {
   }
 
   read(): Checkpoint[][] | undefined {
-    return tryOr(undefined, () => {
+    return orElse(undefined, () => {
       if (Date.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
       // Safe because the same build has written the entry.
       return deserialize(fs.readFileSync(this.#path)) as Checkpoint[][];
@@ -62,7 +54,7 @@ export class CleanRunCache {
   }
 
   write(runs: readonly (readonly Checkpoint[])[]): void {
-    tryOr(undefined, () => {
+    orElse(undefined, () => {
       fs.mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
       const temporary = join(this.#directory, randomUUID());
       fs.writeFileSync(temporary, serialize(runs), { mode: 0o600 });

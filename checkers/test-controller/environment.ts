@@ -195,8 +195,6 @@ async function checkServiceAccount(client: LocalClient, account: ServiceAccountR
     });
 }
 
-export { inNamespace };
-
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
   await writeFile(

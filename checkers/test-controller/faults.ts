@@ -107,14 +107,12 @@ async function waitWhile({ run }: FaultContext, isWaiting: (stopwatch: Stopwatch
 const hold = (context: FaultContext, idleMs: number): Promise<void> =>
   waitWhile(context, (it) => it.idleMs < idleMs && it.requestCount < maxRequestsPerHold);
 
-const failWrite =
-  (action: FaultAction) =>
-  async (context: FaultContext): Promise<ActiveFault> => {
-    const { run, planned } = context;
-    const applied = injectAtWrite(context, action);
-    await run.perform(planned.step);
-    return { hasFired: () => applied() !== undefined, quietMs: run.settings.quietMs };
-  };
+async function failWrite(context: FaultContext, action: FaultAction): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const applied = injectAtWrite(context, action);
+  await run.perform(planned.step);
+  return { hasFired: () => applied() !== undefined, quietMs: run.settings.quietMs };
+}
 
 /** Performs the step, and calls `onHeld` once, while the write is held. */
 async function holdWrite(
@@ -181,7 +179,7 @@ async function changeResourceVersion({ environment }: Run, record: RequestRecord
   }
 }
 
-type Resume = () => Promise<void>;
+type Resume = () => Promise<void> | void;
 
 /** Keeps all events from the controller. The stall puts them into the gap between two watches. */
 function suspendWatches(context: FaultContext, type: 'watch-close' | 'watch-expiry') {
@@ -190,7 +188,6 @@ function suspendWatches(context: FaultContext, type: 'watch-close' | 'watch-expi
   const resume: Resume = () => {
     handle ??= inject(context, { type });
     stall.remove();
-    return Promise.resolve();
   };
   return { resume, hasFired: () => (handle?.count ?? 0) > 0 };
 }
@@ -211,7 +208,7 @@ async function performUnseen(
     const next = steps[position + 1];
     // A running controller's webhook may only have been slow to listen.
     const isStuck = step.action.type === 'run' || !run.controller.isRunning;
-    const onBlocked = () => (isStuck ? Promise.reject(needsController(step)) : Promise.resolve());
+    const onBlocked = () => (isStuck ? Promise.reject(needsController(step)) : undefined);
     if (steps.length === 1) await run.perform(step, resume);
     else await performEarly(context, step, onBlocked);
     await hold(context, reactionMs);
@@ -264,7 +261,7 @@ async function performSecondStep(context: FaultContext, release: Resume): Promis
 async function overlap(context: FaultContext): Promise<ActiveFault> {
   const { run, planned, cleanIdleMs } = context;
   const applied = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
-  const release: Resume = () => Promise.resolve(applied()?.release());
+  const release: Resume = () => applied()?.release();
   await run.perform(planned.step, release);
   await waitWhile(context, ({ idleMs }) => applied() === undefined && idleMs < cleanIdleMs);
   if (applied() === undefined) throw new NeverFiredError();
@@ -288,14 +285,13 @@ async function lagKind(context: FaultContext): Promise<ActiveFault> {
   for (let round = 0; round === 0 || (isBehind() && round < maxLagRounds); round++) {
     hasQueuedEvents = false;
     const stall = inject(context, { type: 'watch-stall' }, { match });
-    const release: Resume = () =>
-      Promise.resolve().then(() => {
-        stall.remove();
-      });
+    const release = (): void => {
+      stall.remove();
+    };
     if (round === 0) await run.perform(planned.step, release);
     await hold(context, watchLagMs);
     hasFired ||= stall.count > 0;
-    await release();
+    release();
     // The queued events are sent before the next stall begins.
     await setImmediate();
   }
@@ -366,9 +362,9 @@ async function upgrade(context: FaultContext): Promise<ActiveFault> {
 
 export const applyFault: Record<RunType, (context: FaultContext) => Promise<ActiveFault>> = {
   crash,
-  'lost-response': failWrite({ type: 'lost-response' }),
+  'lost-response': (context) => failWrite(context, { type: 'lost-response' }),
   conflict,
-  'server-error': failWrite({ type: 'error', code: 500 }),
+  'server-error': (context) => failWrite(context, { type: 'error', code: 500 }),
   'watch-close': (context) => performUnseen(context, suspendWatches(context, 'watch-close')),
   'watch-expiry': (context) => performUnseen(context, suspendWatches(context, 'watch-expiry')),
   downtime: async (context) => performUnseen(context, await suspendProcess(context)),
@@ -400,7 +396,7 @@ export const applyFault: Record<RunType, (context: FaultContext) => Promise<Acti
   overlap,
   recreate: async (context) => {
     await context.run.perform(context.planned.step);
-    await performSecondStep(context, () => Promise.resolve());
+    await performSecondStep(context, () => undefined);
     return fired(context);
   },
   drift,

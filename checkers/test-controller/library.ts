@@ -40,10 +40,8 @@ export async function testController(
   const { signal, onProgress } = options;
   try {
     const { flags } = parseArguments(sweepFlags, args);
-    const { report } = await performSweep(
-      { flags, args, command: options.command },
-      { signal, onProgress },
-    );
+    const invocation = { flags, args, command: options.command };
+    const report = await performSweep(invocation, { signal, onProgress });
     signal?.throwIfAborted();
     return report;
   } catch (error) {

@@ -11,7 +11,8 @@ import { sweepFlags, type SweepFlags } from './flags.js';
 import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
 import { seconds } from './run.js';
 import { InconclusiveError } from './settings.js';
-import { Sweep, type KeptRun, type SweepOptions, type SweepResult } from './sweep.js';
+import { Sweep, type KeptRun, type SweepOptions } from './sweep.js';
+import type { TestControllerReport } from './types.js';
 
 export interface Invocation {
   readonly flags: SweepFlags;
@@ -27,8 +28,8 @@ export interface SweepHooks {
   /** Where to keep the clean runs for a later replay. */
   readonly cacheDirectory?: string;
   readonly onRunEnd?: SweepOptions['onRunEnd'];
-  /** Receives the result before `inspectFailedRun` is called. */
-  readonly onResult?: (result: SweepResult) => Promise<void> | void;
+  /** Is called before `inspectFailedRun`. */
+  readonly onReport?: (report: TestControllerReport) => Promise<void>;
   /** The cluster of the first failed run stays open until this resolves. */
   readonly inspectFailedRun?: ((kept: KeptRun) => Promise<void>) | undefined;
 }
@@ -37,15 +38,9 @@ export interface SweepHooks {
 export async function performSweep(
   invocation: Invocation,
   hooks: SweepHooks,
-): Promise<SweepResult> {
+): Promise<TestControllerReport> {
   const { flags, command } = invocation;
-  const {
-    signal,
-    onProgress = () => undefined,
-    onResult,
-    inspectFailedRun,
-    cacheDirectory,
-  } = hooks;
+  const { signal, onProgress = () => undefined, inspectFailedRun, cacheDirectory } = hooks;
   const inputs = await readInputs(flags, command);
   const options = {
     faults: selectFaults(flags),
@@ -79,10 +74,10 @@ export async function performSweep(
   process.on('exit', cleanUp);
   const sweep = new Sweep({ ...inputs, directory, signal: shutdown.signal }, options);
   try {
-    const result = await sweep.perform();
-    await onResult?.(result);
+    const report = await sweep.perform();
+    await hooks.onReport?.(report);
     if (sweep.kept !== undefined) await inspectFailedRun?.(sweep.kept);
-    return result;
+    return report;
   } finally {
     await sweep.kept?.environment.close();
     clearTimeout(budget);

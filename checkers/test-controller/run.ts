@@ -248,7 +248,7 @@ export class Run {
    * fails, or a command takes long.
    * @throws InconclusiveError if the action fails or does not end.
    */
-  async perform({ action }: Step, onBlocked?: () => Promise<void>): Promise<void> {
+  async perform({ action }: Step, onBlocked?: () => Promise<void> | void): Promise<void> {
     this.#stepStart = { timeMs: performance.now(), afterId: this.lastRequestId };
     if (action.type === 'start') return this.controller.start();
     const { environment, settings } = this;
@@ -322,25 +322,17 @@ export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))
 /** Measures one wait from its creation. */
 export class Stopwatch {
   readonly #run: Run;
-  readonly #start: Record<
-    'wallMs' | 'idleMs' | 'writeCount' | 'requestCount' | 'exitCount',
-    number
-  >;
+  readonly #startMs = performance.now();
+  readonly #start: Record<'idleMs' | 'writeCount' | 'requestCount' | 'exitCount', number>;
 
   constructor(run: Run) {
     const { idleMs, writeCount, requestCount, controller } = run;
     this.#run = run;
-    this.#start = {
-      wallMs: performance.now(),
-      idleMs,
-      writeCount,
-      requestCount,
-      exitCount: controller.exits.length,
-    };
+    this.#start = { idleMs, writeCount, requestCount, exitCount: controller.exits.length };
   }
 
   get wallMs(): number {
-    return performance.now() - this.#start.wallMs;
+    return performance.now() - this.#startMs;
   }
 
   get idleMs(): number {

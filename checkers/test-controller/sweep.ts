@@ -52,10 +52,6 @@ export interface KeptRun {
   readonly environment: Environment;
 }
 
-export interface SweepResult {
-  readonly report: TestControllerReport;
-}
-
 const cleanRunCount = 3;
 /** The last clean run starts later, so that values with the current second differ among them. */
 const lateStartMs = 1100;
@@ -101,7 +97,7 @@ export class Sweep {
   }
 
   /** @throws UsageError if the set-up is invalid. */
-  async perform(): Promise<SweepResult> {
+  async perform(): Promise<TestControllerReport> {
     const startMs = performance.now();
     const { signal } = this.#settings;
     let baseline: Baseline | undefined;
@@ -119,8 +115,7 @@ export class Sweep {
     this.#ended.abort(new InconclusiveError('the sweep has ended'));
     while (this.#pendingRuns.size > 0) await Promise.allSettled(this.#pendingRuns);
     const durationMs = Math.round(performance.now() - startMs);
-    const report = { ...this.#report(baseline, plan, error), durationMs };
-    return { report };
+    return { ...this.#report(baseline, plan, error), durationMs };
   }
 
   #report(baseline: Baseline | undefined, plan: readonly PlannedRun[], error: unknown) {

@@ -50,21 +50,21 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       { subject, failure: { title: `Run ${id}`, error: output }, keepMs, signal },
     );
   };
-  const { report } = await performSweep(
+  const { result } = await performSweep(
     { flags, args, command },
     {
       signal,
       cacheDirectory: join(userCacheDir(), 'frontdesk', 'clean-runs'),
       onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
       onRunEnd: flags.report === undefined ? undefined : recorder.onRunEnd,
-      onResult: async (result) => {
-        process.stdout.write(formatters[requireFlag(flags, 'output')](result.report));
-        if (flags.report !== undefined) await recorder.write(flags.report, result.report, argv);
-        output = formatters.text(result.report);
+      onReport: async (report) => {
+        process.stdout.write(formatters[requireFlag(flags, 'output')](report));
+        if (flags.report !== undefined) await recorder.write(flags.report, report, argv);
+        output = formatters.text(report);
         signal.throwIfAborted();
       },
       inspectFailedRun: keepMs > 0 ? inspectFailedRun : undefined,
     },
   );
-  return exitCodes[report.result];
+  return exitCodes[result];
 }

@@ -4,7 +4,7 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
-import { Command, findProgram } from '../../command.js';
+import { Command, findProgram, orElse } from '../../command.js';
 
 export type Sandbox =
   { readonly isAvailable: true } | { readonly isAvailable: false; readonly reason: string };
@@ -100,14 +100,9 @@ export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
   ];
 }
 
-function readEntries(directory: string) {
-  try {
-    return readdirSync(directory, { withFileTypes: true });
-  } catch {
-    // The command could not have read this directory either.
-    return [];
-  }
-}
+/** The command could not read an unreadable directory either, so it counts as empty. */
+const readEntries = (directory: string) =>
+  orElse([], () => readdirSync(directory, { withFileTypes: true }));
 
 function hideKubeconfigs(): string[] {
   const files = [
