@@ -41,7 +41,7 @@ export async function performSweep(
 ): Promise<TestControllerReport> {
   const { flags, command } = invocation;
   const { signal, onProgress = () => undefined, inspectFailedRun, cacheDirectory } = hooks;
-  const inputs = await readInputs(flags, command);
+  const inputs = await readInputs(flags, command, signal);
   const options = {
     faults: selectFaults(flags),
     accept: flags.accept ?? [],

@@ -15,6 +15,7 @@ const defaultStallTimeoutMs = 11 * 60_000;
 export async function readInputs(
   flags: SweepFlags,
   command: readonly string[],
+  signal?: AbortSignal,
 ): Promise<Omit<Settings, 'directory' | 'signal'>> {
   if (command.length === 0 || command[0] === '')
     throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
@@ -38,6 +39,7 @@ export async function readInputs(
     hasWebhooks: scenario.webhooks !== undefined,
     namespace,
     command,
+    signal,
   });
   checkProgram(command);
   if (pod !== undefined && account !== undefined)
