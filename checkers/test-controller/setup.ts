@@ -85,13 +85,15 @@ function uncalledWebhookNotes(objects: readonly KubeObject[], pod: PodPlan | und
     }));
 }
 
-/** @throws UsageError if the command's program cannot be run. */
+export class MissingProgramError extends UsageError {}
+
+/** @throws MissingProgramError if the command's program cannot be run. */
 export function checkProgram([program = '']: readonly string[]): void {
   if (process.platform === 'win32' || findProgram(program) !== undefined) return;
   const name = JSON.stringify(program);
   if (program.includes('/') && existsSync(program))
-    throw new UsageError(`${name} is not an executable file`);
+    throw new MissingProgramError(`${name} is not an executable file`);
   const hint = /\s/.test(program) ? '; for a shell command, use sh -c "..."' : '';
   const build = /^(?:\.\/)?bin\//.test(program) ? '; build it first, as with make build' : '';
-  throw new UsageError(`${name} not found${hint || build}`);
+  throw new MissingProgramError(`${name} not found${hint || build}`);
 }

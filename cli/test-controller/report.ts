@@ -178,6 +178,19 @@ function formatAsJUnit(report: Report): string {
   return formatJUnit('frontdesk test-controller', [{ name: 'test-controller', cases }]);
 }
 
+export const reportWithoutRuns = (message: string): Report => ({
+  result: 'inconclusive',
+  diagnosis: { message, details: [], requests: [], log: [] },
+  findings: [],
+  warnings: [],
+  notes: [],
+  coverage: { checked: [], notChecked: [] },
+  unusedPermissions: undefined,
+  runs: [],
+  cleanRunsDurationMs: 0,
+  durationMs: 0,
+});
+
 export const formatters: Record<'text' | 'json' | 'junit', (report: Report) => string> = {
   text: formatText,
   json: formatJson,

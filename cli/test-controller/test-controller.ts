@@ -2,6 +2,7 @@
 // with one fault at a time, and reports the runs that end differently.
 import { join } from 'node:path';
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
+import { MissingProgramError } from '../../checkers/test-controller/setup.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
 import type { KeptRun } from '../../checkers/test-controller/sweep.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
@@ -12,7 +13,7 @@ import { runInterruptibly } from '../process/interruption.js';
 import { userCacheDir } from '../process/user-cache-dir.js';
 import { testControllerFlags } from './flags.js';
 import { SweepRecorder } from './html-report.js';
-import { formatters } from './report.js';
+import { formatters, reportWithoutRuns } from './report.js';
 
 const exitCodes = { passed: 0, failed: 1, inconclusive: 2 };
 
@@ -38,6 +39,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     process.stderr.write(
       `frontdesk: this looks like a kubebuilder project. To use its own manifests, run:\n  ${suggestion}\n`,
     );
+  const format = requireFlag(flags, 'output');
   const keepMs = readKeepOnFailureMs();
   const recorder = new SweepRecorder();
   let output = '';
@@ -58,13 +60,20 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
       onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
       onRunEnd: flags.report === undefined ? undefined : recorder.onRunEnd,
       onReport: async (report) => {
-        process.stdout.write(formatters[requireFlag(flags, 'output')](report));
+        process.stdout.write(formatters[format](report));
         if (flags.report !== undefined) await recorder.write(flags.report, report, argv);
         output = formatters.text(report);
         signal.throwIfAborted();
       },
       inspectFailedRun: keepMs > 0 ? inspectFailedRun : undefined,
     },
-  );
+  ).catch((error: unknown) => {
+    // Scripts written for 0.2.0 expect a report in this case.
+    if (error instanceof MissingProgramError && format !== 'text') {
+      const message = `the controller could not be started: ${error.message}`;
+      process.stdout.write(formatters[format](reportWithoutRuns(message)));
+    }
+    throw error;
+  });
   return exitCodes[result];
 }

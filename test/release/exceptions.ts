@@ -68,12 +68,6 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'a warning in the JSON report has the additional field `type`',
     },
     {
-      file: 'test/cli/test-controller/test-controller.long.test.ts',
-      title: /no-such-program/,
-      message: /"no-such-program" not found/,
-      reason: 'a missing program is a usage error, and "inconclusive" was a wrong result',
-    },
-    {
       file: 'test/docs/guides.long.test.ts',
       title: /docs\/try\.md/,
       message: /Expected {2}- 0\n[^]*\+ Checked:/,

@@ -16,3 +16,15 @@ it('the first Ctrl-C ends a sweep while -k renders', async () => {
   child.kill('SIGINT');
   expect(await result).toMatchObject({ code: 130, stdout: '' });
 });
+
+it.each([
+  ['text', /^$/],
+  ['json', /^{\n {2}"result": "inconclusive",[^]*could not be started: \\"missing\\" not found"/],
+  ['junit', /<error message="the controller could not be started: &#34;missing&#34; not found"/],
+])('a missing program is a usage error, and -o %s prints %s', async (format, report) => {
+  expect(await startSweep([...sample, '-o', format, '--', 'missing']).result).toEqual({
+    code: 2,
+    stdout: expect.stringMatching(report),
+    stderr: expect.stringMatching(/^frontdesk.*: "missing" not found\n/),
+  });
+});
