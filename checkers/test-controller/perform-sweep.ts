@@ -50,7 +50,7 @@ export async function performSweep(
     cache: cacheDirectory === undefined ? undefined : new CleanRunCache(cacheDirectory, inputs),
     replay: flags.replay,
     parallel: chooseParallelism(flags, inputs),
-    replayCommand: (id: string) => formatReplayCommand(invocation, id),
+    replayCommand: formatReplayCommand.bind(undefined, invocation),
     onRunEnd: hooks.onRunEnd,
     keepsFailedRun: inspectFailedRun !== undefined,
     onProgress,
@@ -95,7 +95,11 @@ const takesNoValue = (word: string): boolean =>
     ([name, { value }]) => word.split('=')[0] === `--${name}` && value === '',
   );
 
-function formatReplayCommand({ flags, args, command }: Invocation, id: string): string {
+export function formatReplayCommand(
+  { flags, args, command }: Invocation,
+  id: string,
+  usesDefaultTimeout = false,
+): string {
   const keptArgs: string[] = [];
   for (let index = 0; index < args.length;) {
     const word = args[index] ?? '';
@@ -103,7 +107,9 @@ function formatReplayCommand({ flags, args, command }: Invocation, id: string): 
     // `--flag` and `-f` are followed by their value. `--flag=value` and `-fvalue` include it.
     const wordCount = /^(?:--[^=]+|-.)$/.test(word) && !isSwitch ? 2 : 1;
     const pair = isSwitch ? undefined : /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1);
-    if (!droppedFlag.test(word)) keptArgs.push(...(pair ?? args.slice(index, index + wordCount)));
+    const isDropped =
+      droppedFlag.test(word) || (usesDefaultTimeout && word.startsWith('--timeout'));
+    if (!isDropped) keptArgs.push(...(pair ?? args.slice(index, index + wordCount)));
     index += wordCount;
   }
   // This name adds a check to the run, and not a run.

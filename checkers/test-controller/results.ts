@@ -18,7 +18,7 @@ export interface Problem extends Omit<ControllerFinding, 'run' | 'fault' | 'repl
 export interface ResultOptions extends FailOptions {
   readonly accept: readonly AcceptRule[];
   /** Returns the shell command that repeats one run. */
-  readonly replayCommand: (id: string) => string;
+  readonly replayCommand: (id: string, usesDefaultTimeout?: boolean) => string;
 }
 
 export class Results {
@@ -79,15 +79,9 @@ export class Results {
       const group = keys.map((key) => groups.get(key)).find(Boolean) ?? ++groupCount;
       for (const key of keys) groups.set(key, group);
       const fault = planned ? describeFault(planned) : 'none';
-      return {
-        type,
-        summary,
-        run,
-        fault,
-        ...rest,
-        replay: this.#options.replayCommand(run),
-        group,
-      };
+      // The hint doubts the timeout, so the replay must not repeat it.
+      const replay = this.#options.replayCommand(run, rest.hint !== undefined);
+      return { type, summary, run, fault, ...rest, replay, group };
     });
   }
 }

@@ -361,7 +361,7 @@ export class Sweep {
     }
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
-    const hint = `The controller may only be waiting to retry, as kopf does for 60 s. Replay without --timeout to rule that out.`;
+    const hint = `With so short a --timeout, the controller may only be waiting to retry. The replay has the default, to rule that out.`;
     const problem = { type, summary, differences, subjects, requests, log };
     this.#results.addProblem(planned, { ...problem, ...(mayBeWaiting && { hint }) });
     return { result: 'failed', reason: summary };

@@ -1,4 +1,5 @@
 // The text and JUnit forms of a sweep's report.
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/evidence.js';
@@ -7,6 +8,7 @@ import { pluralize } from '../../checkers/report.js';
 import { seconds } from '../../checkers/test-controller/run.js';
 import type {
   ControllerFinding as Finding,
+  ControllerWarning,
   SweepDiagnosis as Diagnosis,
   SweepRun as RunResult,
   TestControllerReport as Report,
@@ -58,14 +60,21 @@ export const inconclusiveLines = ({
 ];
 
 function warningLines({ warnings }: Report): string[] {
-  const byType = new Map<string, string[]>();
-  for (const { type, message, runs, ignored } of warnings) {
-    const ids = truncateLines(runs, 3).join(', ');
-    if (ignored !== true) append(byType, type, `Warning: ${message} (${ids}) [${type}]`);
-  }
-  const lines = [...byType.values()].flatMap((each) => truncateLines(each, maxWarningsPerType));
-  const [type] = byType.keys();
-  return type === undefined ? [] : [...lines, `  If that is intended, pass --accept ${type}.`];
+  const byType = new Map<string, ControllerWarning[]>();
+  for (const warning of warnings)
+    if (warning.ignored !== true) append(byType, warning.type, warning);
+  return [...byType].flatMap(([type, group]) => {
+    const lines = group.map(
+      ({ message, runs }) => `Warning: ${message} (${truncateLines(runs, 3).join(', ')}) [${type}]`,
+    );
+    // The text after the name keeps the pattern from matching longer names.
+    const [object] = /^[A-Z]\S* [^\s,]+?(?::| is)/.exec(group[0]?.message ?? '') ?? [];
+    const narrow = object && `, or --accept ${shellQuote(`${type}=${object}`)} for one object`;
+    return [
+      ...truncateLines(lines, maxWarningsPerType),
+      `  If that is intended, pass --accept ${type}${narrow ?? ''}.`,
+    ];
+  });
 }
 
 const permissionLines = ({ unusedPermissions = [] }: Report): string[] =>

@@ -1,0 +1,39 @@
+import { expect, it } from '@jest/globals';
+import { isAccepted } from '../../../checkers/test-controller/acceptance.js';
+import { sweepFlags } from '../../../checkers/test-controller/flags.js';
+import { formatReplayCommand } from '../../../checkers/test-controller/perform-sweep.js';
+import { Results } from '../../../checkers/test-controller/results.js';
+import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.js';
+
+const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields });
+
+it.each([
+  [['--timeout', '1s'], undefined, '--timeout 1s '],
+  [['--timeout', '1s'], 'It may only be waiting.', ''],
+  [['--timeout=1s'], 'It may only be waiting.', ''],
+])('the replay of %j with the hint %j keeps %j', (args, hint, kept) => {
+  const invocation = { flags: {}, args: [...args, '-f', 'crd.yaml'], command: ['manager'] };
+  const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
+  results.addProblem(undefined, { differences: [], requests: [], log: [], hint });
+  expect(textOf({ findings: results.findings([]) })).toContain(
+    `frontdesk test-controller ${kept}-f crd.yaml --replay clean -- manager\n`,
+  );
+});
+
+it('each type of warning shows the flags that accept all of it, and only its first object', () => {
+  const warnings = [
+    ['drift', 'Secret default/a: is missing'],
+    ['drift', 'Secret default/ab: is missing'],
+    ['left-after-deletion', 'Secret default/a is left after the deletion'],
+    ['controller-exit', 'the controller exited with code 2'],
+  ].map(([type, message]) => ({ type, message, runs: ['clean'] }));
+  const text = textOf({ warnings });
+  expect(text.match(/(?<=pass --accept )[\w-]+/g)).toEqual([
+    'drift',
+    'left-after-deletion',
+    'controller-exit',
+  ]);
+  const rules = text.match(/(?<=or --accept ')[^']+/g).flatMap(sweepFlags.accept.parse);
+  const accepted = warnings.map(({ type, message }) => isAccepted(rules, type, message));
+  expect(accepted).toEqual([true, false, true, false]);
+});
