@@ -25,6 +25,7 @@ const noteTypes = [
   'deleted-before-seen',
   'upgrade-metadata',
   'scheduled-work',
+  'exit-not-repeated',
   'similar-writes',
   'clean-runs-stuck',
   'watched-never-written',

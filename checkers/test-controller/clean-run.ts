@@ -61,7 +61,7 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
 
 function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
-  const [exit] = exits.slice(-1);
+  const exit = exits.at(-1)?.description;
   const hasConnected = run.lastRequestId > 0;
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
     const hints = findSetupHints(log, { pod: run.settings.pod, hasConnected });

@@ -1,12 +1,14 @@
 // Decides the result of one planned run. A deviation counts only if a longer clean run does not
-// explain it, and a finding only if a second run shows it too.
+// explain it, and a finding or an exit only if a second run shows it too.
+import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './fault-run.js';
 import { NeverFiredError, NotApplicableError } from './faults.js';
 import type { PlannedRun } from './plan.js';
 import { InconclusiveError } from './settings.js';
 
 export type Attempt =
-  | { readonly type: 'passed' }
+  /** `exit` is the first exit of the controller, whose restart hides it from the comparison. */
+  | { readonly type: 'passed'; readonly exit?: Exit | undefined }
   | { readonly type: 'deviated'; readonly deviation: Deviation }
   | { readonly type: 'inconclusive'; readonly error: InconclusiveError };
 
@@ -35,6 +37,7 @@ export interface ConfirmationDeps {
   /** Resolves when the baseline has the longer clean run of a step. */
   readonly addLongRun: (index: number) => Promise<void>;
   readonly onScheduledWork: (object: string) => void;
+  readonly onExit: (planned: PlannedRun, exit: Exit, isRepeated: boolean) => void;
   readonly onProgress: (line: string) => void;
   /** Whether other runs may start while a run is waiting for its timeout. */
   readonly startsEarly: boolean;
@@ -59,6 +62,7 @@ export class Confirmation {
     const needsLongRun = planned.type !== 'drift';
     // This initial reason stands if the clean runs explain the deviation of every attempt.
     let lastError = new InconclusiveError('the clean runs vary too much');
+    let exit: Exit | undefined;
     for (let count = 0; count < maxAttempts; count++) {
       // The number of writes that change nothing varies, so `skip` can pass over the target. After
       // two attempts without a result, the fault therefore applies to the first matching request.
@@ -74,7 +78,15 @@ export class Confirmation {
         void this.#repeatOnce(variant, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
       };
       const outcome = await attempt(variant, { timeoutMs, isRepeat: count > 0, onSuspicion });
-      if (outcome.type === 'passed') return { result: 'passed' };
+      if (outcome.type === 'passed' && outcome.exit !== undefined && exit === undefined) {
+        exit = outcome.exit;
+        lastError = new InconclusiveError(`seen once: the controller ${exit.description}`);
+        continue;
+      }
+      if (outcome.type === 'passed') {
+        if (exit !== undefined) this.#deps.onExit(planned, exit, outcome.exit !== undefined);
+        return { result: 'passed' };
+      }
       if (outcome.type === 'inconclusive') {
         lastError = outcome.error;
         if (lastError instanceof NotApplicableError) break;

@@ -10,14 +10,22 @@ export interface ControllerDeps {
 }
 
 const maxLogLines = 1000;
+const maxExitLines = 100;
 const minBackOffMs = 200;
 const maxBackOffMs = 10_000;
+
+export interface Exit {
+  /** For example `exited with code 1`. */
+  readonly description: string;
+  /** The last output before it. */
+  readonly log: readonly string[];
+}
 
 export class ControllerProcess {
   /** The latest output of all starts, with a line for each kill and exit. */
   readonly log: string[] = [];
-  /** Describes each exit that was not a kill. */
-  readonly exits: string[] = [];
+  /** The exits that were not a kill. */
+  readonly exits: Exit[] = [];
   readonly #deps: ControllerDeps;
   #group: Command | undefined;
   /** The monotonic time at which a controller that has exited is due to restart. */
@@ -44,10 +52,10 @@ export class ControllerProcess {
     void group.ended.then(({ description }) => {
       if (this.#group !== group) return;
       this.#group = undefined;
-      this.#append(`(the controller ${description})`);
       const backOffMs = Math.min(minBackOffMs * 2 ** this.exits.length, maxBackOffMs);
       this.#restartAtMs = performance.now() + backOffMs;
-      this.exits.push(description);
+      this.exits.push({ description, log: this.log.slice(-maxExitLines) });
+      this.#append(`(the controller ${description})`);
     });
   }
 

@@ -146,6 +146,12 @@ export function collectEvidence(run: Run, afterId: number, focus: Focus = {}): E
   };
 }
 
+/** Returns the last error in a log, such as a panic, or else its last line. */
+export function findLastError(log: readonly string[]): string | undefined {
+  const lines = withoutStackFrames(log).map(condenseLine);
+  return lines.findLast(isErrorLine) ?? lines.at(-1);
+}
+
 /** Returns lines such as `40 x update Website/status default/shop: 200`. */
 export const summarizeWrites = (run: Run, afterId: number): string[] =>
   summarizeByCount(

@@ -65,7 +65,7 @@ export interface FaultRunOptions {
 const noFault: ActiveFault = { hasFired: () => true, quietMs: minQuietMs };
 
 export class FaultRun {
-  readonly warnings: Pick<Remark, 'type' | 'message'>[] = [];
+  readonly warnings: Remark[] = [];
   readonly notes: Remark[] = [];
   readonly #run: Run;
   readonly #options: FaultRunOptions;
@@ -104,11 +104,6 @@ export class FaultRun {
       const stepSuffix = step === planned.step ? '' : `, at the end of ${describeStep(step)}`;
       if (deviation !== undefined) return { ...deviation, summary: deviation.summary + stepSuffix };
       for (const handle of run.environment.controls.faults()) handle.remove();
-    }
-    // The restart hides a panic from the comparison.
-    for (const exit of run.controller.exits) {
-      const message = `the controller ${exit}, and recovered after a restart`;
-      this.warnings.push({ type: 'controller-exit', message });
     }
     return undefined;
   }
@@ -312,7 +307,7 @@ export class FaultRun {
   #summarize(type: ControllerFindingType | undefined, { controller, errors }: Observation): string {
     const timeout = seconds(this.#options.timeoutMs);
     if (type === 'no-recovery' && controller === 'crash-looping')
-      return `no recovery: the controller keeps exiting (it ${this.#run.controller.exits.at(-1)})`;
+      return `no recovery: the controller keeps exiting (it ${this.#run.controller.exits.at(-1)?.description})`;
     if (type === 'different-end-state' && errors.some((error) => error.type === 'changes'))
       return 'a value was generated again';
     return {

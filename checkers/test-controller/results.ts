@@ -1,6 +1,8 @@
 // Collects the findings, warnings and notes of all runs.
 import { causesFailure, type FailOptions, type Note } from '../report.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
+import type { Exit } from './controller-process.js';
+import { findLastError } from './evidence.js';
 import type { PlannedRun } from './plan.js';
 import { describeStep } from './scenario.js';
 import type { ControllerFinding, ControllerWarning } from './types.js';
@@ -52,10 +54,29 @@ export class Results {
     this.#problems.push({ planned, problem });
   }
 
-  addWarning({ type, message }: { type: string; message: string }, id = cleanRunId): void {
+  addWarning({ type, message, lastError }: Omit<ControllerWarning, 'runs'>, id = cleanRunId): void {
     const runs = [...new Set([...(this.#warnings.get(message)?.runs ?? []), id])];
-    this.#warnings.set(message, { type, message, runs, ...this.#acceptance(type, message) });
+    this.#warnings.set(message, {
+      type,
+      message,
+      runs,
+      lastError,
+      ...this.#acceptance(type, message),
+    });
   }
+
+  readonly addExit = (
+    { id }: PlannedRun,
+    { description, log }: Exit,
+    isRepeated: boolean,
+  ): void => {
+    const lastError = findLastError(log);
+    const message = isRepeated
+      ? `the controller ${description}, and recovered after a restart`
+      : `the controller ${description} in only one of two attempts at ${id} (${lastError ?? 'no output'}); assuming that the machine's load caused it`;
+    if (isRepeated) this.addWarning({ type: 'controller-exit', message, lastError }, id);
+    else this.addNote({ assumption: 'exit-not-repeated', message });
+  };
 
   addNote(note: Note): void {
     this.#notes.set(note.message, { ...note, ...this.#acceptance(note.assumption, note.message) });

@@ -32,6 +32,12 @@ const timerHorizonMs = 1000;
 /** After this much quiet time, a run is only waiting. */
 const waitingAfterMs = 250;
 
+/** client-go's errors for a server that is too slow. No fault delays a leader lock or a handshake. */
+const overloadPattern = /failed to renew lease|TLS handshake timeout/i;
+
+/** The controller exited because the machine was too slow. The restart would falsify the run. */
+export class OverloadError extends Error {}
+
 export class Run {
   readonly settings: Settings;
   readonly environment: Environment;
@@ -208,13 +214,15 @@ export class Run {
     return isTerminating(step, this.environment.client, this.settings.namespace);
   }
 
-  /** Lets a short time pass. Rejects if the sweep is stopped. */
+  /** Lets a short time pass. Rejects if the sweep is stopped, or with an OverloadError. */
   async tick(): Promise<void> {
     const startMs = performance.now();
     const utilization = performance.eventLoopUtilization();
     const isSteady = this.#idleTicks > ticksUntilSteady;
     await delay(isSteady ? steadyTickMs : tickMs);
     this.settings.signal.throwIfAborted();
+    const overload = this.controller.exits.at(-1)?.log.find((line) => overloadPattern.test(line));
+    if (overload !== undefined) throw new OverloadError(overload);
     await this.onTick?.();
     await this.controller.restartIfDue();
     // While this process has no time to spare, a TLS handshake or an event can be waiting for it.

@@ -22,7 +22,7 @@ import type { FaultType } from './fault-types.js';
 import { denialOf, PermissionUse } from './permissions.js';
 import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
 import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
-import { Run, seconds } from './run.js';
+import { OverloadError, Run, seconds } from './run.js';
 import { describeStep } from './scenario.js';
 import { defaultTimeoutMs, InconclusiveError, type Settings } from './settings.js';
 import { Slots } from './slots.js';
@@ -53,6 +53,7 @@ export interface KeptRun {
 }
 
 const cleanRunCount = 3;
+const maxOverloads = 3;
 /** The last clean run starts later, so that values with the current second differ among them. */
 const lateStartMs = 1100;
 
@@ -199,7 +200,7 @@ export class Sweep {
     onProgress('Using the cached clean runs of the same command and inputs');
     const options = { timeoutMs: Math.min(timeoutMs, quietMs), isRepeat: false };
     const attempts = [planned, undefined].map((it) => this.#attempt(baseline, it, options));
-    if ((await Promise.all(attempts)).some(({ type }) => type !== 'passed')) {
+    if ((await Promise.all(attempts)).some((it) => it.type !== 'passed' || it.exit)) {
       onProgress('The result differs from the cached clean runs, so they are repeated');
       return undefined;
     }
@@ -264,7 +265,15 @@ export class Sweep {
         });
       });
     };
-    const pending = this.#slots.run(perform, isUrgent);
+    const performUntilValid = (count: number): Promise<T> =>
+      this.#slots.run(perform, isUrgent).catch((error: unknown) => {
+        if (!(error instanceof OverloadError)) throw error;
+        const reason = `the machine was too slow for ${planned?.id ?? 'a clean run'}: ${error.message}`;
+        if (count === maxOverloads) throw new InconclusiveError(`${reason}; lower --parallel`);
+        this.#options.onProgress(`Repeating a run, because ${reason}`);
+        return performUntilValid(count + 1);
+      });
+    const pending = performUntilValid(1);
     this.#pendingRuns.add(pending);
     return pending.finally(() => this.#pendingRuns.delete(pending));
   }
@@ -326,6 +335,7 @@ export class Sweep {
         (await this.#startLongRun(baseline, index))();
       },
       onScheduledWork: this.#noteScheduledWork,
+      onExit: this.#results.addExit,
       onProgress,
       // A run that starts early may turn out not to have failed, and must then not be kept.
       startsEarly: parallel > 1 && !keepsFailedRun,
@@ -379,8 +389,9 @@ export class Sweep {
         for (const warning of faultRun.warnings) this.#results.addWarning(warning, planned?.id);
         for (const { type, message } of faultRun.notes)
           this.#results.addNote({ assumption: type, message });
-        if (deviation !== undefined || faultRun.warnings.length > 0) this.#failedRuns.add(run);
-        if (deviation === undefined) return { type: 'passed' };
+        const [exit] = run.controller.exits;
+        if (deviation ?? exit ?? faultRun.warnings[0]) this.#failedRuns.add(run);
+        if (deviation === undefined) return { type: 'passed', exit };
         if (deviation.type && deviation.index === confirmsIndex) this.#keepCluster(run, planned);
         return { type: 'deviated', deviation };
       } catch (error) {

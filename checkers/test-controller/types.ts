@@ -90,6 +90,8 @@ export interface ControllerWarning {
   readonly type: string;
   readonly message: string;
   readonly runs: readonly string[];
+  /** For an exit, the controller's last error. */
+  readonly lastError?: string | undefined;
   /** Whether the user has accepted it. */
   readonly ignored?: boolean;
 }

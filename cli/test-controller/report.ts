@@ -72,6 +72,10 @@ function warningLines({ warnings }: Report): string[] {
     const narrow = object && `, or --accept ${shellQuote(`${type}=${object}`)} for one object`;
     return [
       ...truncateLines(lines, maxWarningsPerType),
+      ...withLabel(
+        'Log',
+        group.flatMap(({ lastError }) => lastError ?? []),
+      ),
       `  If that is intended, pass --accept ${type}${narrow ?? ''}.`,
     ];
   });

@@ -7,6 +7,7 @@ const deviated = (fields = {}) => ({
   deviation: { index: 1, signature: 'a', summary: '', persists: () => true, ...fields },
 });
 const passed = { type: 'passed' };
+const exited = { type: 'passed', exit: { description: 'exited with code 2' } };
 const scheduled = deviated({ scheduledObject: 'Job default/backup-*' });
 
 it.each([
@@ -21,7 +22,12 @@ it.each([
   ['a schedule that was due once', [scheduled, passed], ['passed']],
   ['a duplicate with the time in its name', Array(4).fill(scheduled), ['confirmed']],
   ['the same difference in two runs', Array(3).fill(deviated()), ['confirmed', 'confirmed']],
-])('Confirmation judges %s with the fewest attempts', async (_, attempts, results) => {
+  ['a repeated exit', [exited, exited], ['passed'], [true]],
+  ['a single exit', [exited, passed], ['passed'], [false]],
+  ['a deviation that a restart hid', [exited, deviated(), deviated()], ['confirmed']],
+])('Confirmation judges %s with the fewest attempts', async (...row) => {
+  const [, attempts, results, areExitsRepeated = []] = row;
+  const exits = [];
   const remaining = [...attempts];
   const ignore = async () => undefined;
   const confirmation = new Confirmation({
@@ -29,12 +35,14 @@ it.each([
     startLongRun: ignore,
     addLongRun: ignore,
     onScheduledWork: ignore,
+    onExit: (_planned, _exit, isRepeated) => exits.push(isRepeated),
     onProgress: ignore,
     startsEarly: false,
   });
   for (const result of results)
     expect(await confirmation.judge({ type: 'crash' }, 1000)).toMatchObject({ result });
   expect(remaining).toEqual([]);
+  expect(exits).toEqual(areExitsRepeated);
 });
 
 it.each([

@@ -28,3 +28,11 @@ it.each([
     stderr: expect.stringMatching(/^frontdesk.*: "missing" not found\n/),
   });
 });
+
+it('a run in which the controller loses its lease is repeated, and then inconclusive', async () => {
+  const command = ['sh', '-c', 'echo failed to renew lease system/lock; exit 1'];
+  const { code, stdout, stderr } = await startSweep([...sample, '--', ...command]).result;
+  expect(stderr).toContain('Repeating a run, because the machine was too slow for a clean run');
+  expect(stdout).toMatch(/^INCONCLUSIVE: the machine was too slow .*; lower --parallel$/m);
+  expect(code).toBe(2);
+});
