@@ -2,7 +2,7 @@ import { chmodSync, existsSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { writeFiles } from '../../support/backend-server.js';
 import { until } from '../../support/until.js';
-import { startSweep } from './sweep.js';
+import { startSweep, sweepReport } from './sweep.js';
 
 const sample = ['-f', 'crd.yaml', '--sample=small.yaml'];
 
@@ -35,4 +35,24 @@ it('a run in which the controller loses its lease is repeated, and then inconclu
   expect(stderr).toContain('Repeating a run, because the machine was too slow for a clean run');
   expect(stdout).toMatch(/^INCONCLUSIVE: the machine was too slow .*; lower --parallel$/m);
   expect(code).toBe(2);
+});
+
+it('a leader lock in a ConfigMap is no finding after a restart', async () => {
+  const args = [...sample, '--parallel=3', '--quiet-period=300ms', '--replay=1/restart'];
+  const command = [process.execPath, 'widget-controller.js', 'configmap-lock'];
+  const report = await sweepReport([...args, '--', ...command]);
+  expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }], warnings: [] });
+});
+
+it('a controller that is still making progress at the timeout needs a longer one', async () => {
+  const args = ['--sample=polling/source.yaml', '--quiet-period=500ms', '--timeout=1s'];
+  const { diagnosis } = await sweepReport([
+    ...args,
+    '--',
+    process.execPath,
+    'polling/fanout.mjs',
+    '100000',
+  ]);
+  expect(diagnosis.message).toMatch(/the controller was still making progress after 1 s$/);
+  expect(diagnosis.details).toContain('Raise --timeout, or use a smaller sample.');
 });

@@ -1,0 +1,35 @@
+import { expect, it } from '@jest/globals';
+import { Baseline } from '../../../checkers/test-controller/baseline.js';
+import { planRuns } from '../../../checkers/test-controller/plan.js';
+import { object, snapshotOf } from './snapshots.js';
+
+const widgets = { group: '', resource: 'widgets' };
+const views = { '1/stale-view/previous': [widgets], '1/stale-view/current': [widgets] };
+
+it.each([
+  ['streams its lists', { verb: 'watch' }, ['widgets'], { ...views, '1/stale-view/all': [{}] }],
+  [
+    'accepts a stale list',
+    { verb: 'list', resourceVersion: '0' },
+    [],
+    { ...views, '1/stale-list': undefined },
+  ],
+  ['lists consistently', { verb: 'list', resourceVersion: '' }, [], {}],
+])(
+  'planRuns selects the stale reads of a controller that %s',
+  (_, read, streamedResources, expected) => {
+    const checkpoint = {
+      snapshot: snapshotOf([{ latest: object('Widget', { name: 'demo' }), stepChanges: ['*'] }]),
+      requests: [{ ...widgets, kind: 'Widget', code: 200, ...read }],
+      streamedResources,
+    };
+    const steps = ['start', 'apply'].map((type, number) => ({ number, action: { type } }));
+    const baseline = new Baseline([[checkpoint, checkpoint]], { ignore: [], steps: [] });
+    const runs = planRuns(baseline, steps).filter(
+      (run) => run.type.startsWith('stale') && !run.notApplicable,
+    );
+    expect(Object.fromEntries(runs.map(({ id, matches }) => [id, matches]))).toStrictEqual(
+      expected,
+    );
+  },
+);
