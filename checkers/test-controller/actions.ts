@@ -8,6 +8,7 @@ import {
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import type { Environment } from './environment.js';
@@ -76,7 +77,7 @@ async function runCommand(
   const onLine = (line: string): void => {
     if (output.push(line) > maxOutputLines) output.shift();
   };
-  const options = { env: environment.stepEnv, cwd: directory, signal };
+  const options = { env: isolatedEnvironment(environment.kubeconfigPath), cwd: directory, signal };
   const end = await new Command(command, { ...options, output: { type: 'lines', onLine } }).ended;
   if (end.type === 'not-started' || end.exitCode !== 0)
     throw new InconclusiveError(`the command ${end.description}`, output);

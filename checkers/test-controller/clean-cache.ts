@@ -8,9 +8,7 @@ import { bundlePath } from '../../apiserver/paths.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { findProgram, orElse } from '../command.js';
 import type { Checkpoint } from './clean-run.js';
-import type { Settings } from './settings.js';
-
-type Inputs = Omit<Settings, 'directory' | 'signal'>;
+import type { Inputs } from './settings.js';
 
 const maxEntries = 10;
 /** A shell changes these between two commands. */

@@ -3,28 +3,23 @@ import { getObjects, getString } from '../../apiserver/apimachinery/field-access
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isKind } from '../recorder.js';
-import type { NoteType, WarningType } from './acceptance.js';
+import type { Note } from '../report.js';
+import type { WarningType } from './acceptance.js';
 import type { Baseline } from './baseline.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 import type { Checkpoint } from './clean-run.js';
 import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
 import { describeStep, type Step } from './scenario.js';
 
-interface CleanRemark<Type> {
-  readonly type: Type;
-  readonly message: string;
-}
+type Warning = Readonly<{ type: WarningType; message: string }>;
 
 /** Finds what the last deletion of the scenario has left. */
-export function findLeftovers(
-  baseline: Baseline,
-  steps: readonly Step[],
-): CleanRemark<WarningType>[] {
+export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
   return baseline.runs.flatMap(({ 0: first, [index]: last }) => {
     const initial = first?.snapshot.histories.map(({ latest }) => latest.metadata.uid) ?? [];
-    return (last?.snapshot.histories ?? []).flatMap((history): CleanRemark<WarningType>[] => {
+    return (last?.snapshot.histories ?? []).flatMap((history): Warning[] => {
       const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
       if (last === undefined || !history.exists || !history.isTouched) return [];
       const key = baseline.keyOf(history, last.snapshot);
@@ -39,8 +34,8 @@ export function findLeftovers(
 }
 
 /** Says why a sweep without findings may have tested little. */
-export function findGaps(baseline: Baseline, steps: readonly Step[]): CleanRemark<NoteType>[] {
-  const notes: CleanRemark<NoteType>[] = [];
+export function findGaps(baseline: Baseline, steps: readonly Step[]): Note[] {
+  const notes: Note[] = [];
   const reported = new Set<string>();
   for (const [index, step] of steps.entries()) {
     const signs = baseline.checkpoints(index).map((it) => findSignsOfFailure(it, baseline));
@@ -48,7 +43,7 @@ export function findGaps(baseline: Baseline, steps: readonly Step[]): CleanRemar
     if (sign === undefined || reported.has(shapeOfLine(sign))) continue;
     reported.add(shapeOfLine(sign));
     const message = `the clean runs look stuck in ${describeStep(step)}: ${sign}; assuming that this is the intended result`;
-    notes.push({ type: 'clean-runs-stuck', message });
+    notes.push({ assumption: 'clean-runs-stuck', message });
   }
   const { requests } = baseline;
   const written = baseline.runs.flat().flatMap(({ snapshot }) => snapshot.histories);
@@ -57,7 +52,7 @@ export function findGaps(baseline: Baseline, steps: readonly Step[]): CleanRemar
     .filter((record) => !written.some((it) => (it.isTouched || it.isNew) && isKind(it, record)));
   const names = [...new Set(unwritten.map(resourceNameOf))].sort().join(', ');
   const message = `the controller watches ${names}, but nothing wrote any in the clean runs; assuming that the scenario need not get that far`;
-  return names === '' ? notes : [...notes, { type: 'watched-never-written', message }];
+  return names === '' ? notes : [...notes, { assumption: 'watched-never-written', message }];
 }
 
 const minRepeatedErrors = 3;

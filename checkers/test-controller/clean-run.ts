@@ -1,6 +1,7 @@
 // Runs the scenario without faults, and records the state after each step.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
+import type { Difference } from './compare.js';
 import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
 import { seconds, Stopwatch, type Run } from './run.js';
@@ -44,12 +45,7 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
     if ((isQuiet || isExpired) && run.isConnected) {
       const unmet = await run.unmetConditions(step);
       if (isQuiet && unmet.length === 0) break;
-      if (isExpired)
-        throw await diagnoseTimeout(
-          run,
-          afterId,
-          unmet.map(({ message }) => message),
-        );
+      if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
     }
     stopwatch.checkProgress(timeoutMs);
   }
@@ -63,28 +59,32 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
   const exit = exits.at(-1)?.description;
   const hasConnected = run.lastRequestId > 0;
+  const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
-    const hints = findSetupHints(log, { pod: run.settings.pod, hasConnected });
     const when = hasConnected
       ? `, and has now exited ${exits.length} times`
       : ' before it connected';
     const suffix = exit.startsWith('could not') ? '' : when;
-    throw new InconclusiveError(`the controller ${exit}${suffix}`, hints);
+    throw new InconclusiveError(`the controller ${exit}${suffix}`, hints());
   }
   const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
   if (!hasConnected && stopwatch.idleMs >= limitMs)
     throw new InconclusiveError(
       `the controller did not connect within ${seconds(limitMs)}`,
-      findSetupHints(log, { pod: run.settings.pod, hasConnected }),
+      hints(),
     );
 }
 
-async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly string[]) {
+async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly Difference[]) {
   const within = `within ${seconds(run.settings.timeoutMs)}`;
   const pods = (await run.environment.controls.diagnose()).filter((line) =>
     line.startsWith('Pod '),
   );
-  const details = [...unmet, ...summarizeWrites(run, afterId), ...pods];
+  const details = [
+    ...unmet.map(({ message }) => message),
+    ...summarizeWrites(run, afterId),
+    ...pods,
+  ];
   if (unmet.length > 0)
     return new InconclusiveError(`a wait condition was not met ${within}`, details);
   const periodic = (await run.snapshot()).histories.flatMap(({ kindName, changes }) =>

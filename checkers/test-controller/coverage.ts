@@ -9,17 +9,15 @@ import { describeStep, type Step } from './scenario.js';
 import type { SweepRun } from './types.js';
 import { findWrites } from './write-points.js';
 
-export interface CoverageInput {
-  readonly baseline: Baseline;
-  readonly steps: readonly Step[];
-  readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
-  /** The selected faults, or undefined for a replay. */
-  readonly faults: readonly FaultType[] | undefined;
-}
-
 const unique = (items: readonly string[]): string[] => [...new Set(items)];
 
-export function describeCoverage({ baseline, steps, runs, faults }: CoverageInput): Coverage {
+/** @param faults The selected faults, or undefined for a replay. */
+export function describeCoverage(
+  baseline: Baseline,
+  steps: readonly Step[],
+  runs: ReadonlyMap<PlannedRun, SweepRun>,
+  faults: readonly FaultType[] | undefined,
+): Coverage {
   const tested = new Map<string, string[]>();
   const inapplicable = new Map<string, string[]>();
   for (const [{ step, write, type }, { result, reason }] of runs) {

@@ -23,6 +23,7 @@ import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 import { issueCertificates } from './pod/certificates.js';
 import type { PodPlan } from './pod/plan.js';
 import { StandIn, type Launch } from './pod/stand-in.js';
+import { stepUser } from './scenario.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 import { inNamespace } from './setup.js';
 import { clientConfigsOf, isWebhookConfiguration, serviceOf } from './webhooks.js';
@@ -39,14 +40,11 @@ export interface Environment {
   /** The command of the version to upgrade from. It is empty if there is none. */
   readonly previousCommand: readonly string[];
   readonly controllerEnv: NodeJS.ProcessEnv;
-  /** For the commands of `run` steps. */
-  readonly stepEnv: NodeJS.ProcessEnv;
-  /** The path of an administrator's kubeconfig. */
+  /** The path of an administrator's kubeconfig, which the commands of `run` steps get. */
   readonly kubeconfigPath: string;
   close(): Promise<void>;
 }
 
-export const stepUser = 'frontdesk-scenario';
 /** controller-runtime's defaults. The directory is relative to $TMPDIR. */
 const defaultWebhookPort = 9443;
 const certSubdirectory = 'k8s-webhook-server/serving-certs';
@@ -105,7 +103,6 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
         PYTHONUNBUFFERED: '1',
         ...launch.env,
       },
-      stepEnv: isolatedEnvironment(stepKubeconfig),
       kubeconfigPath: stepKubeconfig,
       close,
     };
@@ -164,15 +161,11 @@ async function installSetup(
   for (const object of objects)
     if (isDeploymentOf(pod, object)) getOrCreateObject(object, 'spec')['replicas'] = 1;
   // The webhooks come last, because nothing serves them until the Pod exists.
-  await install(
-    client,
-    manifests.filter(({ object }) => !isWebhookConfiguration(object)),
-  );
+  const webhooks = manifests.filter(({ object }) => isWebhookConfiguration(object));
+  const others = manifests.filter((manifest) => !webhooks.includes(manifest));
+  await install(client, others);
   const launch = await standIn.prepare(cluster, client);
-  await install(
-    client,
-    manifests.filter(({ object }) => isWebhookConfiguration(object)),
-  );
+  await install(client, webhooks);
   return launch;
 }
 
@@ -197,11 +190,8 @@ async function checkServiceAccount(client: LocalClient, account: ServiceAccountR
 
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
-  await writeFile(
-    path,
-    text.replace('  context:\n', () => context),
-    { mode: 0o600 },
-  );
+  const withNamespace = text.replace('  context:\n', () => context);
+  await writeFile(path, withNamespace, { mode: 0o600 });
 }
 
 /** Returns the values of --webhook-service-url that lead the webhooks to the controller. */

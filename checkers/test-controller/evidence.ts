@@ -7,14 +7,6 @@ import { formatKey } from './normalize.js';
 import type { Run } from './run.js';
 import type { Evidence } from './types.js';
 
-/** The subject of a finding, so that the excerpts can leave out the rest. */
-interface Focus {
-  /** The keys of the objects that differ. */
-  readonly objects?: readonly string[];
-  /** The output of a clean run's start. */
-  readonly startupLog?: readonly string[] | undefined;
-}
-
 const maxRequests = 8;
 const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
@@ -136,12 +128,17 @@ export function excerptRequests(
   return excerpt(lines, isKept, (length) => `(${length} more)`);
 }
 
-/** Covers the requests after `afterId`. */
-export function collectEvidence(run: Run, afterId: number, focus: Focus = {}): Evidence {
-  const startup = new Set(focus.startupLog?.map(shapeOfLine));
+/** Covers the requests after `afterId`, above all to `objects`, and the log without `startupLog`. */
+export function collectEvidence(
+  run: Run,
+  afterId: number,
+  objects: readonly string[] = [],
+  startupLog: readonly string[] = [],
+): Evidence {
+  const startup = new Set(startupLog.map(shapeOfLine));
   const log = withoutStackFrames(run.controller.log).filter((it) => !startup.has(shapeOfLine(it)));
   return {
-    requests: excerptRequests(run.requests(afterId), run.crashRuleId, focus.objects),
+    requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
     log: excerptLog(log.map(condenseLine), maxLogLines),
   };
 }

@@ -291,10 +291,7 @@ export class FaultRun {
       scheduledObject: shown.find(
         ({ type, object }) => type === 'surplus' && groupOf(state, object).isScheduled,
       )?.object,
-      ...collectEvidence(run, this.#afterId, {
-        objects,
-        startupLog: baseline.checkpoints(0)[0]?.log,
-      }),
+      ...collectEvidence(run, this.#afterId, objects, baseline.checkpoints(0)[0]?.log),
       persists: () => {
         const again = this.#classify(index, state, []);
         const remaining =

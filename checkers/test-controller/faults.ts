@@ -86,14 +86,9 @@ function stallOpenWatches(context: FaultContext): FaultHandle {
   return inject(context, { type: 'watch-stall' }, { times });
 }
 
-const fired = (
-  { run }: FaultContext,
-  hasFired = (): boolean => true,
-  extraMs = 0,
-): ActiveFault => ({
-  hasFired,
-  quietMs: run.settings.quietMs / 3 + extraMs,
-});
+function fired({ run }: FaultContext, hasFired = (): boolean => true, extraMs = 0): ActiveFault {
+  return { hasFired, quietMs: run.settings.quietMs / 3 + extraMs };
+}
 
 /** Lets idle time pass, so that the load of the machine does not decide what the controller does. */
 async function waitWhile({ run }: FaultContext, isWaiting: (stopwatch: Stopwatch) => boolean) {

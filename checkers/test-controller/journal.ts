@@ -10,7 +10,7 @@ import {
   type Recorder,
 } from '../recorder.js';
 import { changedPaths, flatten } from './flatten.js';
-import { isIgnored, type IgnoreRule } from './scenario.js';
+import { isIgnored, stepUser, type IgnoreRule } from './scenario.js';
 
 /** The history of one UID. */
 export interface ObjectHistory extends GroupKind {
@@ -33,27 +33,21 @@ export interface ObjectHistory extends GroupKind {
   readonly stepChanges: readonly string[];
 }
 
-export interface ExecutedCommand {
-  readonly pod: string;
-  readonly command: string;
-}
-
 /** Plain data, so that the cache can hold it. */
 export interface Snapshot {
   readonly timeMs: number;
   readonly histories: readonly ObjectHistory[];
   /** The addresses, Nodes and zones that the simulation has assigned, each with its placeholder. */
   readonly assigned: ReadonlyMap<string, string>;
-  /** What the controller has run in Pods during the current step. */
-  readonly commands: readonly ExecutedCommand[];
+  /** What the controller has run during the current step, as in `Pod db-0: exec "pg_ctl reload"`. */
+  readonly commands: readonly string[];
 }
 
 export interface JournalOptions {
   readonly controllerUser: string;
-  readonly stepUser: string;
   readonly ignore: readonly IgnoreRule[];
   readonly resources: readonly Resource[];
-  readonly commands: readonly ExecutedCommand[];
+  readonly commands: readonly string[];
   /** The start of the current step, on the recorder's clock. */
   readonly stepStartMs: number;
 }
@@ -136,7 +130,7 @@ export function takeSnapshot(recorder: Recorder, options: JournalOptions): Snaps
 }
 
 function historyOf(record: ObjectRecord, recorder: Recorder, options: JournalOptions) {
-  const { controllerUser, stepUser, ignore, resources, stepStartMs } = options;
+  const { controllerUser, ignore, resources, stepStartMs } = options;
   const { group, kind, latest, writes, isGone } = record;
   const own = writes.filter(({ request }) => request.user === controllerUser);
   const bySteps = writes.filter(({ request }) => request.user === stepUser);
@@ -186,16 +180,14 @@ function findAssigned(recorder: Recorder): [value: string, placeholder: string][
       .flatMap((node) => getObjects(node, 'status', 'addresses'))
       .map((entry) => getString(entry, 'address')),
   ].filter((address) => /^[\d.]+$/.test(address));
+  const nodeNames = nodes.map(({ metadata }) => metadata.name);
   const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
   const label = (values: readonly string[], placeholder: string) =>
     values.map((value): [string, string] => [value, placeholder]);
   return [
     // A Pod's DNS name has its address with dashes.
     ...label([...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))], '<address>'),
-    ...label(
-      nodes.map(({ metadata }) => metadata.name),
-      '<node>',
-    ),
+    ...label(nodeNames, '<node>'),
     ...label(zones, '<zone>'),
   ];
 }

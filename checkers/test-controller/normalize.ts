@@ -24,7 +24,6 @@ export interface ObjectGroup {
 export interface State {
   /** The key is the kind and the name, as in `Pod default/web-*`. */
   readonly objects: ReadonlyMap<string, ObjectGroup>;
-  /** Each is a text such as `Pod db-0: exec "pg_ctl reload"`. */
   readonly commands: ReadonlySet<string>;
 }
 
@@ -136,9 +135,7 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
   };
   return {
     objects: new Map([...members].map(([key, histories]) => [key, groupOf(histories)])),
-    commands: new Set(
-      snapshot.commands.map(({ pod, command }) => rewrite(`Pod ${pod}: exec "${command}"`)),
-    ),
+    commands: new Set(snapshot.commands.map(rewrite)),
   };
 }
 

@@ -1,16 +1,13 @@
 // The entry point of the engine, for the command and the library. It reads the inputs, and owns the
-// temporary directory and the time budget.
+// temporary directory.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { errorMessage } from '../../runtime/error-message.js';
 import type { Flag } from '../../runtime/flag-parser.js';
 import { CleanRunCache } from './clean-cache.js';
 import { sweepFlags, type SweepFlags } from './flags.js';
 import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
-import { seconds } from './run.js';
-import { InconclusiveError } from './settings.js';
 import { Sweep, type KeptRun, type SweepOptions } from './sweep.js';
 import type { TestControllerReport } from './types.js';
 
@@ -40,7 +37,7 @@ export async function performSweep(
   hooks: SweepHooks,
 ): Promise<TestControllerReport> {
   const { flags, command } = invocation;
-  const { signal, onProgress = () => undefined, inspectFailedRun, cacheDirectory } = hooks;
+  const { signal = new AbortController().signal, inspectFailedRun, cacheDirectory } = hooks;
   const inputs = await readInputs(flags, command, signal);
   const options = {
     faults: selectFaults(flags),
@@ -49,30 +46,19 @@ export async function performSweep(
     failOnNote: flags['fail-on-note'],
     cache: cacheDirectory === undefined ? undefined : new CleanRunCache(cacheDirectory, inputs),
     replay: flags.replay,
+    budgetMs: flags['time-budget'],
     parallel: chooseParallelism(flags, inputs),
     replayCommand: formatReplayCommand.bind(undefined, invocation),
     onRunEnd: hooks.onRunEnd,
     keepsFailedRun: inspectFailedRun !== undefined,
-    onProgress,
+    onProgress: hooks.onProgress ?? (() => undefined),
   };
-  const shutdown = new AbortController();
-  const stop = (reason: string): void => {
-    shutdown.abort(new InconclusiveError(reason));
-  };
-  const onAbort = (): void => {
-    stop(`the sweep was ${errorMessage(signal?.reason)}`);
-  };
-  if (signal?.aborted === true) onAbort();
-  signal?.addEventListener('abort', onAbort);
-  const budgetMs = flags['time-budget'];
-  const budget =
-    budgetMs && setTimeout(stop, budgetMs, `the time budget of ${seconds(budgetMs)} was spent`);
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
   const cleanUp = (): void => {
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
   process.on('exit', cleanUp);
-  const sweep = new Sweep({ ...inputs, directory, signal: shutdown.signal }, options);
+  const sweep = new Sweep({ ...inputs, directory, signal }, options);
   try {
     const report = await sweep.perform();
     await hooks.onReport?.(report);
@@ -80,8 +66,6 @@ export async function performSweep(
     return report;
   } finally {
     await sweep.kept?.environment.close();
-    clearTimeout(budget);
-    signal?.removeEventListener('abort', onAbort);
     cleanUp();
     process.off('exit', cleanUp);
   }

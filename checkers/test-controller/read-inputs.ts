@@ -5,7 +5,7 @@ import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.
 import type { SweepFlags } from './flags.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
 import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './scenario.js';
-import { defaultTimeoutMs, type Settings } from './settings.js';
+import { defaultTimeoutMs, type Inputs } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
 
 /** client-go renews a watch within 10 minutes. */
@@ -16,7 +16,7 @@ export async function readInputs(
   flags: SweepFlags,
   command: readonly string[],
   signal?: AbortSignal,
-): Promise<Omit<Settings, 'directory' | 'signal'>> {
+): Promise<Inputs> {
   if (command.length === 0 || command[0] === '')
     throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
   const { sample, scenario: path, 'service-account': account, timeout } = flags;
@@ -101,7 +101,7 @@ function readUpgradeCommand(flags: SweepFlags): string[] | undefined {
 /** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */
 export function chooseParallelism(
   { parallel }: SweepFlags,
-  { command, pod, scenario: { webhooks } }: Pick<Settings, 'command' | 'pod' | 'scenario'>,
+  { command, pod, scenario: { webhooks } }: Inputs,
 ): number {
   if (pod?.sandbox.isAvailable === true) return parallel ?? 8;
   const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));

@@ -1,7 +1,6 @@
 // One pass through the scenario, in a cluster of its own. It measures waits in idle time, which
 // passes only while the controller and the cluster could act but do not. A slow machine therefore
 // makes a run longer, and does not make a busy controller look finished.
-import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
@@ -11,7 +10,7 @@ import { isTerminating, performAction, unmetConditions } from './actions.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 import type { Difference } from './compare.js';
 import { ControllerProcess } from './controller-process.js';
-import { openEnvironment, stepUser, type Environment } from './environment.js';
+import { openEnvironment, type Environment } from './environment.js';
 import {
   isChange,
   isLock,
@@ -193,15 +192,14 @@ export class Run {
     await recorder.refresh(client, [...recorder.writtenKinds, ...nodes]);
     return takeSnapshot(recorder, {
       controllerUser,
-      stepUser,
       ignore: this.settings.scenario.ignore,
       resources: cluster.resources(),
       stepStartMs: this.#stepStart.timeMs,
-      commands: this.allRequests(this.#stepStart.afterId).flatMap((record) =>
-        record.command && !isRejected(record)
-          ? [{ pod: record.name, command: record.command.join(' ') }]
-          : [],
-      ),
+      commands: this.allRequests(this.#stepStart.afterId)
+        .filter((record) => !isRejected(record))
+        .flatMap(({ name, command }) =>
+          command ? `Pod ${name}: exec "${command.join(' ')}"` : [],
+        ),
     });
   }
 

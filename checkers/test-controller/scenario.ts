@@ -58,6 +58,8 @@ export interface Scenario {
   readonly exec: readonly ExecRule[];
 }
 
+export const stepUser = 'frontdesk-scenario';
+
 export const describeStep = ({ number, title }: Step): string => `step ${number} (${title})`;
 
 const startStep = (): Step => ({

@@ -12,7 +12,7 @@ export interface ServiceAccountRef {
   readonly name: string;
 }
 
-export interface Settings {
+export interface Inputs {
   /** The controller's command, with its placeholders. */
   readonly command: readonly string[];
   /** The command of the version to upgrade from. */
@@ -31,6 +31,9 @@ export interface Settings {
   readonly timeoutMs: number;
   /** The timeout after a stalled watch. */
   readonly stallTimeoutMs: number;
+}
+
+export interface Settings extends Inputs {
   /** A temporary directory, in which each run creates its own. */
   readonly directory: string;
   /** Aborts on Ctrl-C, and when the time budget is spent. */

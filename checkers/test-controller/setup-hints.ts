@@ -2,13 +2,8 @@
 import { existsSync } from 'node:fs';
 import type { PodPlan } from './pod/plan.js';
 
-interface Hint {
-  readonly pattern: RegExp;
-  /** The fix for a command that runs without a sandbox. */
-  readonly fix: string;
-}
-
-const hints: readonly Hint[] = [
+/** The fixes for a command that runs without a sandbox. */
+const hints = [
   {
     pattern: /address already in use|EADDRINUSE/i,
     fix: 'A port is in use. Replace each port in the command with {port}.',

@@ -1,6 +1,7 @@
 // Performs the clean runs and then one run for each fault, and assembles the report.
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
@@ -32,6 +33,7 @@ export interface SweepOptions extends ResultOptions {
   readonly faults: readonly FaultType[];
   readonly replay: string | undefined;
   readonly parallel: number;
+  readonly budgetMs: number | undefined;
   readonly cache: CleanRunCache | undefined;
   readonly onProgress: (line: string) => void;
   /** Leaves the cluster of the first failed run open, as `Sweep.kept`. */
@@ -101,6 +103,12 @@ export class Sweep {
   async perform(): Promise<TestControllerReport> {
     const startMs = performance.now();
     const { signal } = this.#settings;
+    const { budgetMs } = this.#options;
+    const end = (reason: string): void => {
+      this.#ended.abort(new InconclusiveError(reason));
+    };
+    const budget =
+      budgetMs && setTimeout(end, budgetMs, `the time budget of ${seconds(budgetMs)} was spent`);
     let baseline: Baseline | undefined;
     let plan: PlannedRun[] = [];
     try {
@@ -112,8 +120,13 @@ export class Sweep {
     } catch (error) {
       this.#ended.abort(error);
     }
-    const error: unknown = signal.reason;
-    this.#ended.abort(new InconclusiveError('the sweep has ended'));
+    clearTimeout(budget);
+    const reason: unknown = signal.reason;
+    const isInterrupted = reason !== this.#ended.signal.reason;
+    const error = isInterrupted
+      ? new InconclusiveError(`the sweep was ${errorMessage(reason)}`)
+      : reason;
+    end('the sweep has ended');
     while (this.#pendingRuns.size > 0) await Promise.allSettled(this.#pendingRuns);
     const durationMs = Math.round(performance.now() - startMs);
     return { ...this.#report(baseline, plan, error), durationMs };
@@ -141,7 +154,7 @@ export class Sweep {
       warnings: results.warnings,
       notes: results.notes,
       coverage: baseline
-        ? describeCoverage({ baseline, steps: scenario.steps, runs, faults: selected })
+        ? describeCoverage(baseline, scenario.steps, runs, selected)
         : { checked: [], notChecked: [] },
       unusedPermissions: isComplete ? this.#permissions.unused() : undefined,
       runs: [...runs.values()],
@@ -152,8 +165,7 @@ export class Sweep {
   #addRemarks(baseline: Baseline, runs: readonly SweepRun[]): void {
     const { steps } = this.#settings.scenario;
     for (const warning of findLeftovers(baseline, steps)) this.#results.addWarning(warning);
-    for (const { type, message } of findGaps(baseline, steps))
-      this.#results.addNote({ assumption: type, message });
+    for (const note of findGaps(baseline, steps)) this.#results.addNote(note);
     const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
     if (omitted[0] === undefined) return;
     const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${omitted[0].id}; assuming that they end alike (--faults every-write adds them)`;
@@ -169,13 +181,8 @@ export class Sweep {
     const { id } = planned;
     const outcome = this.#outcomes.get(id) ?? this.#whyOmitted(planned) ?? { result: 'not-run' };
     const replay = this.#options.replayCommand(id);
-    return {
-      id,
-      fault: describeFault(planned),
-      ...outcome,
-      durationMs: this.#durationOf(id),
-      replay,
-    };
+    const durationMs = this.#durationOf(id);
+    return { id, fault: describeFault(planned), ...outcome, durationMs, replay };
   }
 
   #whyOmitted({ notApplicable, isSampledOut }: PlannedRun): Outcome | undefined {

@@ -18,7 +18,6 @@ import { colorize } from '../output/colors.js';
 
 const maxDifferences = 10;
 const maxFindingLogLines = 5;
-
 const maxWarningsPerType = 8;
 const maxCoverageLines = 30;
 
@@ -47,16 +46,11 @@ export const diagnosisLines = ({ message, details, requests, log }: Diagnosis): 
   ...withLabel('Log', log),
 ];
 
-export const inconclusiveLines = ({
-  reason = '',
-  fault,
-  details = [],
-  replay,
-}: RunResult): string[] => [
-  `INCONCLUSIVE: ${reason}`,
-  ...withLabel('Fault', [fault]),
-  ...withLabel('Details', truncateLines(details)),
-  ...withLabel('Replay', [replay]),
+export const inconclusiveLines = (run: RunResult): string[] => [
+  `INCONCLUSIVE: ${run.reason ?? ''}`,
+  ...withLabel('Fault', [run.fault]),
+  ...withLabel('Details', truncateLines(run.details ?? [])),
+  ...withLabel('Replay', [run.replay]),
 ];
 
 function warningLines({ warnings }: Report): string[] {
@@ -128,15 +122,13 @@ const toPrintable = (lines: readonly string[]): string[] =>
   lines.map((line) => printable(line.replaceAll('\t', '  ')));
 const toText = (lines: readonly string[]): string => toPrintable(lines).join('\n');
 
+const resultColors = { passed: 'create', failed: 'delete', inconclusive: 'update' } as const;
 type Color = Parameters<typeof colorize>[0];
 const withHeading = (color: Color, lines: readonly string[]): string[] =>
   toPrintable(lines).map((line) => line.replace(/^[A-Z]\w+/, (word) => colorize(color, word)));
 
 function formatText(report: Report): string {
   const { result, findings, runs, diagnosis } = report;
-  const summaryColor = ({ passed: 'create', failed: 'delete', inconclusive: 'update' } as const)[
-    result
-  ];
   // The end of the output is read first, so the findings come last.
   return joinSections([
     diagnosis === undefined ? coverageLines(report) : [],
@@ -151,7 +143,7 @@ function formatText(report: Report): string {
       return first === undefined ? [] : withHeading('delete', findingLines(first, otherRuns));
     }),
     diagnosis === undefined ? [] : withHeading('update', diagnosisLines(diagnosis)),
-    withHeading(summaryColor, [summaryLine(report)]),
+    withHeading(resultColors[result], [summaryLine(report)]),
   ]);
 }
 

@@ -69,6 +69,7 @@ export function readDownward({ pod, container }: PodContext, source: DownwardSou
 export async function resolveVariables(context: PodContext): Promise<Map<string, string>> {
   const { envFrom = [], env = [] } = context.container;
   const values = new Map([['HOSTNAME', context.pod.metadata.name]]);
+  const lookUp = (name: string): string | undefined => values.get(name);
   for (const { prefix = '', configMapRef, secretRef } of envFrom) {
     const data = await readRequired(
       context,
@@ -84,11 +85,7 @@ export async function resolveVariables(context: PodContext): Promise<Map<string,
       const found = (await readRequired(context, kind, source, [source.key])).get(source.key);
       if (found !== undefined) values.set(name, found.toString());
     } else if (valueFrom !== undefined) values.set(name, readDownward(context, valueFrom));
-    else
-      values.set(
-        name,
-        expand(value, (other) => values.get(other)),
-      );
+    else values.set(name, expand(value, lookUp));
   }
   return new Map([...values].filter(([name]) => !isReservedVariable(name)));
 }

@@ -50,10 +50,7 @@ export class Volumes {
       if (this.#written.get(target) === contents) continue;
       this.#written.set(target, contents);
       const file = files.get(subPath);
-      if (file !== undefined)
-        replace(target, (path) => {
-          writeFileSync(path, file);
-        });
+      if (file !== undefined) replace(target, { contents: file });
       else this.#writeDirectory(target, filesBelow(files, subPath));
     }
   }
@@ -98,15 +95,11 @@ export class Volumes {
       mkdirSync(dirname(join(target, version, path)), { recursive: true });
       writeFileSync(join(target, version, path), contents);
     }
-    replace(link, (path) => {
-      symlinkSync(version, path);
-    });
+    replace(link, { linkTo: version });
     const names = readdirSync(join(target, version));
     const oldNames = previous === undefined ? [] : readdirSync(join(target, previous));
     for (const name of names.filter((it) => !oldNames.includes(it)))
-      replace(join(target, name), (path) => {
-        symlinkSync(`..data/${name}`, path);
-      });
+      replace(join(target, name), { linkTo: `..data/${name}` });
     const removed = [...oldNames.filter((it) => !names.includes(it)), previous ?? []].flat();
     for (const name of removed) rmSync(join(target, name), { recursive: true });
   }
@@ -119,8 +112,9 @@ function filesBelow(files: Files, subPath: string): Files {
 }
 
 /** A process that has the old file mounted keeps it, as with `subPath` in a Pod. */
-function replace(path: string, create: (temporaryPath: string) => void): void {
+function replace(path: string, entry: { contents: Buffer | string } | { linkTo: string }): void {
   mkdirSync(dirname(path), { recursive: true });
-  create(`${path}.new`);
+  if ('linkTo' in entry) symlinkSync(entry.linkTo, `${path}.new`);
+  else writeFileSync(`${path}.new`, entry.contents);
   renameSync(`${path}.new`, path);
 }

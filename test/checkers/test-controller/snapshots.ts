@@ -33,7 +33,9 @@ export function snapshotOf(entries) {
       stepChanges: [],
       ...history,
     }));
-  const commands = entries.filter((entry) => 'command' in entry);
+  const commands = entries
+    .filter((entry) => 'command' in entry)
+    .map(({ pod, command }) => `Pod ${pod}: exec "${command}"`);
   return { timeMs: nowMs, histories, assigned, commands };
 }
 
