@@ -1,8 +1,9 @@
-// The settings that all runs of a sweep share.
+// The settings that all runs of a sweep share, and the errors that end a run or the sweep.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Note } from '../report.js';
 import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
+import type { SweepDiagnosis } from './types.js';
 
 /** kopf retries a failed handler after 60 s. */
 export const defaultTimeoutMs = 70_000;
@@ -48,4 +49,21 @@ export class InconclusiveError extends Error {
     super(message);
     this.details = details;
   }
+}
+
+/** The clean runs are not a usable reference, which ends the sweep. */
+export class DiagnosisError extends Error {
+  readonly diagnosis: SweepDiagnosis;
+
+  constructor(diagnosis: SweepDiagnosis) {
+    super(diagnosis.message);
+    this.diagnosis = diagnosis;
+  }
+}
+
+/** Rethrows an error that is not a result of the sweep. */
+export function diagnosisOf(error: unknown): SweepDiagnosis {
+  if (error instanceof DiagnosisError) return error.diagnosis;
+  if (!(error instanceof InconclusiveError)) throw error;
+  return { message: error.message, details: [], requests: [], log: [] };
 }

@@ -25,9 +25,15 @@ import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
 import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
 import { OverloadError, Run, seconds } from './run.js';
 import { describeStep } from './scenario.js';
-import { defaultTimeoutMs, InconclusiveError, type Settings } from './settings.js';
+import {
+  defaultTimeoutMs,
+  DiagnosisError,
+  diagnosisOf,
+  InconclusiveError,
+  type Settings,
+} from './settings.js';
 import { Slots } from './slots.js';
-import type { SweepDiagnosis, SweepRun, TestControllerReport } from './types.js';
+import type { SweepRun, TestControllerReport } from './types.js';
 
 export interface SweepOptions extends ResultOptions {
   readonly faults: readonly FaultType[];
@@ -58,16 +64,6 @@ const cleanRunCount = 3;
 const maxOverloads = 3;
 /** The last clean run starts later, so that values with the current second differ among them. */
 const lateStartMs = 1100;
-
-/** The clean runs are not a usable reference, which ends the sweep. */
-class DiagnosisError extends Error {
-  readonly diagnosis: SweepDiagnosis;
-
-  constructor(diagnosis: SweepDiagnosis) {
-    super(diagnosis.message);
-    this.diagnosis = diagnosis;
-  }
-}
 
 type Outcome = Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'>;
 
@@ -449,10 +445,3 @@ export class Sweep {
 }
 
 const noFaultApplies = 'no selected fault applies to this controller';
-
-/** Rethrows an error that is not a result of the sweep. */
-function diagnosisOf(error: unknown): SweepDiagnosis {
-  if (error instanceof DiagnosisError) return error.diagnosis;
-  if (!(error instanceof InconclusiveError)) throw error;
-  return { message: error.message, details: [], requests: [], log: [] };
-}
