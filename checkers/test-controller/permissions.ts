@@ -20,12 +20,6 @@ interface Grant {
   readonly rule: PolicyRule;
 }
 
-export interface Denial {
-  /** The permission, such as `create deployments.apps`. */
-  readonly permission: string;
-  readonly message: string;
-}
-
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
 /** Returns kubectl's notation, such as `deployments.apps/scale`. */
@@ -35,14 +29,13 @@ const formatResource = (resource: string, group: string): string =>
 const resourceOf = ({ resource, subresource }: RequestRecord): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
 
-/** Admission also responds with 403, for example to enforce a quota. */
-export function denialOf(record: RequestRecord): Denial | undefined {
+/** Returns the permission that RBAC denied, such as `create deployments.apps`. */
+export function deniedPermissionOf(record: RequestRecord): string | undefined {
   const { code, message = '', verb, group, path } = record;
-  const isDenied = /forbidden: User "|attempting to grant RBAC|set blockOwnerDeletion/.test(
-    message,
-  );
-  if (code !== 403 || !isDenied) return undefined;
-  return { permission: `${verb} ${formatResource(resourceOf(record), group) || path}`, message };
+  // Admission also responds with 403, for example to enforce a quota.
+  const denial = /forbidden: User "|attempting to grant RBAC|set blockOwnerDeletion/;
+  if (code !== 403 || !denial.test(message)) return undefined;
+  return `${verb} ${formatResource(resourceOf(record), group) || path}`;
 }
 
 export class PermissionUse {
@@ -73,17 +66,13 @@ export class PermissionUse {
 
   /** @param streamedResources The resources that the controller reads with streaming lists. */
   recordUse(record: RequestRecord, streamedResources: readonly string[] = []): void {
-    if (denialOf(record) !== undefined) return;
+    if (deniedPermissionOf(record) !== undefined) return;
     // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
     const needsCreate = record.code === 201 || record.subresource === 'exec';
     // A client falls back to a list if a server cannot stream it.
     const needsList = record.verb === 'watch' && streamedResources.includes(resourceNameOf(record));
-    for (const verb of [
-      record.verb,
-      ...(needsCreate ? ['create'] : []),
-      ...(needsList ? ['list'] : []),
-    ])
-      this.#used.set(`${verb} ${record.path}`, { ...record, verb });
+    const verbs = [record.verb, ...(needsCreate ? ['create'] : []), ...(needsList ? ['list'] : [])];
+    for (const verb of verbs) this.#used.set(`${verb} ${record.path}`, { ...record, verb });
   }
 
   /** Returns lines such as `ClusterRole manager: delete, update on secrets`. */

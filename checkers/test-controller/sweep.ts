@@ -20,7 +20,7 @@ import type { Environment } from './environment.js';
 import { collectEvidence } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
-import { denialOf, PermissionUse } from './permissions.js';
+import { deniedPermissionOf, PermissionUse } from './permissions.js';
 import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
 import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
 import { OverloadError, Run, seconds } from './run.js';
@@ -286,7 +286,7 @@ export class Sweep {
     const { streamedResources, usesPreviousVersion, upgradeId } = run;
     for (const record of usesPreviousVersion ? [] : run.allRequests(upgradeId)) {
       this.#permissions.recordUse(record, streamedResources);
-      const { permission, message = '' } = denialOf(record) ?? {};
+      const permission = deniedPermissionOf(record);
       if (permission === undefined || this.#deniedPermissions.has(permission)) continue;
       if (this.#settings.scenario.optionalPermissions.includes(permission)) continue;
       this.#deniedPermissions.add(permission);
@@ -294,7 +294,7 @@ export class Sweep {
       this.#results.addProblem(planned, {
         type: 'denied-request',
         summary: `RBAC denied "${permission}"`,
-        differences: [message],
+        differences: [record.message ?? ''],
         subjects: [permission],
         ...collectEvidence(run, record.id - 1),
       });
