@@ -114,7 +114,7 @@ export class Sweep {
       plan = this.#selectRuns(baseline);
       if (cached === undefined) await this.#performFaultRuns(baseline, plan);
     } catch (error) {
-      this.#ended.abort(error);
+      if (!signal.aborted) this.#ended.abort(error);
     }
     clearTimeout(budget);
     const reason: unknown = signal.reason;
