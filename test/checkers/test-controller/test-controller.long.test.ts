@@ -110,7 +110,7 @@ describe('frontdesk test-controller', () => {
       expect(stderr).toMatch(/^\[3\/3\] \w+ 1\/crash\//m);
       expect(code).toBe(1);
       const [, replay] = /Replay: +frontdesk test-controller (.*)/.exec(stdout);
-      const command = `"${process.execPath}" "${program}" test-controller -o junit ${replay}`;
+      const command = `"${process.execPath}" "${program}" test-controller -o junit --timeout=1s ${replay}`;
       const failure = await promisify(execFile)('sh', ['-c', command], { cwd: inputs }).catch(
         (e) => e,
       );
