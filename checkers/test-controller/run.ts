@@ -25,7 +25,8 @@ import { InconclusiveError, type Settings } from './settings.js';
 const tickMs = 25;
 /** After this many ticks without work, ticks are longer, and a late one is trusted to have been idle. */
 const ticksUntilSteady = 8;
-const steadyTickMs = 100;
+/** After a silence of this length, background work such as a lease renewal does not undo that. */
+const steadySilenceMs = 3000;
 /** A simulated timer that is due within this time counts as work in progress. */
 const timerHorizonMs = 1000;
 /** After this much quiet time, a run is only waiting. */
@@ -75,6 +76,8 @@ export class Run {
   #lastRequestCount = 0;
   /** The number of consecutive ticks without any work. */
   #idleTicks = 0;
+  /** The idle time since the last activity or request, apart from those in the background. */
+  #silentMs = 0;
   /** The ID of the last request before the current process started. */
   #startId = 0;
   readonly #ended = new AbortController();
@@ -216,7 +219,9 @@ export class Run {
   async tick(): Promise<void> {
     const startMs = performance.now();
     const utilization = performance.eventLoopUtilization();
-    const isSteady = this.#idleTicks > ticksUntilSteady;
+    const isSteady = this.#idleTicks > ticksUntilSteady || this.#silentMs > steadySilenceMs;
+    // Ticks grow with the wait, because many waiting runs would otherwise keep this process busy.
+    const steadyTickMs = Math.min(Math.max(100, this.#silentMs / 20), 1000);
     await delay(isSteady ? steadyTickMs : tickMs);
     this.settings.signal.throwIfAborted();
     const overload = this.controller.exits.at(-1)?.log.find((line) => overloadPattern.test(line));
@@ -235,6 +240,8 @@ export class Run {
     this.#idleTicks = isBusy || isActive ? 0 : this.#idleTicks + Number(idleMs > 0);
     this.idleMs += idleMs;
     this.quietMs = isActive ? 0 : this.quietMs + idleMs;
+    const hasRequested = this.requestCount !== this.#lastRequestCount;
+    this.#silentMs = isActive || hasRequested ? 0 : this.#silentMs + idleMs;
     this.#lastActivity = this.activity;
     this.#lastRequestCount = this.requestCount;
     if (this.quietMs >= waitingAfterMs) this.onWaiting?.();
@@ -294,6 +301,7 @@ export class Run {
   resetQuiet(): void {
     this.quietMs = 0;
     this.#idleTicks = 0;
+    this.#silentMs = 0;
   }
 
   async restart(): Promise<void> {
@@ -361,9 +369,9 @@ export class Stopwatch {
     return this.#run.controller.exits.length - this.#start.exitCount >= 3;
   }
 
-  /** @throws InconclusiveError if far more real time than `timeoutMs` has passed. */
+  /** @throws InconclusiveError if far more real time than `timeoutMs` has passed, with little idle time. */
   checkProgress(timeoutMs: number): void {
-    if (this.wallMs < maxWallMs(timeoutMs)) return;
+    if (this.wallMs < maxWallMs(timeoutMs) + 10 * this.idleMs) return;
     throw new InconclusiveError(
       `the controller was still busy after ${seconds(this.wallMs)}; it sends requests or computes without a pause, or the machine is overloaded`,
     );
