@@ -58,7 +58,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'fault', member: 'follower', fault: 'kill' },
       completesOn: { type: 'member', state: 'down', unhealthy: 2 },
       explanation:
-        'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it will stop acting as the leader in a moment.',
+        'One member is not a quorum. It cannot tell whether the others have crashed or are running behind a network failure (a partition), so it stops acting as the leader. Its requests for votes (`pre-vote?`) are lost.',
     },
     {
       instruction: 'Try another write. The response can take several seconds.',
@@ -84,7 +84,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'heal', member: 'all' },
       completesOn: { type: 'member', state: 'running', unhealthy: 0 },
       explanation:
-        'With a quorum, the cluster has a leader again, and the leader replicates the entries that a member missed.',
+        'With a quorum, the members elect a leader again (`elected`), and it replicates the entries that a member missed. The console cannot see the messages of a member that is still starting, so the votes may be missing.',
     },
     {
       instruction:

@@ -48,7 +48,7 @@ export const deploymentToPods: Lesson = {
         { type: 'put', plural: 'pods', version: 3 },
       ],
       explanation:
-        'Your request only marked the Pod for deletion, and the kubelet then removed its key. The ReplicaSet controller saw too few Pods and created another. It compares what exists with what `spec` asks for, whatever caused the difference.',
+        'Your request only marked the Pod for deletion, and the kubelet removed its key. The ReplicaSet controller does not count a marked Pod, so it created another at once. It compares what exists with what `spec` asks for, whatever caused the difference.',
     },
   ],
   recap:

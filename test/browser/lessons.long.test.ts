@@ -115,6 +115,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('lesson 5 holds the acknowledgments of a write in the Raft view', async () => {
     await open(5);
+    await ui.expectHeadline('How the members agree');
     await runThrough(2);
     expect(await textOf('h1')).toBe('Held before the followers reply.');
     await ui.page.getByText(/^entry \d+: 1 of 3$/).waitFor();
@@ -138,6 +139,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('#caption')).toMatch(/503 Service Unavailable: /);
     expect(await textOf('#caption')).toContain(message);
     await runThrough(10);
+    await ui.page.locator('.history .elected').last().waitFor();
   });
 
   it('lesson 6 shows the votes of the election, and the request that the old leader missed', async () => {
@@ -155,6 +157,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       .waitFor();
     await ui.screenshot('lesson-6');
     await runThrough(3);
+    // The restarted member has every entry, although it reported no acknowledgments.
+    await ui.page.getByText(/^entry \d+: 2 of 3$/).waitFor({ state: 'detached' });
   });
 
   it('lesson 8 calls a slow disk slow, and not a failure', async () => {
@@ -170,7 +174,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('lesson 8 reports at least the injected delay for each slow disk', async () => {
     await runThrough(5);
-    await ui.expectHeadline(/^Committed: [23] of 3/);
+    await ui.expectHeadline(/^Committed when [23] of 3/);
     const lines = ui.page.locator('.log').getByText('on disk after');
     await lines.nth(2).waitFor();
     const times = (await lines.allTextContents()).map((line) => {

@@ -98,7 +98,7 @@ export const memberCaptions: Captions = {
     members.every(isResponsive)
       ? {
           headline: 'Replication has caught up.',
-          description: 'Drag the timeline to the right to review what happened.',
+          description: 'Move the time slider back to review what happened.',
         }
       : {
           headline: `${name} has caught up.`,

@@ -156,7 +156,7 @@ function committedText({ eventStore, request, frame, cue }: RequestContext): Cap
   );
   const spare = count - quorumSize(count);
   return {
-    headline: `Committed: ${disks.length} of ${count} members have it.`,
+    headline: `Committed when ${disks.length} of ${count} members had it.`,
     description: `A quorum (a majority) has the entry on disk. A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`,
   };
 }

@@ -51,6 +51,13 @@ function selectionCaption(app: AppState): SelectionCaption | undefined {
   }
 }
 
+/** Replaces the last caption of the previous lesson. */
+const raftCaption = {
+  headline: 'How the members agree',
+  description:
+    'Each member has its own copy of the log. Their messages appear here as they are sent.',
+};
+
 function currentCaption(app: AppState): SelectionCaption {
   const { eventStore } = app.scheduler;
   const frame = app.frame.value;
@@ -58,6 +65,8 @@ function currentCaption(app: AppState): SelectionCaption {
   if (selection) return selection;
   if (app.view.value === 'controllers' && !app.isFlowView.value)
     return actionCaption(eventStore, app.currentAction.value);
+  if (app.view.value === 'raft' && (frame.cue?.at ?? Infinity) <= app.chartSince.value)
+    return raftCaption;
   const filter = app.keyFilter.value;
   if (filter !== undefined) {
     const count = eventStore.keyHistories.countAt(frame.revision).toLocaleString('en');

@@ -28,7 +28,7 @@ export function createTimelineContext(app: AppState): TimelineContext {
 
 export const bottomOf = ({ memberYs, logY }: Layout): number => (memberYs.at(-1) ?? logY - 56) + 16;
 
-export const minLabelSize = 13;
+export const minLabelSize = 12;
 
 /** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
 export function labelInterval({ layout, frame }: TimelineContext): number {

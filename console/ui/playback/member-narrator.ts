@@ -58,7 +58,11 @@ export class MemberNarrator {
       this.#leader = member;
       this.#isSilent = false;
       this.#silenceShownSeconds = 0;
-      if (!isFirst && this.narratesElections) this.#narrate('elected', member, 2.6);
+      if (isFirst) return;
+      const { schedule, playbackTime: from } = this.#cursor;
+      const mark = { from, at, term, sender: member, to: member, index: 0 };
+      schedule.flights.push({ ...mark, kind: 'elected', isRefusal: false, isLost: false });
+      if (this.narratesElections) this.#narrate('elected', member, 2.6);
       return;
     }
     if (member === this.#leader) {

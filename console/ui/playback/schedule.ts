@@ -99,9 +99,12 @@ export const clientName = 'client';
 export const flightSecondsOf = ({ isIncidental }: Pick<Flight, 'isIncidental'>): number =>
   isIncidental === true ? 0.25 : 0.8;
 
-/** A message of the Raft view. The `index` of a response is its status code. */
+/**
+ * A message of the Raft view. The `index` of a response is its status code. `elected` is no message,
+ * but marks among them when the sender became the leader.
+ */
 export interface Flight extends Omit<RaftMessage, 'kind'> {
-  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response';
+  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response' | 'elected';
   readonly from: number;
   readonly at: Time;
   readonly sender: string;

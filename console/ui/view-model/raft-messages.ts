@@ -24,6 +24,7 @@ const labels: Readonly<Record<Flight['kind'], (flight: Flight) => string>> = {
   append: ({ index }) => `entry ${index}`,
   'append-reply': ({ index, isRefusal }) => (isRefusal ? `lack ${index}` : `ack ${index}`),
   commit: ({ index }) => `commit ${index}`,
+  elected: () => 'elected',
   heartbeat: () => '♥',
   'pre-vote': () => 'pre-vote?',
   'pre-vote-reply': ({ isRefusal }) => (isRefusal ? 'no' : 'yes'),

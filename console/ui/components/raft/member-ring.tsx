@@ -2,7 +2,7 @@
 import { lerp } from '../../playback/animation.js';
 import { clientName, flightSecondsOf } from '../../playback/schedule.js';
 import type { AppState } from '../../state/app-state.js';
-import { isResponsive, type MemberView } from '../../view-model/members.js';
+import { isResponsive, membersAt, type MemberView } from '../../view-model/members.js';
 import { countReplies, heartbeatsAt, type MessageView } from '../../view-model/raft-messages.js';
 import type { Point } from '../../view-model/flow-layout.js';
 import type { Box } from '../shapes.js';
@@ -35,7 +35,7 @@ export function MemberRing({ app, box, messages }: MemberRingProps) {
     message.state === 'lost'
       ? playbackTime - message.from < flightSecondsOf(message)
       : message.state !== 'delivered';
-  const moving = messages.filter(isVisible);
+  const moving = messages.filter((each) => each.kind !== 'elected' && isVisible(each));
   const heartbeats = moving.length > 0 ? [] : heartbeatsAt(app.scheduler.schedule, frame);
   return (
     <g text-anchor="middle" font-size={14}>
@@ -89,11 +89,14 @@ function noteOf({ app, member, messages }: MemberProps): string {
     return `${own.kind}s: ${outOf(1 + countReplies(messages, name, isVote))}`;
   }
   if (role === 'follower' && silenceMs > 0) return 'no heartbeat';
-  const last = app.scheduler.eventStore.member(name).received.valueAt(realTime) ?? 0;
-  const wasSent = messages.some(
+  const { eventStore } = app.scheduler;
+  const last = eventStore.member(name).received.valueAt(realTime) ?? 0;
+  const sent = messages.find(
     (each) => each.kind === 'append' && each.index === last && each.term === term,
   );
-  if (role !== 'leader' || !wasSent) return state === 'slow disk' ? 'slow disk' : '';
+  // A member that is starting reports no acknowledgments, so the count would be too low.
+  const isCounted = sent && membersAt(eventStore, sent.at).every((it) => it.state !== 'starting');
+  if (role !== 'leader' || !isCounted) return state === 'slow disk' ? 'slow disk' : '';
   const isAck = ({ kind, index }: MessageView): boolean => kind === 'append-reply' && index >= last;
   return `entry ${last}: ${outOf(Number(saved >= last) + countReplies(messages, name, isAck))}`;
 }

@@ -50,6 +50,8 @@ export function MessageHistory({ box, members, messages }: MessageHistoryProps) 
         return (
           <g key={n}>
             {column.map(({ sender, to, label, state, kind, ...message }) => {
+              if (kind === 'elected')
+                return <circle key={to} class="elected" cx={x + width * 0.35} cy={yOf(to)} r={8} />;
               // Halfway is the line of another member, if there is one in between.
               const progress = state === 'lost' || state === 'held' ? 0.8 : message.progress;
               const [endX, endY] = [

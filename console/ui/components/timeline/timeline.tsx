@@ -15,6 +15,7 @@ import {
   type TimelineContext,
 } from '../context.js';
 import { Diagram, Region, titleOffset } from '../shapes.js';
+import { widthOf } from '../labels.js';
 
 export function Timeline({ app }: { readonly app: AppState }) {
   const context = createTimelineContext(app);
@@ -178,7 +179,10 @@ function ColumnLabel(context: TimelineContext & { readonly columnView: ColumnVie
   // Long numbers get a smaller font, so that neighbors do not touch.
   const fittingSize = showsRange
     ? Infinity
-    : Math.max(minLabelSize, (layout.columnWidth - 8) / (String(revision).length * 0.6));
+    : Math.max(
+        minLabelSize,
+        (fontSize * (layout.columnWidth - 8)) / widthOf(String(label), fontSize),
+      );
   const isMuted = revision === undefined || revision < frame.compacted;
   return (
     <g class="clickable" opacity={fade(column.columnNumber)} onClick={select} text-anchor="middle">

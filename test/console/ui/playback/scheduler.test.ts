@@ -54,13 +54,19 @@ test('a lesson on controllers captions only the writes after its start', () => {
   expect(captionedWrites(first)).toEqual(later);
 });
 
+test('marks an election among the messages, although its votes were not reported', () => {
+  expect(schedule.flights.filter(({ kind }) => kind === 'elected')).toMatchObject([
+    { sender: 'member-1', term: 3 },
+  ]);
+});
+
 describe('captions', () => {
   test('appear in the order of the scenario', () => {
     const delivered = [
       'Ada requests 3 × nginx:1.29.',
       'Defaults and admission',
       'Write only if the key is unchanged.',
-      'Committed: 2 of 3 members have it.',
+      'Committed when 2 of 3 members had it.',
       'Applied as revision 11.',
       '201 Created in 10 ms.',
       'A controller updates a status.',
@@ -224,7 +230,7 @@ describe("a user's request", () => {
 
   test.each([
     ['store', 'Applied as revision 2.'],
-    ['raft', 'Committed: 2 of 3 members have it.'],
+    ['raft', 'Committed when 2 of 3 members had it.'],
   ])('ends at the stage that the lesson is about within six seconds: %s', (focus, last) => {
     const script = new EventScript();
     script.raftStatuses();
@@ -241,7 +247,7 @@ describe("a user's request", () => {
 
 describe('a frame', () => {
   test('shows an entry as committed on two members while the third is still writing', () => {
-    const { columns, narrated } = at(endOf('Committed: 2 of 3'));
+    const { columns, narrated } = at(endOf('Committed when 2 of 3'));
     expect(columns.at(-1)?.entryStates).toEqual(['committed', 'committed', 'sent']);
     expect(narrated?.to).toBe('log');
   });
