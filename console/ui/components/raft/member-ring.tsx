@@ -2,7 +2,7 @@
 import { lerp } from '../../playback/animation.js';
 import { clientName, flightSecondsOf } from '../../playback/schedule.js';
 import type { AppState } from '../../state/app-state.js';
-import { isResponsive, membersAt, type MemberView } from '../../view-model/members.js';
+import { isResponsive, type MemberView } from '../../view-model/members.js';
 import { countReplies, heartbeatsAt, type MessageView } from '../../view-model/raft-messages.js';
 import type { Point } from '../../view-model/flow-layout.js';
 import type { Box } from '../shapes.js';
@@ -91,14 +91,17 @@ function noteOf({ app, member, messages }: MemberProps): string {
   if (role === 'follower' && silenceMs > 0) return 'no heartbeat';
   const { eventStore } = app.scheduler;
   const last = eventStore.member(name).received.valueAt(realTime) ?? 0;
-  const sent = messages.find(
+  const wasSent = messages.some(
     (each) => each.kind === 'append' && each.index === last && each.term === term,
   );
-  // A member that is starting reports no acknowledgments, so the count would be too low.
-  const isCounted = sent && membersAt(eventStore, sent.at).every((it) => it.state !== 'starting');
-  if (role !== 'leader' || !isCounted) return state === 'slow disk' ? 'slow disk' : '';
+  if (role !== 'leader' || !wasSent) return state === 'slow disk' ? 'slow disk' : '';
   const isAck = ({ kind, index }: MessageView): boolean => kind === 'append-reply' && index >= last;
-  return `entry ${last}: ${outOf(Number(saved >= last) + countReplies(messages, name, isAck))}`;
+  const acknowledged = Number(saved >= last) + countReplies(messages, name, isAck);
+  // A member that is starting reports no acknowledgments, but its log later shows the commit.
+  const settled = members.filter(
+    (it) => Math.min(it.saved, eventStore.member(it.name).committed.valueAt(realTime) ?? 0) >= last,
+  );
+  return `entry ${last}: ${outOf(Math.max(acknowledged, settled.length))}`;
 }
 
 function Member(props: MemberProps) {

@@ -223,7 +223,8 @@ function FlowMarker({
     frame.columns.some(({ isNarrated }) => isNarrated) &&
     narrated.to === 'log' &&
     narrated.progress > 0.9;
-  if (isEntry) return null;
+  // The marker would cover the number of the revision.
+  if (isEntry || Math.abs(marker.x - flow.revisionX) < 20) return null;
   return (
     <g class="marker" opacity={narrated.opacity}>
       <rect

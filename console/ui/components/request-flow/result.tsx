@@ -91,7 +91,7 @@ function Watchers({ app, layout, flow, frame }: FlowContext) {
 const rowHeight = 26;
 const titles = ['revision', 'version', 'size'] as const;
 /** The column spacing, in multiples of the font size. */
-const columnSpacing = 5.4;
+const columnSpacing = 6.4;
 
 /** Lists the affected keys with their revision, version and size. */
 function FlowKeyTable({ app, flow, frame, layout }: FlowContext) {
