@@ -4,6 +4,9 @@
 /** Each parked run keeps a cluster and a controller in memory. */
 const maxParked = 32;
 const minFreeBytes = 1024 ** 3;
+/** A parked run still renews its leases, and too many would leave no time for the steps of any run. */
+const maxUtilization = 0.75;
+const utilizationWindowMs = 500;
 
 /** Other systems do not count the file cache as available. */
 const hasMemory = (): boolean =>
@@ -14,6 +17,8 @@ export class Slots {
   readonly #queue: (() => void)[] = [];
   #freeCount: number;
   #parkedCount = 0;
+  #windowStart = performance.eventLoopUtilization();
+  #isSaturated = false;
 
   /** With one slot, runs never overlap, because they may share ports or other state. */
   constructor(count: number) {
@@ -29,7 +34,7 @@ export class Slots {
     try {
       return await work(() => {
         if (slot.isParked || !this.#allowsParking) return;
-        if (this.#parkedCount >= maxParked || !hasMemory()) return;
+        if (this.#parkedCount >= maxParked || !this.#hasSpareTime() || !hasMemory()) return;
         slot.isParked = true;
         this.#parkedCount += 1;
         this.#release();
@@ -38,6 +43,15 @@ export class Slots {
       if (slot.isParked) this.#parkedCount -= 1;
       else this.#release();
     }
+  }
+
+  #hasSpareTime(): boolean {
+    const { idle, active, utilization } = performance.eventLoopUtilization(this.#windowStart);
+    if (idle + active >= utilizationWindowMs) {
+      this.#windowStart = performance.eventLoopUtilization();
+      this.#isSaturated = utilization > maxUtilization;
+    }
+    return !this.#isSaturated;
   }
 
   #release(): void {

@@ -60,3 +60,17 @@ it.each([
   await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
   expect(most).toBe(expected);
 });
+
+it('Slots parks no run while the event loop has no time to spare', async () => {
+  const slots = new Slots(2);
+  let [active, most] = [0, 0];
+  for (const endMs = performance.now() + 600; performance.now() < endMs; );
+  const work = async (park) => {
+    most = Math.max(most, ++active);
+    park();
+    await new Promise(setImmediate);
+    active -= 1;
+  };
+  await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
+  expect(most).toBe(2);
+});
