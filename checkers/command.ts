@@ -14,6 +14,8 @@ export type CommandOutput =
       readonly stdout: 1 | 2;
       /** If set, stderr passes through this process, and the function also gets its lines. */
       readonly onErrorLine?: (line: string) => void;
+      /** If true, stdout is treated in the same way. */
+      readonly readsStdout?: boolean;
     }
   /** Receives each line of stdout and stderr, without colors, and cut off after 500 characters. */
   | { readonly type: 'lines'; readonly onLine: (line: string) => void }
@@ -91,7 +93,7 @@ export class Command {
       cwd,
       detached: !inTerminal && process.platform !== 'win32',
       stdio: inTerminal
-        ? [0, output.stdout, output.onErrorLine ? 'pipe' : 2]
+        ? [0, output.readsStdout ? 'pipe' : output.stdout, output.onErrorLine ? 'pipe' : 2]
         : ['ignore', 'pipe', 'pipe'],
     });
     if (!inTerminal && runningGroups.add(this).size === 1) process.on('exit', killGroups);
@@ -109,7 +111,8 @@ export class Command {
 
   async #waitForEnd(program: string, output: CommandOutput): Promise<CommandEnd> {
     const child = this.#child;
-    const readers = [child.stdout, child.stderr].map((stream) => readOutput(stream, output));
+    const echo = output.type === 'terminal' && output.stdout === 1 ? process.stdout : undefined;
+    const readers = [readOutput(child.stdout, output, echo), readOutput(child.stderr, output)];
     const closed = new Promise((resolve) => child.once('close', resolve));
     const end = await new Promise<NodeJS.ErrnoException | NodeJS.Signals | number>((resolve) => {
       child.on('error', resolve);
@@ -155,7 +158,11 @@ function describeStartFailure(program: string, error: NodeJS.ErrnoException): Co
 }
 
 /** Starts to read a stream. The returned function stops that, and returns the captured text. */
-function readOutput(stream: Readable | null, output: CommandOutput): () => string {
+function readOutput(
+  stream: Readable | null,
+  output: CommandOutput,
+  echo?: NodeJS.WriteStream,
+): () => string {
   let pending = '';
   const onLine =
     output.type === 'terminal'
@@ -169,7 +176,7 @@ function readOutput(stream: Readable | null, output: CommandOutput): () => strin
   stream?.setEncoding('utf8').on('data', (chunk: string) => {
     pending += chunk;
     if (output.type === 'capture') return;
-    if (output.type === 'terminal') process.stderr.write(chunk);
+    if (output.type === 'terminal') (echo ?? process.stderr).write(chunk);
     const lines = pending.split('\n');
     // Only the start of an unfinished line is kept, so that a line of any length fits in memory.
     pending = (lines.pop() ?? '').slice(0, maxLineLength);

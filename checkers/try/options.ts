@@ -37,6 +37,8 @@ export interface TrySettings extends TryOptions {
   readonly phases: readonly TryPhase[];
   /** If set, a command may share the terminal, and writes its output to this descriptor. */
   readonly terminal?: 1 | 2;
+  /** Receives the output of a command in the terminal, which then writes to pipes. */
+  readonly onTerminalLine?: ((line: string) => void) | undefined;
   readonly patterns: readonly IgnorePattern[];
   readonly timeoutMs: number;
   readonly simulatedNodes: number;

@@ -39,7 +39,7 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
     const { output = 'text' } = flags;
     const terminal = output === 'text' ? 1 : 2;
     const { ok } = await runTry(
-      { ...settings, terminal },
+      { ...settings, terminal, onTerminalLine: flags.report === undefined ? undefined : tail.add },
       {
         keepsFailure: keepMs > 0,
         onStart: async (trial) => {

@@ -148,7 +148,7 @@ it(
 it(
   'frontdesk try --report shows the output of a command that failed',
   async () => {
-    const command = ['--phases=install', '--', 'sh', '-c', 'echo out-$?; echo err-$? >&2; exit 3'];
+    const command = ['--', 'sh', '-c', 'echo out-$?; echo err-$? >&2; exit 3'];
     await start([program, 'try', '--report=command.html', ...command], '').ended;
     const [{ text }] = readReport(readFileSync(join(directory, 'command.html'), 'utf8')).findings;
     for (const part of ['exited with code 3', 'out-0', 'err-0']) expect(text).toContain(part);

@@ -16,7 +16,7 @@ const stuckMessage = 'the command was stopped, because what Helm waited for coul
 
 /** Resolves to the exit code. The command runs again if --ignore has provided a kind that it lacked. */
 async function run(trial: Trial, args: readonly string[]): Promise<number> {
-  const { log, terminal, hasPhases, patterns } = trial.settings;
+  const { log, terminal, onTerminalLine, hasPhases, patterns } = trial.settings;
   const unknown: KubeObject[] = [];
   const onErrorLine = (line: string): void => {
     for (const [, kind = '', apiVersion = ''] of line.matchAll(noKindMatch))
@@ -24,18 +24,21 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   };
   const onLine = (line: string): void => {
     onErrorLine(line);
-    log(line);
+    (output.type === 'terminal' ? onTerminalLine : log)?.(line);
   };
   // An interactive program, such as a shell, must keep the terminal as its stderr.
   const readsErrors =
     !process.stderr.isTTY ||
     ['helm', 'kubectl'].includes(basename(args[0] ?? '')) ||
     patterns.some(({ text }) => text.startsWith('unknown-kind'));
+  const reading = onTerminalLine
+    ? { onErrorLine: onLine, readsStdout: true }
+    : readsErrors && { onErrorLine };
   // Only a command outside the terminal can be stopped together with its children.
   const output: CommandOutput =
     terminal === undefined || hasPhases
       ? { type: 'lines', onLine }
-      : { type: 'terminal', stdout: terminal, ...(readsErrors && { onErrorLine }) };
+      : { type: 'terminal', stdout: terminal, ...reading };
   const { end, isStuck } = await drive(trial, args, { env: environmentOf(trial), output });
   if (end.type === 'not-started') {
     const [program = ''] = args;

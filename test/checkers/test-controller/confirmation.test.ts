@@ -64,7 +64,7 @@ it.each([
 it('Slots parks no run while the event loop has no time to spare', async () => {
   const slots = new Slots(2);
   let [active, most] = [0, 0];
-  for (const endMs = performance.now() + 600; performance.now() < endMs; );
+  for (const endMs = performance.now() + 600; performance.now() < endMs;);
   const work = async (park) => {
     most = Math.max(most, ++active);
     park();
