@@ -16,12 +16,15 @@ import { Command } from '../command.js';
 import type { Difference } from './compare.js';
 import { keyOfItem } from './flatten.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
-import { InconclusiveError } from './settings.js';
+import { InconclusiveError, type Settings } from './settings.js';
 import { inNamespace } from './setup.js';
 
-export interface ActionContext {
+interface RunContext {
   readonly environment: Environment;
-  readonly namespace: string;
+  readonly settings: Settings;
+}
+
+export interface ActionContext extends RunContext {
   /** Waits before a retry. It rejects when the run ends. */
   readonly pause: () => Promise<void>;
   readonly signal: AbortSignal;
@@ -40,7 +43,7 @@ export async function performAction(
   action: Exclude<Action, { type: 'start' }>,
   context: ActionContext,
 ): Promise<void> {
-  const { environment, namespace, pause } = context;
+  const { environment, settings, pause } = context;
   if (action.type === 'run') return runCommand(action, context);
   if (action.type === 'advanceTime') return environment.controls.advanceTime(action.ms);
   const { type, manifests } = action;
@@ -49,7 +52,7 @@ export async function performAction(
   for (const { object, source } of type === 'delete' ? [...manifests].reverse() : manifests) {
     for (let retries = 0; ; retries++) {
       try {
-        await sendWrite(environment.client, type, inNamespace(object, namespace));
+        await sendWrite(environment.client, type, inNamespace(object, settings.namespace));
         break;
       } catch (error) {
         const isTransient = hasCode(error, 500) || (hasCrd && hasCode(error, 404));
@@ -83,31 +86,28 @@ async function runCommand(
     throw new InconclusiveError(`the command ${end.description}`, output);
 }
 
-const getOrError = (client: LocalClient, object: KubeObject): Promise<KubeObject | ApiError> =>
-  client.get<KubeObject>(object).catch((error: unknown) => {
-    if (!(error instanceof ApiError)) throw error;
-    return error;
-  });
+const getOrError = ({ environment, settings }: RunContext, object: KubeObject) =>
+  environment.client
+    .get<KubeObject>(inNamespace(object, settings.namespace))
+    .catch((error: unknown) => {
+      if (!(error instanceof ApiError)) throw error;
+      return error;
+    });
 
 /** Whether an object that the step deletes still exists. */
-export async function isTerminating(
-  { action }: Step,
-  client: LocalClient,
-  namespace: string,
-): Promise<boolean> {
+export async function isDeleting(run: RunContext, { action }: Step): Promise<boolean> {
   const manifests = action.type === 'delete' ? action.manifests : [];
-  const reads = manifests.map(({ object }) => getOrError(client, inNamespace(object, namespace)));
+  const reads = manifests.map(({ object }) => getOrError(run, object));
   return (await Promise.all(reads)).some((result) => !(result instanceof ApiError));
 }
 
 /** Describes each condition that does not hold. */
 export async function unmetConditions(
+  run: RunContext,
   { conditions }: Step,
-  client: LocalClient,
-  namespace: string,
 ): Promise<Difference[]> {
   const check = async ({ object, isDeleted }: WaitCondition): Promise<Difference[]> => {
-    const live = await getOrError(client, inNamespace(object, namespace));
+    const live = await getOrError(run, object);
     const subject = `${object.kind} ${object.metadata.name ?? ''}`;
     let lines: string[];
     if (live instanceof ApiError) lines = isDeleted && live.code === 404 ? [] : [live.message];

@@ -1,6 +1,7 @@
 // Runs the scenario without faults, and records the state after each step.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
+import { unmetConditions } from './actions.js';
 import type { Difference } from './compare.js';
 import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
@@ -43,7 +44,7 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
       stopwatch.idleMs >= timeoutMs + quietMs ||
       (stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites && !isQuiet);
     if ((isQuiet || isExpired) && run.isConnected) {
-      const unmet = await run.unmetConditions(step);
+      const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) break;
       if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
     }

@@ -2,6 +2,7 @@
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
+import { unmetConditions } from './actions.js';
 import { classify, type Classification, type Remark } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import { resourceNameOf } from './request-records.js';
@@ -164,7 +165,7 @@ export class FaultRun {
       if (phase === 'working' || (phase === 'quiet' && !this.#isReady())) continue;
       const state = await this.#observeState();
       if (judged?.state !== state || step.conditions.length > 0)
-        judged = { state, result: this.#classify(index, state, await run.unmetConditions(step)) };
+        judged = { state, result: this.#classify(index, state, await unmetConditions(run, step)) };
       const { result } = judged;
       const isLongQuiet = run.quietMs >= run.settings.quietMs;
       const observation = this.#observe(phase, result, fault, stopwatch);

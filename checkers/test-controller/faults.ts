@@ -9,6 +9,7 @@ import type {
   RequestRecord,
 } from '../../apiserver/apimachinery/test-control-types.js';
 import { matchesRequest } from '../../cluster/test-controls/match.js';
+import { isDeleting } from './actions.js';
 import { performCleanStep } from './clean-run.js';
 import { groupOf } from './compare.js';
 import type { RunType } from './fault-types.js';
@@ -207,7 +208,7 @@ async function performUnseen(
     if (steps.length === 1) await run.perform(step, resume);
     else await performEarly(context, step, onBlocked);
     await hold(context, reactionMs);
-    if (next !== undefined && next.action.type !== 'delete' && (await run.isDeleting(step)))
+    if (next !== undefined && next.action.type !== 'delete' && (await isDeleting(run, step)))
       throw needsController(step);
   }
   await resume();
@@ -243,7 +244,7 @@ async function performSecondStep(context: FaultContext, release: Resume): Promis
   const { run, planned, steps, cleanIdleMs } = context;
   const next = steps.at(-1) ?? planned.step;
   const stopwatch = new Stopwatch(run);
-  while (next.action.type !== 'delete' && (await run.isDeleting(planned.step))) {
+  while (next.action.type !== 'delete' && (await isDeleting(run, planned.step))) {
     // A deletion that hangs shows as a difference after the second step.
     if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) break;
     await release();

@@ -6,9 +6,8 @@ import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
-import { isTerminating, performAction, unmetConditions } from './actions.js';
+import { performAction } from './actions.js';
 import { isWatch, resourceNameOf } from './request-records.js';
-import type { Difference } from './compare.js';
 import { ControllerProcess } from './controller-process.js';
 import { openEnvironment, type Environment } from './environment.js';
 import {
@@ -206,15 +205,6 @@ export class Run {
     });
   }
 
-  unmetConditions(step: Step): Promise<Difference[]> {
-    return unmetConditions(step, this.environment.client, this.settings.namespace);
-  }
-
-  /** Whether an object that the step has deleted still exists. */
-  isDeleting(step: Step): Promise<boolean> {
-    return isTerminating(step, this.environment.client, this.settings.namespace);
-  }
-
   /** Lets a short time pass. Rejects if the sweep is stopped, or with an OverloadError. */
   async tick(): Promise<void> {
     const startMs = performance.now();
@@ -271,12 +261,7 @@ export class Run {
       isBlocked = true;
       return delay(100, undefined, { signal });
     };
-    const pendingAction = performAction(action, {
-      environment,
-      namespace: settings.namespace,
-      pause,
-      signal,
-    });
+    const pendingAction = performAction(action, { environment, settings, pause, signal });
     const hasSettled = pendingAction.then(
       () => true,
       () => true,
