@@ -39,7 +39,7 @@ export interface Snapshot {
   readonly histories: readonly ObjectHistory[];
   /** The addresses, Nodes and zones that the simulation has assigned, each with its placeholder. */
   readonly assigned: ReadonlyMap<string, string>;
-  /** What the controller has run during the current step, as in `Pod db-0: exec "pg_ctl reload"`. */
+  /** The commands that the controller ran in this step, as in `Pod db-0: exec "pg_ctl reload"`. */
   readonly commands: readonly string[];
 }
 
