@@ -2,7 +2,7 @@
 import type { EventStore } from '../state/event-store.js';
 import type { ActionView } from '../view-model/controller-chart.js';
 import { formatDuration, kindOf, nameInKey, resourceInKey } from './format.js';
-import type { KeyRevision } from '../state/authors.js';
+import type { KeyRevision } from '../view-model/writers.js';
 import type { Caption } from './detail-panel.js';
 
 const describeKey = (key: string): string => `${kindOf(resourceInKey(key))} \`${nameInKey(key)}\``;

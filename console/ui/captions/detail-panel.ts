@@ -4,7 +4,16 @@ import type { FieldChange } from '../../events.js';
 import { formatBytes, formatDuration, shortKey } from './format.js';
 import type { RequestRecord } from '../state/records.js';
 import { formatRequestLine } from './requests.js';
-import type { RequestContext } from './request-events.js';
+import type { EventStore } from '../state/event-store.js';
+import type { CaptionCue } from '../playback/schedule.js';
+import type { Frame } from '../view-model/frame.js';
+
+export interface RequestContext {
+  readonly eventStore: EventStore;
+  readonly cue: CaptionCue;
+  readonly frame: Frame;
+  readonly request: RequestRecord;
+}
 
 export type Tone = 'plain' | 'new' | 'error' | 'dim';
 

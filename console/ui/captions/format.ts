@@ -1,5 +1,4 @@
 // Formats kinds, durations and sizes for captions, and classifies keys.
-import { isResponsive, type MemberView } from '../view-model/members.js';
 import type { KeyChange } from '../../events.js';
 
 const kindByResource: Readonly<Record<string, string>> = {
@@ -55,12 +54,6 @@ export const shortKey = (key: string): string => key.replace(/^\/registry\//, ''
 
 export const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
-
-/** Returns a clause such as "1 of 3 members is up". */
-export function describeAvailability(members: readonly MemberView[]): string {
-  const count = members.filter(isResponsive).length;
-  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} up`;
-}
 
 /** Events and Lease renewals are written all the time, and would push other changes out of view. */
 export const isBackgroundChange = ({ key, version }: Pick<KeyChange, 'key' | 'version'>): boolean =>

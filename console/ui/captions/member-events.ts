@@ -3,8 +3,14 @@ import type { Frame } from '../view-model/frame.js';
 import type { EventStore } from '../state/event-store.js';
 import type { CaptionCue, Scene } from '../playback/schedule.js';
 import { dim, largePanel, plain, type Caption, type DetailPanel } from './detail-panel.js';
-import { hasQuorum, isResponsive, quorumSize, type MemberView } from '../view-model/members.js';
-import { describeAvailability, numberWord, pluralize } from './format.js';
+import {
+  describeAvailability,
+  hasQuorum,
+  isResponsive,
+  quorumSize,
+  type MemberView,
+} from '../view-model/members.js';
+import { numberWord, pluralize } from './format.js';
 import { memberStateAt } from '../state/records.js';
 import { latestAt } from '../state/monotonic-series.js';
 

@@ -1,6 +1,5 @@
 // Captions for rejected requests, with the reason and the error that the client prints.
-import type { RequestContext } from './request-events.js';
-import { errorLine, httpPanel, type Caption } from './detail-panel.js';
+import { errorLine, httpPanel, type Caption, type RequestContext } from './detail-panel.js';
 import {
   describeObject,
   formatLatency,
@@ -10,8 +9,7 @@ import {
   requesterName,
   subjectOf,
 } from './requests.js';
-import { hasQuorum } from '../view-model/members.js';
-import { describeAvailability } from './format.js';
+import { describeAvailability, hasQuorum } from '../view-model/members.js';
 
 export function rejectionCaption(context: RequestContext): Caption {
   const { request } = context;

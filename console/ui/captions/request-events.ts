@@ -1,6 +1,5 @@
 // Captions for each stage of a request, from the command to the response.
-import type { EventStore } from '../state/event-store.js';
-import type { CaptionCue, Scene } from '../playback/schedule.js';
+import type { Scene } from '../playback/schedule.js';
 import type { Frame } from '../view-model/frame.js';
 import type { RequestRecord } from '../state/records.js';
 import {
@@ -15,6 +14,7 @@ import {
   plain,
   transactionPanel,
   type Caption,
+  type RequestContext,
 } from './detail-panel.js';
 import {
   describeObject,
@@ -30,13 +30,6 @@ import { kindOf, numberWord, pluralize } from './format.js';
 import { leaderOf, quorumSize } from '../view-model/members.js';
 import { revisionOf } from '../state/entry-revisions.js';
 import { breakpointNames } from '../../events.js';
-
-export interface RequestContext {
-  readonly eventStore: EventStore;
-  readonly cue: CaptionCue;
-  readonly frame: Frame;
-  readonly request: RequestRecord;
-}
 
 /** A caption without a panel shows the HTTP request. */
 export const requestCaptions: Partial<Record<Scene, (context: RequestContext) => Caption>> = {

@@ -18,7 +18,7 @@ import { formatBytes, formatDuration, nameInKey, pluralize, shortKey } from './f
 import { describeChange } from './actions.js';
 import type { Column } from '../state/records.js';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
-import { causeOf, writerOf } from '../state/authors.js';
+import { causeOf, writerOf } from '../view-model/writers.js';
 import { formatRequestLine } from './requests.js';
 import type { Frame } from '../view-model/frame.js';
 import { isResponsive, leaderOf } from '../view-model/members.js';

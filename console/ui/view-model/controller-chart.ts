@@ -6,7 +6,7 @@ import { currentIndexOf, type Action } from '../playback/schedule.js';
 import type { EventStore } from '../state/event-store.js';
 import type { KeyState } from '../state/records.js';
 import type { PlaybackData } from './frame.js';
-import { causeOf, writerOf, type KeyRevision } from '../state/authors.js';
+import { causeOf, writerOf, type KeyRevision } from './writers.js';
 import { requesterName } from '../captions/requests.js';
 
 export interface ActionView extends Action {

@@ -12,9 +12,9 @@ import { densityAt, positionAt } from '../playback/animation.js';
 import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
 import type { Column } from '../state/records.js';
 import { throughputAt, type Throughput } from './throughput.js';
-import { requestPositionAt, type RequestPosition } from './request-position.js';
+import { requestPositionAt } from './request-position.js';
 import { watchersAt, type WatcherView } from './watchers.js';
-import type { KeyListItem } from './key-list.js';
+import type { FrameContext, Playhead, ViewCapacity } from './frame-context.js';
 
 /** An entry in one member's log is received, on disk or committed. These are also CSS classes. */
 export type EntryState = 'sent' | 'disk' | 'committed';
@@ -29,15 +29,6 @@ export interface ColumnView {
   readonly entryStates: readonly (EntryState | undefined)[];
 }
 
-export interface ViewCapacity {
-  /** The number of columns that fit between the left edge and `now`. */
-  readonly columns: number;
-  readonly rows: number;
-  readonly watchers: number;
-  /** The key browser's visible rows, which replace the keys of recent requests. */
-  readonly listed?: readonly KeyListItem[];
-}
-
 export interface MemberDeath {
   /** The member's index in `Frame.members`. */
   readonly member: number;
@@ -45,18 +36,9 @@ export interface MemberDeath {
   readonly columnNumber: number;
 }
 
-/** `realTime` is 0 while playback is before the first event, where columns have no timestamps. */
-export interface Frame {
-  readonly playbackTime: number;
-  readonly realTime: Time;
-  /** The column position at `now`, which is fractional while the timeline scrolls. */
-  readonly position: number;
+export interface Frame extends Playhead {
   /** The number of columns that share the width of one. */
   readonly density: number;
-  /** The number of columns that are drawn as one. */
-  readonly groupSize: number;
-  /** The last applied revision. */
-  readonly revision: number;
   /** The history before this revision is compacted. 0 if there has been no compaction. */
   readonly compacted: number;
   readonly columns: readonly ColumnView[];
@@ -65,21 +47,10 @@ export interface Frame {
   readonly watchers: readonly WatcherView[];
   readonly members: readonly MemberView[];
   readonly deaths: readonly MemberDeath[];
-  /** The request that is being narrated. */
-  readonly narrated: RequestPosition | undefined;
   /** Aggregate throughput, set when there are too many requests to show individually. */
   readonly throughput: Throughput | undefined;
   /** Selects the caption to show. It is the last cue that has started. */
   readonly cue: CaptionCue | undefined;
-}
-
-export interface FrameContext extends Pick<
-  Frame,
-  'playbackTime' | 'realTime' | 'position' | 'groupSize' | 'revision' | 'narrated'
-> {
-  /** The number of the column at the left edge. */
-  readonly first: number;
-  readonly view: ViewCapacity;
 }
 
 export interface PlaybackData {

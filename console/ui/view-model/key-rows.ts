@@ -9,7 +9,7 @@ import { currentIndexOf, type Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';
 import type { KeyState } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { FrameContext, ViewCapacity } from './frame.js';
+import type { FrameContext, ViewCapacity } from './frame-context.js';
 
 export interface Dot {
   readonly columnNumber: number;

@@ -95,3 +95,9 @@ export const quorumSize = (members: number): number => Math.floor(members / 2) +
 /** Returns true if enough members respond to elect a leader and commit entries. */
 export const hasQuorum = (members: readonly MemberView[]): boolean =>
   members.filter(isResponsive).length >= quorumSize(members.length);
+
+/** Returns a clause such as "1 of 3 members is up". */
+export function describeAvailability(members: readonly MemberView[]): string {
+  const count = members.filter(isResponsive).length;
+  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} up`;
+}

@@ -4,9 +4,9 @@ import { revisionsIn } from '../state/entry-revisions.js';
 import type { Time } from '../../events.js';
 import { nameInKey } from '../captions/format.js';
 import type { EventStore } from '../state/event-store.js';
-import type { RequestRecord } from '../state/records.js';
+import type { Column, RequestRecord } from '../state/records.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
-import type { Frame } from './frame.js';
+import type { TimelineRow } from './key-rows.js';
 import { isInteractive, requesterName } from '../captions/requests.js';
 
 export interface WatcherView {
@@ -19,7 +19,11 @@ export interface WatcherView {
   readonly lastEvent: string;
 }
 
-type WatcherContext = Pick<Frame, 'realTime' | 'columns' | 'rows'>;
+interface WatcherContext {
+  readonly realTime: Time;
+  readonly columns: readonly { readonly column: Column }[];
+  readonly rows: readonly TimelineRow[];
+}
 
 interface Group {
   readonly first: RequestRecord;

@@ -5,7 +5,7 @@ import type { KeyState } from '../../state/records.js';
 import type { Dot, TimelineRow } from '../../view-model/key-rows.js';
 import { shortKey } from '../../captions/format.js';
 import { keyOfRequest } from '../../captions/requests.js';
-import { writerOf } from '../../state/authors.js';
+import { writerOf } from '../../view-model/writers.js';
 import { conflictingRevision, type TimelineContext } from '../context.js';
 import type { Layout } from '../../view-model/timeline-layout.js';
 import { KeyLabel, Label, truncateToWidth, widthOf } from '../labels.js';

@@ -1,0 +1,33 @@
+// The values from which the columns and rows of a frame are computed.
+import type { Time } from '../../events.js';
+import type { KeyListItem } from './key-list.js';
+import type { RequestPosition } from './request-position.js';
+
+export interface ViewCapacity {
+  /** The number of columns that fit between the left edge and `now`. */
+  readonly columns: number;
+  readonly rows: number;
+  readonly watchers: number;
+  /** The key browser's visible rows, which replace the keys of recent requests. */
+  readonly listed?: readonly KeyListItem[];
+}
+
+/** `realTime` is 0 while playback is before the first event, where columns have no timestamps. */
+export interface Playhead {
+  readonly playbackTime: number;
+  readonly realTime: Time;
+  /** The column position at `now`, which is fractional while the timeline scrolls. */
+  readonly position: number;
+  /** The number of columns that are drawn as one. */
+  readonly groupSize: number;
+  /** The last applied revision. */
+  readonly revision: number;
+  /** The request that is being narrated. */
+  readonly narrated: RequestPosition | undefined;
+}
+
+export interface FrameContext extends Playhead {
+  /** The number of the column at the left edge. */
+  readonly first: number;
+  readonly view: ViewCapacity;
+}
