@@ -111,7 +111,7 @@ export class FaultRun {
 
   async #finishStep(index: number, step: Step): Promise<void> {
     await this.#run.perform(step);
-    this.#revisions[index] = this.#run.environment.requestLog.revision;
+    this.#revisions[index] = this.#run.actionRevision;
     const deviation = await this.#wait(index, step, noFault);
     if (deviation === undefined) return;
     const message = 'the run differed from the clean runs before the fault';

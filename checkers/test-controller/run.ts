@@ -56,6 +56,8 @@ export class Run {
   usesPreviousVersion = false;
   /** The ID of the last request of that version. */
   upgradeId = 0;
+  /** The revision at the end of the last step's action, before the controller could react to it. */
+  actionRevision = 0;
   onTick: (() => Promise<void>) | undefined;
   /** Is called at each tick in which the run is only waiting. */
   onWaiting: (() => void) | undefined;
@@ -253,8 +255,11 @@ export class Run {
    */
   async perform({ action }: Step, onBlocked?: () => Promise<void> | void): Promise<void> {
     this.#stepStart = { timeMs: performance.now(), afterId: this.lastRequestId };
-    if (action.type === 'start') return this.controller.start();
     const { environment, settings } = this;
+    const recordRevision = (): void => {
+      this.actionRevision = environment.requestLog.revision;
+    };
+    if (action.type === 'start') return this.controller.start().then(recordRevision);
     const { signal } = this.#ended;
     let isBlocked = false;
     const pause = (): Promise<void> => {
@@ -262,7 +267,7 @@ export class Run {
       return delay(100, undefined, { signal });
     };
     const pendingAction = performAction(action, { environment, settings, pause, signal });
-    const hasSettled = pendingAction.then(
+    const hasSettled = pendingAction.then(recordRevision).then(
       () => true,
       () => true,
     );
