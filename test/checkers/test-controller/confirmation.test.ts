@@ -46,31 +46,22 @@ it.each([
 });
 
 it.each([
-  [1, 1],
-  [2, 5],
-])('with %i slots, %i of five waiting runs overlap', async (count, expected) => {
-  const slots = new Slots(count);
-  let [active, most] = [0, 0];
-  const work = async (park) => {
-    most = Math.max(most, ++active);
-    park();
-    await new Promise(setImmediate);
-    active -= 1;
-  };
-  await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
-  expect(most).toBe(expected);
-});
-
-it('Slots parks no run while the event loop has no time to spare', async () => {
-  const slots = new Slots(2);
-  let [active, most] = [0, 0];
-  for (const endMs = performance.now() + 600; performance.now() < endMs;);
-  const work = async (park) => {
-    most = Math.max(most, ++active);
-    park();
-    await new Promise(setImmediate);
-    active -= 1;
-  };
-  await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
-  expect(most).toBe(2);
-});
+  [1, 0, 1],
+  [2, 0, 5],
+  [2, 600, 2],
+])(
+  'with %i slots and a loop that was busy for %i ms, %i of five waiting runs overlap',
+  async (count, busyMs, expected) => {
+    const slots = new Slots(count);
+    for (const endMs = performance.now() + busyMs; performance.now() < endMs;);
+    let [active, most] = [0, 0];
+    const work = async (park) => {
+      most = Math.max(most, ++active);
+      park();
+      await new Promise(setImmediate);
+      active -= 1;
+    };
+    await Promise.all(Array.from({ length: 5 }, () => slots.run(work)));
+    expect(most).toBe(expected);
+  },
+);
