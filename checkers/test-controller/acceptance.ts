@@ -4,6 +4,7 @@ import { matchesPattern } from '../../runtime/wildcard.js';
 
 const warningTypes = [
   'controller-exit',
+  'exit-not-repeated',
   'left-after-deletion',
   'still-terminating',
   'status-after-restart',
@@ -25,7 +26,6 @@ const noteTypes = [
   'deleted-before-seen',
   'upgrade-metadata',
   'scheduled-work',
-  'exit-not-repeated',
   'similar-writes',
   'clean-runs-stuck',
   'watched-never-written',
@@ -52,5 +52,9 @@ export function parseAcceptRule(text: string): AcceptRule {
   throw new Error(`no warning or note has the type "${type}"${didYouMean(type, types)}`);
 }
 
+/** A user who accepts the exits that repeat also accepts those that do not. */
+const coversType = (rule: AcceptRule, type: string): boolean =>
+  rule.type === type || (rule.type === 'controller-exit' && type === 'exit-not-repeated');
+
 export const isAccepted = (rules: readonly AcceptRule[], type: string, message: string): boolean =>
-  rules.some((rule) => rule.type === type && matchesPattern(`${rule.pattern}*`, message));
+  rules.some((rule) => coversType(rule, type) && matchesPattern(`${rule.pattern}*`, message));

@@ -12,7 +12,12 @@ export const cleanRunId = 'clean';
 export const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
 
-export interface Problem extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
+export interface Problem extends Omit<
+  ControllerFinding,
+  'run' | 'fault' | 'replay' | 'group' | 'hint'
+> {
+  /** Whether the controller might have recovered with the default timeout. */
+  readonly mayBeWaiting?: boolean;
   /** The objects and fields that differ, without their values. */
   readonly subjects: readonly string[];
 }
@@ -71,11 +76,13 @@ export class Results {
     isRepeated: boolean,
   ): void => {
     const lastError = findLastError(log);
-    const message = isRepeated
-      ? `the controller ${description}, and recovered after a restart`
-      : `the controller ${description} in only one of two attempts at ${id} (${lastError ?? 'no output'}); assuming that the machine's load caused it`;
-    if (isRepeated) this.addWarning({ type: 'controller-exit', message, lastError }, id);
-    else this.addNote({ assumption: 'exit-not-repeated', message });
+    if (isRepeated) {
+      const message = `the controller ${description}, and recovered after a restart`;
+      this.addWarning({ type: 'controller-exit', message, lastError }, id);
+    } else {
+      const message = `the controller ${description} in only one of two attempts at ${id} (${lastError ?? 'no output'}); an exit that does not repeat often shows a race`;
+      this.addWarning({ type: 'exit-not-repeated', message, lastError }, id);
+    }
   };
 
   addNote(note: Note): void {
@@ -92,17 +99,21 @@ export class Results {
     const sorted = this.#problems.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
     const groups = new Map<string, number>();
     let groupCount = 0;
-    return sorted.map(({ planned, problem: { subjects, type, summary, ...rest } }) => {
-      const run = planned?.id ?? cleanRunId;
-      // One bug shows in the same fields with other values, and at the same write in other steps.
-      const keys = [JSON.stringify([type === 'never-at-rest', subjects])];
-      if (planned?.write !== undefined) keys.push(`${type} ${planned.description}`);
-      const group = keys.map((key) => groups.get(key)).find(Boolean) ?? ++groupCount;
-      for (const key of keys) groups.set(key, group);
-      const fault = planned ? describeFault(planned) : 'none';
-      // The hint doubts the timeout, so the replay must not repeat it.
-      const replay = this.#options.replayCommand(run, rest.hint !== undefined);
-      return { type, summary, run, fault, ...rest, replay, group };
-    });
+    return sorted.map(
+      ({ planned, problem: { subjects, type, summary, mayBeWaiting, ...rest } }) => {
+        const run = planned?.id ?? cleanRunId;
+        // One bug shows in the same fields with other values, and at the same write in other steps.
+        const keys = [JSON.stringify([type === 'never-at-rest', subjects])];
+        if (planned?.write !== undefined) keys.push(`${type} ${planned.description}`);
+        const group = keys.map((key) => groups.get(key)).find(Boolean) ?? ++groupCount;
+        for (const key of keys) groups.set(key, group);
+        const fault = planned ? describeFault(planned) : 'none';
+        const { replayCommand } = this.#options;
+        const finding = { type, summary, run, fault, ...rest, replay: replayCommand(run), group };
+        if (mayBeWaiting !== true) return finding;
+        const hint = `With so short a --timeout, the controller may only be waiting to retry. To rule that out, run: ${replayCommand(run, true)}`;
+        return { ...finding, hint };
+      },
+    );
   }
 }

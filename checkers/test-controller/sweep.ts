@@ -374,9 +374,8 @@ export class Sweep {
     }
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
-    const hint = `With so short a --timeout, the controller may only be waiting to retry. The replay has the default, to rule that out.`;
-    const problem = { type, summary, differences, subjects, requests, log };
-    this.#results.addProblem(planned, { ...problem, ...(mayBeWaiting && { hint }) });
+    const problem = { type, summary, differences, subjects, requests, log, mayBeWaiting };
+    this.#results.addProblem(planned, problem);
     return { result: 'failed', reason: summary };
   }
 

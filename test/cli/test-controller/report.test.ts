@@ -7,17 +7,30 @@ import { formatters, reportWithoutRuns } from '../../../cli/test-controller/repo
 
 const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields });
 
+it.each([[['--timeout', '1s']], [['--timeout=1s']]])(
+  'the replay keeps %j, and the hint has the command without it',
+  (args) => {
+    const invocation = { flags: {}, args: [...args, '-f', 'crd.yaml'], command: ['manager'] };
+    const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
+    results.addProblem(undefined, { differences: [], requests: [], log: [], mayBeWaiting: true });
+    const [{ replay, hint }] = results.findings([]);
+    expect(replay).toBe(
+      'frontdesk test-controller --timeout 1s -f crd.yaml --replay clean -- manager',
+    );
+    expect(hint).toMatch(/run: frontdesk test-controller -f crd.yaml --replay clean -- manager$/);
+  },
+);
+
 it.each([
-  [['--timeout', '1s'], undefined, '--timeout 1s '],
-  [['--timeout', '1s'], 'It may only be waiting.', ''],
-  [['--timeout=1s'], 'It may only be waiting.', ''],
-])('the replay of %j with the hint %j keeps %j', (args, hint, kept) => {
-  const invocation = { flags: {}, args: [...args, '-f', 'crd.yaml'], command: ['manager'] };
-  const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
-  results.addProblem(undefined, { differences: [], requests: [], log: [], hint });
-  expect(textOf({ findings: results.findings([]) })).toContain(
-    `frontdesk test-controller ${kept}-f crd.yaml --replay clean -- manager\n`,
-  );
+  [[], true],
+  [[{ type: 'exit-not-repeated', pattern: '' }], false],
+  [[{ type: 'controller-exit', pattern: '' }], false],
+  [[{ type: 'drift', pattern: '' }], true],
+])('an exit that does not repeat is a warning, which with accept %j fails: %s', (accept, fails) => {
+  const results = new Results({ accept, failOnWarning: true });
+  results.addExit({ id: '1/restart' }, { description: 'exited with code 2', log: [] }, false);
+  expect(results.warnings).toMatchObject([{ type: 'exit-not-repeated', runs: ['1/restart'] }]);
+  expect(results.hasFailingRemark).toBe(fails);
 });
 
 it('each type of warning shows the flags that accept all of it, and only its first object', () => {
