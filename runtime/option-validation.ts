@@ -1,6 +1,8 @@
 // Runtime type checks for library options. JavaScript callers have no compiler to catch a wrong
 // type, which would otherwise surface much later as an unrelated error.
 import { inspect } from 'node:util';
+import { UsageError } from './flag-parser.js';
+import { didYouMean } from './suggest.js';
 
 export interface OptionType {
   readonly description: string;
@@ -24,6 +26,15 @@ export const strings: OptionType = {
   description: 'an array of strings',
   accepts: (value) => Array.isArray(value) && value.every(aString.accepts),
 };
+export const stringOrStrings: OptionType = {
+  description: 'a string or an array of strings',
+  accepts: (value) => strings.accepts([value].flat()),
+};
+/** Accepts a value whose `typeof` is one of `types`. */
+export const oneOfTypes = (description: string, ...types: string[]): OptionType => ({
+  description,
+  accepts: (value) => types.includes(typeof value),
+});
 export const aClock: OptionType = {
   description: 'an object with the methods now, monotonic and after',
   accepts: (value) => hasMethods(value, 'now', 'monotonic', 'after'),
@@ -47,6 +58,19 @@ export function findInvalidOption(
     };
   }
   return undefined;
+}
+
+/** @throws UsageError for an option that `types` lacks, or one with the wrong type. */
+export function checkOptionTypes(
+  options: object,
+  types: Readonly<Record<string, OptionType>>,
+): void {
+  const names = Object.keys(types);
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`unknown option: ${unknown}${didYouMean(unknown, names)}`, unknown);
+  const problem = findInvalidOption(options, types);
+  if (problem !== undefined) throw new UsageError(problem.message, problem.option);
 }
 
 /** Formats a value on one line for an error message. */

@@ -1,4 +1,5 @@
 // The names of the warnings and notes, and the rules of --accept.
+import { list } from '../../cluster/flags/parser/value-parsers.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 
@@ -45,12 +46,14 @@ export interface AcceptRule {
 }
 
 /** Parses `TYPE` or `TYPE=PATTERN`. */
-export function parseAcceptRule(text: string): AcceptRule {
+function parseAcceptRule(text: string): AcceptRule {
   const [type = '', ...pattern] = text.split('=');
   const types: readonly string[] = [...warningTypes, ...noteTypes];
   if (types.includes(type)) return { type, pattern: pattern.join('=') };
   throw new Error(`no warning or note has the type "${type}"${didYouMean(type, types)}`);
 }
+
+export const parseAcceptRules = (text: string): AcceptRule[] => list(text).map(parseAcceptRule);
 
 /** A user who accepts the exits that repeat also accepts those that do not. */
 const coversType = (rule: AcceptRule, type: string): boolean =>

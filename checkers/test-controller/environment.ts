@@ -19,6 +19,7 @@ import type { RequestLog } from '../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../cluster/test-controls/test-controls.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { startCheckedCluster, type CheckedCluster } from '../checked-cluster.js';
+import { OptionError } from './options.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 import { issueCertificates } from './pod/certificates.js';
 import type { PodPlan } from './pod/plan.js';
@@ -184,7 +185,7 @@ async function checkServiceAccount(client: LocalClient, account: ServiceAccountR
     .catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;
       const name = `${account.namespace}/${account.name}`;
-      throw new UsageError(`--service-account: the manifests of -f have no ServiceAccount ${name}`);
+      throw new OptionError('serviceAccount', `the manifests of -f have no ServiceAccount ${name}`);
     });
 }
 

@@ -3,20 +3,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import type { Flag } from '../../runtime/flag-parser.js';
 import { CleanRunCache } from './clean-cache.js';
-import { sweepFlags, type SweepFlags } from './flags.js';
 import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
+import { formatReplayCommand, type Invocation } from './replay-command.js';
 import { Sweep, type KeptRun, type SweepOptions } from './sweep.js';
 import type { TestControllerReport } from './types.js';
-
-export interface Invocation {
-  readonly flags: SweepFlags;
-  /** The arguments that the flags were parsed from. */
-  readonly args: readonly string[];
-  readonly command: readonly string[];
-}
 
 export interface SweepHooks {
   /** Ends the sweep early, with a diagnosis. */
@@ -36,18 +27,18 @@ export async function performSweep(
   invocation: Invocation,
   hooks: SweepHooks,
 ): Promise<TestControllerReport> {
-  const { flags, command } = invocation;
+  const { options } = invocation;
   const { signal = new AbortController().signal, inspectFailedRun, cacheDirectory } = hooks;
-  const inputs = await readInputs(flags, command, signal);
-  const options = {
-    faults: selectFaults(flags),
-    accept: flags.accept ?? [],
-    failOnWarning: flags['fail-on-warning'],
-    failOnNote: flags['fail-on-note'],
+  const inputs = await readInputs(options, signal);
+  const sweepOptions: SweepOptions = {
+    faults: selectFaults(options),
+    accept: options.accept,
+    failOnWarning: options.failOnWarning,
+    failOnNote: options.failOnNote,
     cache: cacheDirectory === undefined ? undefined : new CleanRunCache(cacheDirectory, inputs),
-    replay: flags.replay,
-    budgetMs: flags['time-budget'],
-    parallel: chooseParallelism(flags, inputs),
+    replay: options.replay,
+    budgetMs: options.timeBudgetMs,
+    parallel: chooseParallelism(options, inputs),
     replayCommand: formatReplayCommand.bind(undefined, invocation),
     onRunEnd: hooks.onRunEnd,
     keepsFailedRun: inspectFailedRun !== undefined,
@@ -58,7 +49,7 @@ export async function performSweep(
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
   process.on('exit', cleanUp);
-  const sweep = new Sweep({ ...inputs, directory, signal }, options);
+  const sweep = new Sweep({ ...inputs, directory, signal }, sweepOptions);
   try {
     const report = await sweep.perform();
     await hooks.onReport?.(report);
@@ -69,36 +60,4 @@ export async function performSweep(
     cleanUp();
     process.off('exit', cleanUp);
   }
-}
-
-/** These flags select runs or the output. */
-const droppedFlag = /^(?:--(?:faults|replay|output|report|time-budget)(?:=|$)|-o)/;
-
-const takesNoValue = (word: string): boolean =>
-  Object.entries<Flag<unknown>>(sweepFlags).some(
-    ([name, { value }]) => word.split('=')[0] === `--${name}` && value === '',
-  );
-
-export function formatReplayCommand(
-  { flags, args, command }: Invocation,
-  id: string,
-  usesDefaultTimeout = false,
-): string {
-  const keptArgs: string[] = [];
-  for (let index = 0; index < args.length;) {
-    const word = args[index] ?? '';
-    const isSwitch = takesNoValue(word);
-    // `--flag` and `-f` are followed by their value. `--flag=value` and `-fvalue` include it.
-    const wordCount = /^(?:--[^=]+|-.)$/.test(word) && !isSwitch ? 2 : 1;
-    const pair = isSwitch ? undefined : /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1);
-    const isDropped =
-      droppedFlag.test(word) || (usesDefaultTimeout && word.startsWith('--timeout'));
-    if (!isDropped) keptArgs.push(...(pair ?? args.slice(index, index + wordCount)));
-    index += wordCount;
-  }
-  // This name adds a check to the run, and not a run.
-  if (flags.faults?.includes('skipped-work') === true) keptArgs.push('--faults', 'all');
-  else if (flags.faults !== undefined && flags['as-pod']) keptArgs.push('--faults', 'default');
-  const words = ['frontdesk', 'test-controller', ...keptArgs, '--replay', id, '--', ...command];
-  return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
 }

@@ -1,8 +1,8 @@
-// Turns the flags into the settings of a sweep, and rejects those that do not fit together.
+// Turns the options into the settings of a sweep, and rejects those that do not fit together.
 import { availableParallelism } from 'node:os';
-import { requireFlag, UsageError } from '../../runtime/flag-parser.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
-import type { SweepFlags } from './flags.js';
+import type { ResolvedOptions } from './options.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
 import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './scenario.js';
 import { defaultTimeoutMs, type Inputs } from './settings.js';
@@ -12,30 +12,31 @@ import { checkProgram, loadSetup } from './setup.js';
 const defaultStallTimeoutMs = 11 * 60_000;
 
 /** @throws UsageError */
-export async function readInputs(
-  flags: SweepFlags,
-  command: readonly string[],
-  signal?: AbortSignal,
-): Promise<Inputs> {
+export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
+  const { command, sample, scenario: path, serviceAccount: account, namespace, nameOf } = options;
   if (command.length === 0 || command[0] === '')
     throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
-  const { sample, scenario: path, 'service-account': account, timeout } = flags;
   if (sample !== undefined && path !== undefined)
-    throw new UsageError('--sample and --scenario cannot be combined');
+    throw new UsageError(
+      `${nameOf('sample')} and ${nameOf('scenario')} cannot be combined`,
+      'sample',
+    );
   const source = sample ?? path;
   if (source === undefined)
-    throw new UsageError('name the objects to test with: --sample FILE or --scenario FILE');
+    throw new UsageError(
+      `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
+      'sample',
+    );
   let scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
-  if (flags.webhooks === true)
+  if (options.webhooks)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
-  if (sample !== undefined && needsRecreation(flags, scenario.steps.length))
+  if (sample !== undefined && needsRecreation(options, scenario.steps.length))
     scenario = withRecreation(scenario);
-  const upgradeFrom = readUpgradeCommand(flags);
-  const namespace = requireFlag(flags, 'namespace');
+  const upgradeFrom = readUpgradeCommand(options);
   const { manifests, pod, notes } = await loadSetup({
-    files: flags.filename === undefined ? [] : splitPaths(flags.filename),
-    kustomization: flags.kustomize,
-    asPod: flags['as-pod'],
+    files: options.filename === undefined ? [] : splitPaths(options.filename),
+    kustomization: options.kustomize,
+    asPod: options.asPod,
     hasWebhooks: scenario.webhooks !== undefined,
     namespace,
     command,
@@ -43,10 +44,16 @@ export async function readInputs(
   });
   checkProgram(command);
   if (pod !== undefined && account !== undefined)
-    throw new UsageError('--as-pod and --service-account cannot be combined');
+    throw new UsageError(
+      `${nameOf('asPod')} and ${nameOf('serviceAccount')} cannot be combined`,
+      'asPod',
+    );
   const podAccount = pod && { namespace: pod.namespace, name: pod.serviceAccount };
   if (scenario.optionalPermissions.length > 0 && (podAccount ?? account) === undefined)
-    throw new UsageError(`${source}: optionalPermissions needs --service-account`);
+    throw new UsageError(
+      `${source}: optionalPermissions needs ${nameOf('serviceAccount')}`,
+      'serviceAccount',
+    );
   return {
     command,
     upgradeFrom,
@@ -57,39 +64,39 @@ export async function readInputs(
     namespace,
     serviceAccount:
       podAccount ?? (account && { namespace: account.namespace ?? namespace, name: account.name }),
-    simulatedNodes: requireFlag(flags, 'simulated-nodes'),
-    podBehaviorFile: flags['pod-behavior-file'],
-    quietMs: requireFlag(flags, 'quiet-period'),
-    timeoutMs: timeout ?? defaultTimeoutMs,
-    stallTimeoutMs: timeout ?? defaultStallTimeoutMs,
+    simulatedNodes: options.simulatedNodes,
+    podBehaviorFile: options.podBehaviorFile,
+    quietMs: options.quietPeriodMs,
+    timeoutMs: options.timeoutMs ?? defaultTimeoutMs,
+    stallTimeoutMs: options.timeoutMs ?? defaultStallTimeoutMs,
   };
 }
 
-export function selectFaults(flags: SweepFlags): readonly FaultType[] {
-  const isPod = flags['as-pod'] !== undefined && flags['as-pod'] !== false;
-  const faults = flags.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
+export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
+  const isPod = options.asPod !== false;
+  const faults = options.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
   // Alone, these two have no runs.
   const isOnlyExtension = faults.every((type) => type === 'skipped-work' || type === 'every-write');
   return [
     ...faults,
     ...(isOnlyExtension ? defaultFaultTypes : []),
-    ...(flags['upgrade-from'] === undefined ? [] : (['upgrade'] as const)),
+    ...(options.upgradeFrom === undefined ? [] : (['upgrade'] as const)),
   ];
 }
 
 /** The additional step lengthens the clean runs, so the default faults do without it. */
-function needsRecreation(flags: SweepFlags, stepNumber: number): boolean {
-  const [replayedStep, replayedType] = flags.replay?.split('/') ?? [];
-  const types = [...selectFaults(flags), replayedType];
+function needsRecreation(options: ResolvedOptions, stepNumber: number): boolean {
+  const [replayedStep, replayedType] = options.replay?.split('/') ?? [];
+  const types = [...selectFaults(options), replayedType];
   const isNeeded = ['recreate', 'stale-view', 'skipped-step'].some((type) => types.includes(type));
   return isNeeded || replayedStep === String(stepNumber);
 }
 
-function readUpgradeCommand(flags: SweepFlags): string[] | undefined {
-  const text = flags['upgrade-from']?.trim();
+function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
+  const text = options.upgradeFrom?.trim();
   if (text === undefined) {
-    if (flags.faults?.includes('upgrade') !== true) return undefined;
-    throw new UsageError('the fault upgrade needs --upgrade-from');
+    if (options.faults?.includes('upgrade') !== true) return undefined;
+    throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
   }
   // With --as-pod, the container's arguments follow the command.
   if (/^\S*=|[^\w @%+=:,./{}-]/.test(text)) return ['sh', '-c', `${text} "$@"`, 'sh'];
@@ -100,18 +107,24 @@ function readUpgradeCommand(flags: SweepFlags): string[] | undefined {
 
 /** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */
 export function chooseParallelism(
-  { parallel }: SweepFlags,
+  { parallel, nameOf }: ResolvedOptions,
   { command, pod, scenario: { webhooks } }: Inputs,
 ): number {
   if (pod?.sandbox.isAvailable === true) return parallel ?? 8;
   const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (webhooks === undefined && uses('{cert-dir}'))
-    throw new UsageError('{cert-dir} needs --webhooks, or a scenario with "webhooks: {}"');
+    throw new UsageError(
+      `{cert-dir} needs ${nameOf('webhooks')}, or a scenario with "webhooks: {}"`,
+      'webhooks',
+    );
   const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
     throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
   if (!hasWebhooks || uses(webhookPortPlaceholder))
     return parallel ?? (hasPortPlaceholder(command) ? Math.min(8, 2 * availableParallelism()) : 1);
   if ((parallel ?? 1) === 1) return 1;
-  throw new UsageError(`--parallel with webhooks needs ${webhookPortPlaceholder} in the command`);
+  throw new UsageError(
+    `${nameOf('parallel')} with webhooks needs ${webhookPortPlaceholder} in the command`,
+    'parallel',
+  );
 }

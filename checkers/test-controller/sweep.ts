@@ -2,7 +2,6 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../runtime/error-message.js';
-import { UsageError } from '../../runtime/flag-parser.js';
 import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
 import type { CleanRunCache } from './clean-cache.js';
@@ -20,6 +19,7 @@ import type { Environment } from './environment.js';
 import { collectEvidence } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
+import { OptionError } from './options.js';
 import { deniedPermissionOf, PermissionUse } from './permissions.js';
 import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
 import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
@@ -317,8 +317,9 @@ export class Sweep {
     if (replay === undefined) return plan.filter((planned) => isSelected(planned, faults));
     const selected = plan.filter(({ id }) => id === replay);
     if (selected.length > 0 || replay === cleanRunId) return selected;
-    throw new UsageError(
-      `--replay: the clean runs led to no run ${JSON.stringify(replay)}; -o json lists the IDs`,
+    throw new OptionError(
+      'replay',
+      `the clean runs led to no run ${JSON.stringify(replay)}; -o json lists the IDs`,
     );
   }
 

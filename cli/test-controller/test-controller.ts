@@ -1,10 +1,12 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
 import { join } from 'node:path';
+import { flagOf, flagOptions, resolveOptions } from '../../checkers/test-controller/options.js';
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
 import { MissingProgramError } from '../../checkers/test-controller/setup.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
 import type { KeptRun } from '../../checkers/test-controller/sweep.js';
+import type { TestControllerOptions } from '../../checkers/test-controller/types.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
@@ -26,6 +28,13 @@ export async function testController(argv: readonly string[]): Promise<number> {
   }
 }
 
+/** Each option of the library has the flag with the same name. */
+function toOptions(flags: object, command: readonly string[]): TestControllerOptions {
+  const valueOf = (flag: string): unknown => Reflect.get(flags, flag.slice('--'.length));
+  const entries = flagOptions.map((option) => [option, valueOf(flagOf(option))] as const);
+  return { ...Object.fromEntries(entries), command };
+}
+
 async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   const [args, command] = [argv.slice(0, end), argv.slice(end + 1)];
@@ -34,6 +43,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     throw new UsageError(
       `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
     );
+  const options = resolveOptions(toOptions(flags, command), flagOf);
   const suggestion = suggestProjectCommand();
   if (suggestion !== undefined && flags.kustomize === undefined && flags['as-pod'] === undefined)
     process.stderr.write(
@@ -53,7 +63,7 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     );
   };
   const { result } = await performSweep(
-    { flags, args, command },
+    { options, args },
     {
       signal,
       cacheDirectory: join(userCacheDir(), 'frontdesk', 'clean-runs'),

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { parseQuantity } from '../../../apiserver/apimachinery/quantity.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { OptionError } from '../options.js';
 import { expand, readField } from '../../../simulation/behaviors/environment.js';
 import { isReservedVariable, type Container } from './plan.js';
 
@@ -35,7 +35,7 @@ export async function readRequired(
   if (optional === true || (data !== undefined && key === undefined)) return data ?? new Map();
   const object = `${kind} ${pod.metadata.namespace ?? ''}/${name}`;
   const missing = data === undefined ? object : `the key ${key ?? ''} of ${object}`;
-  throw new UsageError(`--as-pod: the Pod needs ${missing}, which no manifest has; add it with -f`);
+  throw new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
 }
 
 interface DownwardSource {

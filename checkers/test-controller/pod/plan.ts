@@ -4,6 +4,7 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { OptionError } from '../options.js';
 import type { Note } from '../../report.js';
 import { clientConfigsOf } from '../webhooks.js';
 import { findMountObstacle, type Sandbox } from './sandbox.js';
@@ -42,7 +43,7 @@ export function planPod(
   const deployment = selectDeployment(selection, objects);
   const { namespace = '', name = '' } = deployment.metadata;
   if (getObjects(deployment, 'spec', 'template', 'spec', 'containers').length === 0)
-    throw new UsageError(`--as-pod: Deployment ${namespace}/${name} has no containers`);
+    throw new OptionError('asPod', `Deployment ${namespace}/${name} has no containers`);
   // Safe because only optional fields are read, and the server validates the object before a run.
   const { template } = (deployment as unknown as Objects['Deployment']).spec;
   const spec = template.spec as PodSpec;
@@ -75,7 +76,7 @@ function selectDeployment(selection: string | true, objects: readonly KubeObject
   if (matches[0] !== undefined && new Set(matches.map(pathOf)).size === 1) return matches[0];
   const problem = matches.length === 0 ? `no Deployment ${selection}` : 'several Deployments';
   const choices = all.map((it) => `--as-pod=${pathOf(it)}`).join(' or ');
-  throw new UsageError(`--as-pod: the manifests have ${problem}; use ${choices}`);
+  throw new OptionError('asPod', `the manifests have ${problem}; use ${choices}`);
 }
 
 /** Older kubebuilder projects put kube-rbac-proxy before the controller. */

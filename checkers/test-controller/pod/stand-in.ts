@@ -6,7 +6,7 @@ import { getString, getStringMap } from '../../../apiserver/apimachinery/field-a
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/objects.js';
 import { bundlePath } from '../../../apiserver/paths.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { OptionError } from '../options.js';
 import { expand } from '../../../simulation/behaviors/environment.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import {
@@ -173,7 +173,7 @@ async function findPod(client: LocalClient, { namespace, deployment }: PodPlan):
   if (pod !== undefined) return pod;
   const reason =
     replicaSet?.status.conditions?.[0]?.message ?? 'it is paused, or a controller is disabled';
-  throw new UsageError(`--as-pod: Deployment ${namespace}/${deployment} has no Pod: ${reason}`);
+  throw new OptionError('asPod', `Deployment ${namespace}/${deployment} has no Pod: ${reason}`);
 }
 
 const dataReader =

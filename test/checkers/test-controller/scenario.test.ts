@@ -78,6 +78,7 @@ describe('testController() with bad options', () => {
     [{ ...valid, samples: 'a' }, 'unknown option: samples', 'samples'],
     [{ ...valid, parallel: 0 }, 'invalid value "0" for parallel', 'parallel'],
     [{ ...valid, namespace: 1 }, 'invalid value 1 for namespace', 'namespace'],
+    [{ ...valid, serviceAccount: 'x' }, 'serviceAccount: the manifests', 'serviceAccount'],
     [{ ...valid, scenario: 'a' }, 'sample and scenario cannot be combined', 'sample'],
   ])('rejects %j', async (options, message, option) => {
     await expect(testController(options)).rejects.toMatchObject({

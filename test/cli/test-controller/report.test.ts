@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { isAccepted } from '../../../checkers/test-controller/acceptance.js';
-import { sweepFlags } from '../../../checkers/test-controller/flags.js';
-import { formatReplayCommand } from '../../../checkers/test-controller/perform-sweep.js';
+import { isAccepted, parseAcceptRules } from '../../../checkers/test-controller/acceptance.js';
+import { formatReplayCommand } from '../../../checkers/test-controller/replay-command.js';
 import { Results } from '../../../checkers/test-controller/results.js';
 import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.js';
 
@@ -10,7 +9,7 @@ const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields
 it.each([[['--timeout', '1s']], [['--timeout=1s']]])(
   'the replay keeps %j, and the hint has the command without it',
   (args) => {
-    const invocation = { flags: {}, args: [...args, '-f', 'crd.yaml'], command: ['manager'] };
+    const invocation = { options: { command: ['manager'] }, args: [...args, '-f', 'crd.yaml'] };
     const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
     results.addProblem(undefined, { differences: [], requests: [], log: [], mayBeWaiting: true });
     const [{ replay, hint }] = results.findings([]);
@@ -46,7 +45,7 @@ it('each type of warning shows the flags that accept all of it, and only its fir
     'left-after-deletion',
     'controller-exit',
   ]);
-  const rules = text.match(/(?<=or --accept ')[^']+/g).flatMap(sweepFlags.accept.parse);
+  const rules = text.match(/(?<=or --accept ')[^']+/g).flatMap(parseAcceptRules);
   const accepted = warnings.map(({ type, message }) => isAccepted(rules, type, message));
   expect(accepted).toEqual([true, false, true, false]);
 });

@@ -1,0 +1,185 @@
+// Validates the options of a sweep, for both the library and the command line.
+import {
+  boolean,
+  durationIn,
+  integerIn,
+  list,
+  nonEmpty,
+  oneOf,
+} from '../../cluster/flags/parser/value-parsers.js';
+import { errorMessage } from '../../runtime/error-message.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import {
+  aFunction,
+  aSignal,
+  aString,
+  checkOptionTypes,
+  oneOfTypes,
+  stringOrStrings,
+  strings,
+  type OptionType,
+} from '../../runtime/option-validation.js';
+import { dayMs } from '../../runtime/time-units.js';
+import { parseAcceptRules, type AcceptRule } from './acceptance.js';
+import { allFaultTypes, defaultFaultTypes, faultTypes, type FaultType } from './fault-types.js';
+import type { TestControllerOptions } from './types.js';
+
+export type OptionName = keyof TestControllerOptions;
+
+/** Returns an option's name as the user writes it: `asPod` in the library, `--as-pod` in a shell. */
+export type OptionNamer = (option: OptionName) => string;
+
+export const flagOf: OptionNamer = (option) =>
+  `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+
+/** An option's value does not fit the manifests or the runs. The message names its flag. */
+export class OptionError extends UsageError {
+  readonly option: OptionName;
+  readonly problem: string;
+
+  constructor(option: OptionName, problem: string) {
+    super(`${flagOf(option)}: ${problem}`);
+    this.option = option;
+    this.problem = problem;
+  }
+}
+
+/** The options with their defaults and parsed values. See `TestControllerOptions`. */
+export interface ResolvedOptions {
+  readonly nameOf: OptionNamer;
+  readonly command: readonly string[];
+  /** In these two, commas separate the paths. */
+  readonly filename: string | undefined;
+  readonly sample: string | undefined;
+  readonly kustomize: string | undefined;
+  /** A string selects one of several Deployments. */
+  readonly asPod: boolean | string;
+  readonly webhooks: boolean;
+  readonly scenario: string | undefined;
+  readonly namespace: string;
+  readonly serviceAccount: { namespace: string | undefined; name: string } | undefined;
+  /** Undefined if the user has named none. `default` and `all` are expanded. */
+  readonly faults: readonly FaultType[] | undefined;
+  readonly upgradeFrom: string | undefined;
+  readonly replay: string | undefined;
+  readonly accept: readonly AcceptRule[];
+  readonly failOnWarning: boolean;
+  readonly failOnNote: boolean;
+  readonly parallel: number | undefined;
+  readonly timeBudgetMs: number | undefined;
+  readonly timeoutMs: number | undefined;
+  readonly quietPeriodMs: number;
+  readonly simulatedNodes: number;
+  readonly podBehaviorFile: string | undefined;
+}
+
+// Each of these also accepts the text of its flag, such as the value of an environment variable.
+const aSwitch = oneOfTypes('true or false', 'boolean', 'string');
+const aCount = oneOfTypes('a number', 'number', 'string');
+const aDuration = oneOfTypes('a duration or milliseconds', 'string', 'number');
+
+const optionTypes: Readonly<Record<OptionName, OptionType>> = {
+  command: strings,
+  filename: stringOrStrings,
+  kustomize: aString,
+  asPod: aSwitch,
+  webhooks: aSwitch,
+  sample: stringOrStrings,
+  scenario: aString,
+  namespace: aString,
+  serviceAccount: aString,
+  faults: stringOrStrings,
+  upgradeFrom: aString,
+  replay: aString,
+  accept: stringOrStrings,
+  failOnWarning: aSwitch,
+  failOnNote: aSwitch,
+  parallel: aCount,
+  timeBudget: aDuration,
+  timeout: aDuration,
+  quietPeriod: aDuration,
+  simulatedNodes: aCount,
+  podBehaviorFile: aString,
+  onProgress: aFunction,
+  signal: aSignal,
+};
+
+/** The options whose flags take a value only after `=`. */
+export const isSwitch = (option: OptionName): boolean => optionTypes[option] === aSwitch;
+
+/** The options that have a flag. Safe because the table has exactly these keys. */
+export const flagOptions = (Object.keys(optionTypes) as OptionName[]).filter(
+  (option) => !['command', 'onProgress', 'signal'].includes(option),
+);
+
+/** Returns the values of an option as they would follow its flag, one for each repetition. */
+export function textsOf(options: TestControllerOptions, option: OptionName): string[] {
+  const values: unknown[] = [options[option] ?? []].flat();
+  const isMilliseconds = (value: unknown): boolean =>
+    typeof value === 'number' && optionTypes[option] === aDuration;
+  return values.map((value) => `${String(value)}${isMilliseconds(value) ? 'ms' : ''}`);
+}
+
+type Parser<T> = (text: string) => T;
+
+/** @throws UsageError for an unknown or invalid option. */
+export function resolveOptions(
+  options: TestControllerOptions,
+  nameOf: OptionNamer,
+): ResolvedOptions {
+  checkOptionTypes(options, optionTypes);
+  const parseEach = <T>(option: OptionName, parser: Parser<T>): T[] =>
+    textsOf(options, option).map((text) => {
+      try {
+        return parser(text);
+      } catch (error) {
+        const problem = `invalid value ${JSON.stringify(text)} for ${nameOf(option)}`;
+        throw new UsageError(`${problem}: ${errorMessage(error)}`, option);
+      }
+    });
+  const parse = <T>(option: OptionName, parser: Parser<T>): T | undefined =>
+    parseEach(option, parser)[0];
+  const parsePaths = (option: OptionName): string | undefined =>
+    parseEach(option, nonEmpty).join(',') || undefined;
+  const faults = parseEach('faults', parseFaultTypes).flat();
+  return {
+    nameOf,
+    command: options.command,
+    filename: parsePaths('filename'),
+    sample: parsePaths('sample'),
+    kustomize: parse('kustomize', nonEmpty),
+    asPod: parse('asPod', parsePodSelection) ?? false,
+    webhooks: parse('webhooks', boolean) ?? false,
+    scenario: parse('scenario', nonEmpty),
+    namespace: parse('namespace', nonEmpty) ?? 'default',
+    serviceAccount: parse('serviceAccount', parseServiceAccount),
+    faults: faults.length === 0 ? undefined : faults,
+    upgradeFrom: parse('upgradeFrom', nonEmpty),
+    replay: parse('replay', nonEmpty),
+    accept: parseEach('accept', parseAcceptRules).flat(),
+    failOnWarning: parse('failOnWarning', boolean) ?? false,
+    failOnNote: parse('failOnNote', boolean) ?? false,
+    parallel: parse('parallel', integerIn(1, 64)),
+    timeBudgetMs: parse('timeBudget', durationIn(1, dayMs)),
+    timeoutMs: parse('timeout', durationIn(100, dayMs)),
+    quietPeriodMs: parse('quietPeriod', durationIn(100, 3600_000)) ?? 3000,
+    simulatedNodes: parse('simulatedNodes', integerIn(1, 5000)) ?? 3,
+    podBehaviorFile: parse('podBehaviorFile', nonEmpty),
+  };
+}
+
+const parsePodSelection = (text: string): boolean | string =>
+  text === 'true' || text === 'false' ? boolean(text) : nonEmpty(text);
+
+function parseFaultTypes(text: string): readonly FaultType[] {
+  const names = list(text).map(oneOf(...faultTypes, 'default', 'all'));
+  if (names.length === 0) throw new Error('name at least one fault');
+  const sets = { default: defaultFaultTypes, all: allFaultTypes };
+  return names.flatMap((name) => (name === 'default' || name === 'all' ? sets[name] : name));
+}
+
+function parseServiceAccount(text: string): ResolvedOptions['serviceAccount'] {
+  const [, namespace, name] = /^(?:([^/:]+)[/:])?([^/:]+)$/.exec(text) ?? [];
+  if (name === undefined) throw new Error('expected NAME or NAMESPACE/NAME');
+  return { namespace, name };
+}

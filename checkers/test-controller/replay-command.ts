@@ -1,0 +1,76 @@
+// Builds the shell command that repeats one run of a sweep. It keeps the user's own spelling of each
+// argument, so that the user recognizes the command.
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { flagOf, flagOptions, isSwitch, textsOf, type ResolvedOptions } from './options.js';
+import type { TestControllerOptions } from './types.js';
+
+export interface Invocation {
+  readonly options: ResolvedOptions;
+  /** The same options as arguments of the command, without `--` and the controller's command. */
+  readonly args: readonly string[];
+}
+
+/** Returns the arguments that mean the same as the options of `testController()`. */
+export function toArguments(options: TestControllerOptions): string[] {
+  return flagOptions.flatMap((option) =>
+    textsOf(options, option).flatMap((text) => {
+      if (isSwitch(option) && text === 'false') return [];
+      if (isSwitch(option) && text === 'true') return [flagOf(option)];
+      return [`${flagOf(option)}=${text}`];
+    }),
+  );
+}
+
+/** One flag with its value, such as `--timeout` and `['--timeout', '1s']`. */
+interface Argument {
+  readonly flag: string;
+  readonly words: readonly string[];
+}
+
+const switches = flagOptions.filter(isSwitch).map(flagOf);
+
+/** Groups the words by flag, and turns `--flag=value` into two words, which need less quoting. */
+function groupArguments(args: readonly string[]): Argument[] {
+  const remaining = [...args];
+  const groups: Argument[] = [];
+  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
+    const isLong = word.startsWith('--');
+    const flag = isLong ? word.replace(/=.*/s, '') : word.slice(0, 2);
+    if (switches.includes(flag)) groups.push({ flag, words: [word] });
+    else if (word === flag) groups.push({ flag, words: [flag, ...remaining.splice(0, 1)] });
+    else if (isLong) groups.push({ flag, words: [flag, word.slice(flag.length + 1)] });
+    else groups.push({ flag, words: [word] });
+  }
+  return groups;
+}
+
+/** These flags select runs or the output. */
+const droppedFlags = ['--faults', '--replay', '--time-budget', '--output', '-o', '--report'];
+
+/** `skipped-work` adds a check to each run, so a replay must select it if the sweep did. */
+function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
+  if (faults === undefined) return [];
+  if (faults.includes('skipped-work')) return ['--faults', 'all'];
+  // Without the flag, --as-pod would select all faults.
+  return asPod === false ? [] : ['--faults', 'default'];
+}
+
+export function formatReplayCommand(
+  { options, args }: Invocation,
+  id: string,
+  usesDefaultTimeout = false,
+): string {
+  const dropped = usesDefaultTimeout ? [...droppedFlags, '--timeout'] : droppedFlags;
+  const kept = groupArguments(args).filter(({ flag }) => !dropped.includes(flag));
+  const words = [
+    'frontdesk',
+    'test-controller',
+    ...kept.flatMap((argument) => argument.words),
+    ...faultArguments(options),
+    '--replay',
+    id,
+    '--',
+    ...options.command,
+  ];
+  return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
+}
