@@ -33,6 +33,10 @@ export function buildCommonJs() {
   const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
   writeBundle({ ...nodeOptions, ...loader, format: 'cjs', sourcemap: false });
   for (const name of Object.keys(entryPoints)) writeEntryPoints(name);
+  // A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
+  // other file of the package, so package.json gives bundlers this one under the condition "module".
+  const storeForBundlers = "module.exports = require('./all.js').store;\n";
+  writeFileSync(fromRoot(outdir, 'store-for-bundlers.js'), storeForBundlers);
   return metafile;
 }
 

@@ -10,7 +10,7 @@ import { buildFieldDescriptions, descriptionPackages } from './build-field-descr
 import { buildLicenses } from './build-licenses.mjs';
 import { buildValidators } from './build-validators.mjs';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
-import { fromRoot } from './project.mjs';
+import { entryPoints, fromRoot } from './project.mjs';
 
 // A package must contain only the files of this build. Other builds keep outdated chunks, because
 // a running server may still load them.
@@ -44,13 +44,15 @@ await buildValidators();
 if (!process.argv.includes('--assets-only')) {
   const esModules = writeBundle({
     ...nodeOptions,
-    entryPoints: { main: 'cli/main.ts' },
+    // build-cjs.mjs explains the second entry point.
+    entryPoints: { main: 'cli/main.ts', 'store-for-bundlers': entryPoints.store },
     outdir: 'dist/bundle/frontdesk',
     splitting: true,
     format: 'esm',
-    // Bundled CommonJS packages call require(), which an ES module does not have.
+    // Bundled CommonJS packages call require(), which an ES module does not have. There is no
+    // import.meta if a user's bundler converts the store to CommonJS.
     banner: {
-      js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url);",
+      js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url??__filename);",
     },
   });
 

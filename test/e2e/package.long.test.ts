@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { buildSync } from 'esbuild';
 import typescript from 'typescript';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -209,4 +210,26 @@ it('ships NOTICE and the license of every bundled package', async () => {
   }
   const { dependencies } = JSON.parse(await readFile(inPackage('package.json'), 'utf8'));
   expect(Object.keys(dependencies).filter((name) => bundled.has(name))).toEqual([]);
+});
+
+it.each([
+  ['require', "const { startStore } = require('frontdesk/store');"],
+  ['import', "import { startStore } from 'frontdesk/store';"],
+])('runs the store in a bundle that esbuild makes of a program with %s', async (name, header) => {
+  const program = `${header}
+startStore().then(async (store) => {
+  console.log((await fetch(store.url + '/health')).status);
+  await store.stop();
+});`;
+  const outfile = join(project, 'bundles', `${name}.cjs`);
+  buildSync({
+    stdin: { contents: program, resolveDir: project },
+    nodePaths: [packages],
+    bundle: true,
+    platform: 'node',
+    external: ['lmdb'],
+    logLevel: 'error',
+    outfile,
+  });
+  expect((await run(process.execPath, [outfile])).stdout).toBe('200\n');
 });
