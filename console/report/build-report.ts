@@ -7,7 +7,7 @@ import { yieldToEventLoop } from '../../runtime/scheduler/yield.js';
 import { isSmallEnoughToParse, parseObject } from '../stored-value.js';
 import { mergeWrites } from './log-rows.js';
 import { packReport } from './packed-report.js';
-import type { RecordedWrite, Recording } from './recording.js';
+import { nameOf, type RecordedWrite, type Recording } from './recording.js';
 import { Redactor } from './redactor.js';
 import type { LogRow, Report, ReportSummary, RunLog } from './report-types.js';
 import { yamlDiff } from './yaml-diff.js';
@@ -29,7 +29,8 @@ const ownFields = new Set(['outcome', 'failedAt']);
 
 export async function buildReport({ summary, runs, secrets = [] }: ReportInput): Promise<Report> {
   const stored = [...runs.values()].flatMap((recording) => recording.secrets);
-  const redactor = new Redactor([...stored, ...secrets].map(parseObject));
+  const names = [...runs.values()].flatMap(({ writes }) => writes.map(nameOf));
+  const redactor = new Redactor([...stored, ...secrets].map(parseObject), names);
   const logs: RunLog[] = [];
   for (const [title, recording] of runs) {
     const log = await buildRunLog(recording, redactor, maxDiffLength / runs.size);
@@ -94,7 +95,7 @@ function diffOf({ type, before, after }: RecordedWrite, redactor: Redactor): str
   const [old, next] = [before && parseObject(before), parseObject(after)];
   if (next === undefined) return '@The value is not a Kubernetes object.';
   if (old === undefined && type === 'updated') return '@The previous version has been compacted.';
-  return yamlDiff(old && redactor.object(old), redactor.object(next));
+  return yamlDiff(old, next, (object) => redactor.object(object));
 }
 
 function redactRequest(request: RequestRecord, redactor: Redactor): RequestRecord {

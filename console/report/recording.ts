@@ -17,11 +17,13 @@ export interface RecordedWrite {
   readonly after: Uint8Array | undefined;
 }
 
+export const nameOf = ({ key }: RecordedWrite): string => key.slice(key.lastIndexOf('/') + 1);
+
 /** It holds the values of Secrets, and must reach a file or a page only through `buildReport`. */
 export interface Recording {
   readonly requests: readonly RequestRecord[];
   readonly writes: readonly RecordedWrite[];
-  /** Each version of each Secret that the store still has. */
+  /** Each version of each Secret that the store still has, oldest first. */
   readonly secrets: readonly Uint8Array[];
   readonly isLogFull: boolean;
   /** The name under which the report shows an injected hold. */
@@ -65,9 +67,11 @@ export async function record(source: RecordingSource): Promise<Recording> {
       });
     }
   const secretKeys = rangeOf(`${keyRoot}/secrets/`);
-  const secrets = (await store.range(secretKeys)).kvs.map(({ value }) => value);
+  const current = (await store.range(secretKeys)).kvs.map(({ value }) => value);
+  const secrets: Uint8Array[] = [];
   for await (const events of readHistory(store, { ...secretKeys, prevKv: true }, oldest, last))
     for (const { prevKv } of events) if (prevKv) secrets.push(prevKv.value);
+  secrets.push(...current);
 
   const received = (requests.at(-1)?.id ?? 0) - start.lastId;
   const dropped = received - requests.filter(({ id }) => id > start.lastId).length;

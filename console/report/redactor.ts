@@ -6,13 +6,12 @@ import {
   type Json,
   type JsonObject,
 } from '../../apiserver/apimachinery/kube-object.js';
+import { encodingsOf, partsOf } from './secret-forms.js';
 
 /** A shorter value is hidden in its Secret, but cannot be recognized in other text. */
 const minLength = 4;
 /** A shorter value is replaced only as a whole word, so that `admin` leaves `cluster-admin` alone. */
 const minSubstringLength = 8;
-/** The lines of a value are also replaced one by one, because logs indent and prefix them. */
-const minLineLength = 20;
 /** A shorter text has not been cut off. */
 const minCutLength = 256;
 const hidden = '[redacted]';
@@ -26,6 +25,8 @@ const credentialPatterns: readonly RegExp[] = [
   /()LS0tLS1CRUdJTi[\w+/=]*/g,
   /()\beyJ[\w-]{8,}\.[\w-]+\.?[\w-]*/g,
   /(\bBearer )[\w.~+/=-]{8,}/g,
+  // A known password in the middle has already been replaced with its label.
+  /(\bAuthorization\W{1,6}Basic )(?:[\w+/=]|\[Secret [^\]]+\])+/gi,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@[]+(?=@)/g,
   /((?:password|passwd|token|(?:api|private|secret|access)[-_]?key)(?:=|["']?: ?["']|["'],\s*["']?value["']?: ?["']))[^\s"'&[]+/gi,
   // The rejection of a patch quotes it, and its values were never stored.
@@ -34,10 +35,18 @@ const credentialPatterns: readonly RegExp[] = [
 ];
 /** A start of a value that is this long is removed wherever it is, because any tool may cut it off. */
 const minPartLength = 24;
-const credentialName = /(?:password|passwd|token|(?:api|private|secret|access)[-_]?key)$/i;
+const credentialName =
+  /(?:password|passwd|token|(?:api|private|secret|access)[-_]?key|^authorization)$/i;
 
 const mapValues = (object: JsonObject, map: (value: Json, key: string) => Json): JsonObject =>
-  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value ?? null, key)]));
+  Object.fromEntries(
+    Object.entries(object).map(([key, value]) => [
+      key,
+      value === undefined ? value : map(value, key),
+    ]),
+  );
+
+const toWords = (name: string): string => ` ${name.replace(/[.-]/g, ' ')} `;
 
 export class Redactor {
   /** The replacement of each form of each known value. It names the value's source. */
@@ -46,9 +55,16 @@ export class Redactor {
   /** The known values by their first characters, longest first. */
   readonly #byPrefix = new Map<string, string[]>();
   readonly #prefixes: RegExp | undefined;
+  /** Each word has a space on both sides, and each name a line of its own. */
+  readonly #wordsOfNames: string;
 
-  /** @param secrets Secret objects, oldest first. */
-  constructor(secrets: Iterable<Json | undefined>) {
+  /**
+   * @param secrets Secret objects, oldest first.
+   * @param objectNames The names of stored objects. A value that is part of one, such as the user
+   *   name `postgres`, is no secret, and replacing it would make the report unreadable.
+   */
+  constructor(secrets: Iterable<Json | undefined>, objectNames: Iterable<string> = []) {
+    this.#wordsOfNames = [...new Set(objectNames)].map(toWords).join('\n');
     for (const secret of secrets) if (isJsonObject(secret)) this.#learn(secret);
     for (const value of [...this.#labels.keys()].sort((a, b) => b.length - a.length)) {
       if (value.length < minLength || /^(?:true|false|null)$/.test(value)) continue;
@@ -73,16 +89,13 @@ export class Redactor {
     this.#countBySource.set(source, count);
     const label = `[Secret ${source}${count > 1 ? ` #${count}` : ''}]`;
     const text = Buffer.from(base64, 'base64').toString().trim();
-    const lines = text.split('\n').map((line) => line.trim());
-    const forms = [
-      base64,
-      base64.replace(/=+$/, ''),
-      text,
-      JSON.stringify(text).slice(1, -1),
-      encodeURIComponent(text),
-      ...lines.filter((line) => line.length >= minLineLength),
-    ];
+    const parts = partsOf(text).filter((part) => !this.#isPartOfName(part));
+    const forms = [base64, base64.replace(/=+$/, ''), ...parts.flatMap(encodingsOf)];
     for (const form of forms) if (!this.#labels.has(form)) this.#labels.set(form, label);
+  }
+
+  #isPartOfName(text: string): boolean {
+    return /^[a-z\d.-]+$/.test(text) && this.#wordsOfNames.includes(toWords(text));
   }
 
   text(original: string): string {

@@ -12,8 +12,20 @@ const maxLineLength = 1000;
 /** A comparison of more lines than this can take seconds. */
 const maxComparedLines = 3000;
 
-/** Returns lines in the format of `ObjectChange.diff`. `before` is undefined for a new object. */
-export function yamlDiff(before: Json | undefined, after: Json): string {
+/**
+ * Returns lines in the format of `ObjectChange.diff`.
+ * @param before Undefined for a new object.
+ * @param redact It is called after all decoding, which could otherwise reveal a value.
+ */
+export function yamlDiff(
+  before: Json | undefined,
+  after: Json,
+  redact: (object: Json) => Json,
+): string {
+  const toLines = (object: Json): string[] =>
+    stringifyYaml(redact(toReadable(object)))
+      .trimEnd()
+      .split('\n');
   const old = before === undefined ? [] : toLines(before);
   const next = toLines(after);
   if (Math.min(old.length, next.length) > maxComparedLines)
@@ -38,8 +50,8 @@ export function yamlDiff(before: Json | undefined, after: Json): string {
 }
 
 /** Leaves out the fields that repeat the object, and spreads JSON in annotations over lines. */
-function toLines(object: Json): string[] {
-  if (!isJsonObject(object) || !isJsonObject(object['metadata'])) return [];
+function toReadable(object: Json): Json {
+  if (!isJsonObject(object) || !isJsonObject(object['metadata'])) return {};
   const { annotations } = object['metadata'];
   const entries = Object.entries(isJsonObject(annotations) ? annotations : {})
     .filter(([key]) => key !== 'kubectl.kubernetes.io/last-applied-configuration')
@@ -50,9 +62,7 @@ function toLines(object: Json): string[] {
     managedFields: undefined,
     resourceVersion: undefined,
   };
-  return stringifyYaml({ ...object, metadata })
-    .trimEnd()
-    .split('\n');
+  return { ...object, metadata };
 }
 
 function indentJson(value: Json): Json {

@@ -59,3 +59,40 @@ it('hides fields and variables that are named like credentials, but not referenc
     env: [{ name: 'DB_PASSWORD', value: '[redacted]' }],
   });
 });
+
+const file = `HOST=db\nLEVEL=verbose\nDB_PW=part-of-file\n{"apiKey": "two words"}\nbare-line-1\n`;
+const encoded = new Redactor([secret({ pw: "größe&it's (1)", file })]);
+
+it.each([
+  ["Go's JSON", String.raw`größe\u0026it's (1)`],
+  ["Python's JSON", String.raw`gr\u00f6\u00dfe&it's (1)`],
+  ['JSON inside JSON', String.raw`größe\\u0026it's (1)`],
+  ['a query string', 'gr%C3%B6%C3%9Fe%26it%27s+%281%29'],
+  ['single quotes in YAML', "größe&it''s (1)"],
+  ['single quotes in a shell', String.raw`größe&it'\''s (1)`],
+])('redacts a value as it is written in %s', (_, text) => {
+  expect(encoded.text(`<${text}>`)).toBe('<[Secret db/pw]>');
+});
+
+it.each(['', 'a:', 'ab:', 'abc:'])('redacts a value that follows %j in base64', (prefix) => {
+  expect(encoded.text(base64(`${prefix}größe&it's (1)`))).toMatch(/^.{0,8}\[Secret db\/pw].{0,4}$/);
+});
+
+it('redacts basic authentication, but not the word', () => {
+  expect(encoded.text(`Authorization: Basic ${base64('shop:part-of-file')}; Basic auth`)).toBe(
+    'Authorization: Basic [redacted]; Basic auth',
+  );
+});
+
+it("redacts the credentials in a Secret's file, but not its other settings", () => {
+  expect(encoded.text('pw part-of-file, two words, bare-line-1, verbose')).toBe(
+    'pw [Secret db/file], [Secret db/file], [Secret db/file], verbose',
+  );
+});
+
+it("keeps a value that is part of an object's name, except in its Secret", () => {
+  const values = secret({ user: 'postgres', pw: 'postgre' });
+  const withNames = new Redactor([values], ['postgres-config']);
+  expect(withNames.text('image postgres:17, postgre')).toBe('image postgres:17, [Secret db/pw]');
+  expect(withNames.object(values).data).toEqual({ user: '[Secret db/user]', pw: '[Secret db/pw]' });
+});
