@@ -1,4 +1,5 @@
 // Explains why a wait may have failed: rejected requests, and Pods that are not ready.
+import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { Pod } from '../../apiserver/kinds/objects.js';
 import { isExempt, isRejected, matchesRequest } from './match.js';
@@ -8,6 +9,7 @@ import type {
 } from '../../apiserver/apimachinery/test-control-types.js';
 
 const maxLines = 5;
+const noNodes = 'the cluster has no simulated nodes';
 
 /** Keeps text from clients on one line, and keeps it from controlling a terminal. */
 const asOneLine = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
@@ -88,6 +90,31 @@ export async function describeUnreadyPods(
   );
 }
 
+const workloadKinds = [
+  { apiVersion: 'apps/v1', kind: 'Deployment' },
+  { apiVersion: 'apps/v1', kind: 'ReplicaSet' },
+  { apiVersion: 'apps/v1', kind: 'StatefulSet' },
+  { apiVersion: 'apps/v1', kind: 'DaemonSet' },
+  { apiVersion: 'batch/v1', kind: 'Job' },
+  { apiVersion: 'batch/v1', kind: 'CronJob' },
+];
+
+/**
+ * The workload controllers run only with simulated nodes. A workload with a status is left out,
+ * because the test or its own controller manager takes care of it.
+ */
+export async function describeWorkloadsWithoutNodes(client: LocalClient): Promise<string[]> {
+  const lines: string[] = [];
+  for (const type of workloadKinds)
+    for (const workload of (await client.list(type)).items) {
+      // Some counters of a status are zero by default.
+      if (Object.values(getObject(workload, 'status') ?? {}).some(Boolean)) continue;
+      const { namespace = '', name = '' } = workload.metadata;
+      lines.push(`${type.kind} ${namespace}/${name} has no Pods: ${noNodes}`);
+    }
+  return limited(lines);
+}
+
 function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | undefined {
   const { phase = '', conditions = [], initContainerStatuses = [] } = status;
   const conditionOf = (type: string) => conditions.find((condition) => condition.type === type);
@@ -95,7 +122,7 @@ function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | unde
     [cause.reason, cause.message].filter(Boolean).join(': ');
   if (phase === 'Succeeded' || conditionOf('Ready')?.status === 'True') return undefined;
   if (spec.nodeName === undefined) {
-    const fallback = isSimulated ? 'it is not scheduled' : 'the cluster has no simulated nodes';
+    const fallback = isSimulated ? 'it is not scheduled' : noNodes;
     return explain(conditionOf('PodScheduled')) || fallback;
   }
   for (const { name, state, restartCount } of [

@@ -20,6 +20,7 @@ import {
   describeRejections,
   describeRequest,
   describeUnreadyPods,
+  describeWorkloadsWithoutNodes,
 } from './diagnosis.js';
 import { readDurations, toMs } from './durations.js';
 import { ExecScripts } from './exec-scripts.js';
@@ -237,6 +238,7 @@ export class TestControls {
         ({ fault }) => ` (injected by rule ${fault?.id ?? ''})`,
       ),
       ...(await describeUnreadyPods(client, simulation !== undefined)),
+      ...(simulation === undefined ? await describeWorkloadsWithoutNodes(client) : []),
       ...this.#allUnmatchedRules().flatMap(({ id, rule, nearMatches = [] }) => [
         `rule ${id} never matched: ${JSON.stringify(rule)}`,
         ...nearMatches.map((line) => `  nearly matched: ${line}`),

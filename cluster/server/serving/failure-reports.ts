@@ -66,9 +66,11 @@ export class FailureReports {
   async #summarize({ title, error = '' }: TestFailure): Promise<ReportSummary> {
     const failedAt = new Date(this.#deps.context.clock.now()).toISOString();
     const diagnosis = (await this.#support.testControls?.diagnose()) ?? [];
+    // The error of a wait that timed out already has the diagnosis.
+    const newLines = diagnosis.filter((line) => !error.includes(line));
     const sections = [
       { title: 'Error', text: error },
-      { title: 'Diagnosis', text: diagnosis.join('\n') },
+      { title: 'Diagnosis', text: newLines.join('\n') },
     ].filter(({ text }) => text !== '');
     return { title, verdict: { label: 'Failed', outcome: 'error' }, failedAt, sections };
   }

@@ -60,6 +60,35 @@ it('has no value that a Secret has or once had, in any place', async () => {
   expect(runs[0].rows[2].changes[0].diff).toMatch(/- {2}a: .*s\/a].*\n\+ {2}a: .*s\/a #2]/);
 });
 
+it('numbers the values of a Secret that still exists from the oldest', async () => {
+  await state.api.post(secrets, { metadata: { name: 's' }, stringData: { a: 'first-value' } });
+  await state.api.patch(`${secrets}/s`, 'merge', { stringData: { a: 'second-value' } });
+  const { sections } = readReport(await html('first-value, second-value'));
+  expect(sections[0].text).toBe('[Secret s/a], [Secret s/a #2]');
+});
+
+it('redacts a value that appears only when the diff decodes an annotation', async () => {
+  await state.api.post(secrets, { metadata: { name: 's' }, stringData: { a: 'made-up/value' } });
+  const annotations = { applied: String.raw`{"login":"made-up\/\u0076alue"}` };
+  await state.api.post(configMaps, { metadata: { name: 'app', annotations } });
+  expect(readReport(await html()).runs[0].rows[1].changes[0].diff).toContain(
+    '"login": "[Secret s/a]"',
+  );
+});
+
+it('says why a Deployment has no Pods, and does not repeat what the error says', async () => {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'nginx' }] } };
+  const spec = { selector: { matchLabels: labels }, template };
+  const client = state.cluster.client();
+  const web = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec };
+  await client.create(web);
+  const cause = 'Deployment default/web has no Pods: the cluster has no simulated nodes';
+  expect(readReport(await html()).sections).toEqual([{ title: 'Diagnosis', text: cause }]);
+  const error = `timed out\n  ${cause}`;
+  expect(readReport(await html(error)).sections).toEqual([{ title: 'Error', text: error }]);
+});
+
 it('keeps the console on a failure until the next reset', async () => {
   const { api, cluster } = state;
   await api.get(`${configMaps}/before`);
