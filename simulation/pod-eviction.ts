@@ -35,15 +35,28 @@ const patchStatus = (pod: Pod, status: Pod['status']): Write =>
 const evictingTaints = (node: Node | undefined): Taint[] =>
   node?.spec.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
 
-/** Returns -Infinity if the Pod does not tolerate the taint, and Infinity if it always does. */
-function toleratedMs({ spec }: Pod, taint: Taint): number {
-  const toleration = spec.tolerations?.find((each) => tolerates(each, taint));
-  return toleration === undefined ? -Infinity : (toleration.tolerationSeconds ?? Infinity) * 1000;
+/** What the NoExecute taints of a Node mean for one of its Pods. */
+type Tolerance =
+  | { readonly type: 'none' }
+  | { readonly type: 'limited'; readonly durationMs: number }
+  | { readonly type: 'forever' };
+
+/** The taint that the Pod tolerates for the shortest time decides. */
+function toleranceOf({ spec }: Pod, taints: readonly Taint[]): Tolerance {
+  const limitsInSeconds: number[] = [];
+  for (const taint of taints) {
+    const toleration = spec.tolerations?.find((each) => tolerates(each, taint));
+    if (toleration === undefined) return { type: 'none' };
+    if (toleration.tolerationSeconds !== undefined)
+      limitsInSeconds.push(toleration.tolerationSeconds);
+  }
+  if (limitsInSeconds.length === 0) return { type: 'forever' };
+  return { type: 'limited', durationMs: Math.min(...limitsInSeconds) * 1000 };
 }
 
 export function createTaintEvictionController(): Reconciler {
   /**
-   * The eviction times of each Node's Pods, by UID. A toleration counts from when the Pod and the
+   * The eviction times of each Node's Pods with a limited tolerance, by UID. A toleration counts from when the Pod and the
    * taint are first seen together, whatever the taint's `timeAdded`.
    */
   const schedules = new Map<string, ReadonlyMap<string, number>>();
@@ -66,20 +79,24 @@ export function createTaintEvictionController(): Reconciler {
       const earlier = schedules.get(name);
       if (taints.length === 0 && earlier === undefined) return {};
       const pods = cluster.podsOnNode(name).filter((pod) => !isEvicted(pod));
-      const evictAtMs = (pod: Pod): number => {
-        const delayMs = Math.min(...taints.map((taint) => toleratedMs(pod, taint)));
-        const scheduledMs = earlier?.get(pod.metadata.uid) ?? Infinity;
-        // A scheduled eviction can be canceled, but another `tolerationSeconds` does not move it.
-        const keepsSchedule = Number.isFinite(delayMs) && Number.isFinite(scheduledMs);
-        return keepsSchedule ? scheduledMs : nowMs + delayMs;
-      };
+      const schedule = new Map<string, number>();
+      const due: Pod[] = [];
+      const canceled: Pod[] = [];
+      for (const pod of pods) {
+        const tolerance = toleranceOf(pod, taints);
+        const scheduledMs = earlier?.get(pod.metadata.uid);
+        if (tolerance.type === 'limited') {
+          // A scheduled eviction can be canceled, but another `tolerationSeconds` does not move it.
+          const evictAtMs = scheduledMs ?? nowMs + tolerance.durationMs;
+          schedule.set(pod.metadata.uid, evictAtMs);
+          if (evictAtMs <= nowMs) due.push(pod);
+          continue;
+        }
+        if (scheduledMs !== undefined) canceled.push(pod);
+        if (tolerance.type === 'none') due.push(pod);
+      }
       if (taints.length === 0) schedules.delete(name);
-      else schedules.set(name, new Map(pods.map((pod) => [pod.metadata.uid, evictAtMs(pod)])));
-      const canceled = pods.filter(
-        (pod) =>
-          Number.isFinite(earlier?.get(pod.metadata.uid)) && !Number.isFinite(evictAtMs(pod)),
-      );
-      const due = pods.filter((pod) => evictAtMs(pod) <= nowMs);
+      else schedules.set(name, schedule);
       const message = 'Taint manager: deleting due to NoExecute taint';
       return {
         writes: [
@@ -91,11 +108,15 @@ export function createTaintEvictionController(): Reconciler {
           ),
         ],
         events: canceled.map((pod) => evictionEvent(pod, 'Cancelling deletion of')),
-        requeueAtMs: Math.min(...pods.map(evictAtMs).filter((atMs) => atMs > nowMs)),
+        requeueAtMs: nextAfter(nowMs, [...schedule.values()]),
       };
     },
   });
 }
+
+/** Returns Infinity if no time is in the future, which `requeueAtMs` takes as no requeue. */
+const nextAfter = (nowMs: number, timesMs: readonly number[]): number =>
+  Math.min(...timesMs.filter((atMs) => atMs > nowMs));
 
 const isEvicted = (pod: Pod): boolean =>
   isTerminating(pod) && findCondition(pod.status.conditions, 'DisruptionTarget')?.status === 'True';
@@ -105,6 +126,8 @@ const evictionEvent = (pod: Pod, action: string) =>
 
 /** A Pod may be created before its Node, and a real kubelet may register its Node again. */
 const missingNodeGraceMs = 40_000;
+
+const alreadyPassedMs = 0;
 
 const isOutOfService = ({ spec, status }: Node): boolean =>
   findCondition(status.conditions, 'Ready')?.status !== 'True' &&
@@ -137,7 +160,7 @@ export function createPodGarbageCollector(): Reconciler {
     watches: [
       watchChanges('Node', (before, after) => {
         if (after !== undefined) deadlines.delete(after.metadata.name);
-        else if (isSimulatedNode(before)) deadlines.set(before.metadata.name, -Infinity);
+        else if (isSimulatedNode(before)) deadlines.set(before.metadata.name, alreadyPassedMs);
         return [];
       }),
       watch('Pod', ({ spec: { nodeName } }, cluster) => {
@@ -162,7 +185,7 @@ export function createPodGarbageCollector(): Reconciler {
           pods.filter((pod) => deleteAtMs(pod) <= nowMs),
           (pod) => markDisrupted(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', now),
         ),
-        requeueAtMs: Math.min(...pods.map(deleteAtMs).filter((atMs) => atMs > nowMs)),
+        requeueAtMs: nextAfter(nowMs, pods.map(deleteAtMs)),
       };
     },
   });

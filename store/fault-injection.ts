@@ -5,9 +5,12 @@ import type { Clock } from '../runtime/clock.js';
 import { StoreError } from './errors.js';
 
 /**
- * The stages before which a write can be held. `disk` holds it in the queue before the WAL, along
- * with all later writes. `followers` also holds it there until `holdsReplies` is set on the leader.
- * After its release, it waits for a quorum.
+ * The stages at which a write can be held:
+ * - `admission`: before the admission plugins see it.
+ * - `transaction`: before the API server sends it to the store.
+ * - `disk`: in the queue before the WAL. All later writes wait behind it.
+ * - `followers`: before a quorum has it. The write first waits in the same queue. The console then
+ *   sets `holdsReplies` on the leader, which may be another member, and releases the write.
  */
 export type Breakpoint = 'admission' | 'transaction' | 'disk' | 'followers';
 
@@ -56,35 +59,94 @@ interface TrackedWrite {
 /** Holds expire after this time, in case the user has left. */
 export const maxHoldMs = 5 * 60_000;
 
+/** No deadline can expire during a hold, so timers that poll for deadlines wait at least this long. */
+const minDelayWhilePausedMs = 100;
+
+/** A clock whose monotonic time leaves out the periods in which it was paused. */
+class PausableClock implements Clock {
+  readonly #clock: Clock;
+  /** The total duration of the pauses that have ended. */
+  #pausedMs = 0;
+  #pausedSinceMs: number | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  readonly now = (): number => this.#clock.now();
+
+  readonly monotonic = (): number =>
+    (this.#pausedSinceMs ?? this.#clock.monotonic()) - this.#pausedMs;
+
+  readonly after: Clock['after'] = (delayMs, task) => {
+    const isPaused = this.#pausedSinceMs !== undefined;
+    return this.#clock.after(isPaused ? Math.max(delayMs, minDelayWhilePausedMs) : delayMs, task);
+  };
+
+  pause(): void {
+    this.#pausedSinceMs ??= this.#clock.monotonic();
+  }
+
+  resume(): void {
+    if (this.#pausedSinceMs === undefined) return;
+    this.#pausedMs += this.#clock.monotonic() - this.#pausedSinceMs;
+    this.#pausedSinceMs = undefined;
+  }
+}
+
+/** A fault that is switched off after `maxHoldMs`, in case the user never does it. */
+class ExpiringSwitch {
+  readonly #clock: Clock;
+  readonly #onChange: () => void;
+  #isOn = false;
+  #cancelExpiry: (() => void) | undefined;
+
+  constructor(clock: Clock, onChange: () => void) {
+    this.#clock = clock;
+    this.#onChange = onChange;
+  }
+
+  get isOn(): boolean {
+    return this.#isOn;
+  }
+
+  set isOn(isOn: boolean) {
+    this.#isOn = isOn;
+    this.#cancelExpiry?.();
+    const switchOff = (): void => {
+      this.isOn = false;
+    };
+    this.#cancelExpiry = isOn ? this.#clock.after(maxHoldMs, switchOff) : undefined;
+    this.#onChange();
+  }
+}
+
 export class FaultInjector {
-  /**
-   * A clock for request deadlines. Its monotonic time excludes periods in which a write was held.
-   */
-  readonly requestClock: Clock;
+  readonly #requestClock: PausableClock;
   readonly #clock: Clock;
   readonly #listeners = new Set<FaultListener>();
   /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
   readonly #armed = new Map<Breakpoint, (userAgent: string) => boolean>();
   readonly #writes = new Map<string, TrackedWrite>();
   #isPartitioned = false;
-  #holdsReplies = false;
-  #cancelReplyHoldExpiry = (): void => undefined;
-  #suspendsDeadlines = false;
-  #cancelSuspensionExpiry = (): void => undefined;
-  /** The total duration of past holds. `#heldSinceMs` is the start of the current hold. */
-  #heldMs = 0;
-  #heldSinceMs: number | undefined;
+  readonly #replyHold: ExpiringSwitch;
+  readonly #deadlineSuspension: ExpiringSwitch;
+  /** The delay added to each WAL sync. */
   syncDelayMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.requestClock = {
-      now: () => clock.now(),
-      monotonic: () => (this.#heldSinceMs ?? clock.monotonic()) - this.#heldMs,
-      // No deadline can expire during a hold, so timers that poll for deadlines are slowed down.
-      after: (delayMs, task) =>
-        clock.after(this.#heldSinceMs === undefined ? delayMs : Math.max(delayMs, 100), task),
+    this.#requestClock = new PausableClock(clock);
+    const onChange = (): void => {
+      this.#changed();
     };
+    this.#replyHold = new ExpiringSwitch(clock, onChange);
+    this.#deadlineSuspension = new ExpiringSwitch(clock, onChange);
+  }
+
+  /** The clock for request deadlines. It is paused while a write is held. */
+  get requestClock(): Clock {
+    return this.#requestClock;
   }
 
   listen(listener: FaultListener): () => void {
@@ -108,16 +170,11 @@ export class FaultInjector {
 
   /** True if this leader holds back its followers' append acknowledgments. */
   get holdsReplies(): boolean {
-    return this.#holdsReplies;
+    return this.#replyHold.isOn;
   }
 
   set holdsReplies(holdsReplies: boolean) {
-    this.#holdsReplies = holdsReplies;
-    this.#cancelReplyHoldExpiry();
-    this.#cancelReplyHoldExpiry = this.#scheduleExpiry(holdsReplies, () => {
-      this.holdsReplies = false;
-    });
-    this.#changed();
+    this.#replyHold.isOn = holdsReplies;
   }
 
   /**
@@ -125,21 +182,11 @@ export class FaultInjector {
    * `maxHoldMs`.
    */
   get suspendsDeadlines(): boolean {
-    return this.#suspendsDeadlines;
+    return this.#deadlineSuspension.isOn;
   }
 
   set suspendsDeadlines(suspendsDeadlines: boolean) {
-    this.#suspendsDeadlines = suspendsDeadlines;
-    this.#cancelSuspensionExpiry();
-    this.#cancelSuspensionExpiry = this.#scheduleExpiry(suspendsDeadlines, () => {
-      this.suspendsDeadlines = false;
-    });
-    this.#changed();
-  }
-
-  /** Schedules the fault's expiry, in case it is never cleared. Returns a cancel function. */
-  #scheduleExpiry(isActive: boolean, clear: () => void): () => void {
-    return isActive ? this.#clock.after(maxHoldMs, clear) : (): void => undefined;
+    this.#deadlineSuspension.isOn = suspendsDeadlines;
   }
 
   /** Sets a breakpoint for the next write whose User-Agent satisfies `matches`. */
@@ -236,15 +283,11 @@ export class FaultInjector {
 
   #changed(): void {
     const isHolding =
-      this.#suspendsDeadlines ||
-      this.#holdsReplies ||
+      this.suspendsDeadlines ||
+      this.holdsReplies ||
       [...this.#writes.values()].some(({ hold }) => hold !== undefined);
-    const nowMs = this.#clock.monotonic();
-    if (isHolding) this.#heldSinceMs ??= nowMs;
-    else if (this.#heldSinceMs !== undefined) {
-      this.#heldMs += nowMs - this.#heldSinceMs;
-      this.#heldSinceMs = undefined;
-    }
+    if (isHolding) this.#requestClock.pause();
+    else this.#requestClock.resume();
     this.#notify((listener) => listener.changed?.());
   }
 

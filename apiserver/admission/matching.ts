@@ -36,6 +36,7 @@ const parseRule = (rule: JsonObject): MatchRule => ({
 
 const parseSelector = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
 
+/** `rulesField` names the field that holds the rules. */
 export const parseMatchCriteria = (parent: JsonObject, rulesField: string): MatchCriteria => ({
   rules: getObjects(parent, rulesField).map(parseRule),
   excluded: getObjects(parent, 'excludeResourceRules').map(parseRule),

@@ -46,6 +46,7 @@ export function parseGoDurationNanos(text: string): bigint | undefined {
   return text.startsWith('-') ? -total : total;
 }
 
+/** Returns Go's error message for an invalid duration. */
 export function goDurationError(text: string): string {
   const unit = invalidUnitPattern.exec(text)?.groups?.['unit'];
   if (unit === undefined) return `time: invalid duration ${quote(text)}`;

@@ -12,6 +12,7 @@ export interface UrlParts {
 
 type ErrorMessage = string;
 
+/** Returns the parsed URL, or an error message. */
 export function readUrl(text: string): UrlParts | ErrorMessage {
   const [withoutFragment = ''] = text.split('#', 1);
   const asRequest = splitUrl(text, true);

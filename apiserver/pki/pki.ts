@@ -207,6 +207,7 @@ export async function readPair(
   return { certificate, key };
 }
 
+/** Returns undefined if the file does not exist. */
 export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');

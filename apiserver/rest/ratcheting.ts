@@ -31,6 +31,7 @@ export class Ratcheting {
     this.#find = find;
   }
 
+  /** Returns the errors that are not ratcheted. */
   *filter(errors: readonly FieldError[]): Incremental<readonly FieldError[]> {
     const { resource, request } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;

@@ -89,6 +89,7 @@ export const withRequestChanges = (
   ...changes,
 });
 
+/** The size of the request's object in bytes. */
 export const sizeOf = ({ body, valueBytes }: RestRequest): number => valueBytes ?? body.length;
 
 /** Reads `signal` only if `isAborted` is true or unknown, because reading it creates it. */

@@ -93,6 +93,7 @@ export interface WriteResult {
   readonly revision: number | undefined;
 }
 
+/** A change that is about to be committed. */
 export interface PendingChange {
   readonly location: ObjectLocation;
   /** Undefined for a creation. */

@@ -20,6 +20,7 @@ export interface Table {
 export interface TableOptions {
   /** Includes the columns with a priority above 0. */
   readonly wide: boolean;
+  /** Adds a NAMESPACE column. */
   readonly namespaces: boolean;
   /** Adds an EVENT column with the type of the watch event. */
   readonly events: boolean;

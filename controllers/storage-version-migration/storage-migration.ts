@@ -19,6 +19,7 @@ import { MigrationFailure, migrateObjects, startingVersion } from './migrate-obj
 
 export const storageVersionMigratorName = 'storage-version-migrator-controller';
 
+/** The maximum number of resources migrated concurrently. */
 const maxConcurrency = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {

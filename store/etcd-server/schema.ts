@@ -37,6 +37,7 @@ export interface RpcMethodDescriptor {
 
 export interface Schema {
   readonly messages: ReadonlyMap<string, ProtoMessageDescriptor>;
+  /** Maps each enum name to its values. */
   readonly enums: ReadonlyMap<string, Readonly<Record<string, number>>>;
   /** Keyed by method path. */
   readonly methods: ReadonlyMap<string, RpcMethodDescriptor>;

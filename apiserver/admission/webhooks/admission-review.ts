@@ -28,6 +28,7 @@ export const encodeReview = (version: string, request: JsonObject): string =>
 
 export interface AdmissionResponse {
   readonly isAllowed: boolean;
+  /** The Status that explains a denial. */
   readonly denial: JsonObject | undefined;
   /** The base64-encoded patch, or '' if there is none. */
   readonly patch: string;

@@ -13,6 +13,7 @@ export interface LabelRequirement {
   readonly values: readonly string[];
 }
 
+/** The maximum length of a label or field selector. */
 export const maxSelectorLength = 64 * 1024;
 
 const operators = {

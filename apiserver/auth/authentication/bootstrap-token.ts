@@ -56,6 +56,7 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
   }
 }
 
+/** Returns the base64-decoded data of a Secret. */
 export function bootstrapData(secret: KubeObject): Readonly<Record<string, string>> {
   const data = isJsonObject(secret['data']) ? secret['data'] : {};
   return Object.fromEntries(

@@ -20,6 +20,7 @@ const acceptsNull = (type: Type): boolean =>
   type.kind === 'abstract' ||
   (type.kind === 'simple' && nullable.has(type.name));
 
+/** Returns true for a type variable, `dyn` or `any`. */
 const isOpen = (type: Type): boolean => type.kind === 'parameter' || isDynOrAny(type);
 
 export class Inference {

@@ -7,6 +7,7 @@ export interface Signature {
   readonly isMember: boolean;
   readonly parameters: readonly Type[];
   readonly result: Type;
+  /** The names of the type parameters. */
   readonly typeParams: readonly string[];
 }
 

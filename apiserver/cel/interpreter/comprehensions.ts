@@ -232,6 +232,7 @@ class MapAccumulator extends EntryMap {
   readonly entries = new Map<string, readonly [CelValue, CelValue]>();
 }
 
+/** The work units charged per map insertion. */
 const workUnitsPerInsert = 10;
 
 function compileMapInsert(

@@ -103,6 +103,7 @@ export const listLibrary: Library = {
   lastIndexOf: [overload('list_a_last_index_of_int', 'list<A>.(A) -> int', lastIndexOf)],
 };
 
+/** The number of integers that `lists.range` creates per unit of work. */
 const integersPerWorkUnit = 4;
 
 const range = (size: bigint): CelResult => {

@@ -55,6 +55,7 @@ export const formatScientific = (value: number, width = defaultPrecision): strin
   return (formatNonFinite(value) ?? `${digits}×10${power}`).padStart(width);
 };
 
+/** The units of traversal work charged for formatting one value. */
 const workUnitsPerValue = 4;
 
 const noFormatterError = (prefix: string, value: CelValue): CelError =>

@@ -108,6 +108,7 @@ const clauses: Readonly<Record<string, Clause>> = {
 const formatTypeError = (typeErrorMessage: string, type: string): CelError =>
   new CelError(`error during formatting: ${typeErrorMessage}, was given ${type}`);
 
+/** Returns the clause for a verb, or an error if the verb is missing or unknown. */
 const findClause = (verb: string): Clause | CelError => {
   if (verb === '') return new CelError('unexpected end of string');
   return (

@@ -41,11 +41,26 @@ export type AuditedRequest = Pick<
   | 'clock'
 > & { readonly request: RequestSource & Pick<HttpRequest, 'url'> };
 
+/**
+ * A value that is already serialized. The bodies stay in this form, because parsing a stored object
+ * only to serialize it again would cost more than the rest of the event.
+ */
+type JsonText = string;
+
+/** Adds serialized fields to a serialized object that is not empty. Undefined ones are left out. */
+function appendFields(object: JsonText, fields: Record<string, JsonText | undefined>): JsonText {
+  const members = Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value = '']) => `,"${name}":${value}`);
+  const withoutClosingBrace = object.slice(0, -1);
+  return `${withoutClosingBrace}${members.join('')}}`;
+}
+
 export class AuditRecord implements AuditRecorder {
   readonly auditing: AuditConfig;
   readonly #annotations: Record<string, string> = {};
-  #requestObject: string | undefined;
-  #responseObject: string | undefined;
+  #requestObject: JsonText | undefined;
+  #responseObject: JsonText | undefined;
   #status: Status | undefined;
   #responseBytes: Uint8Array | undefined;
   #requestVersion: string | undefined;
@@ -86,18 +101,19 @@ export class AuditRecord implements AuditRecorder {
     { revision, entries }: ListPage,
   ): void {
     if (this.auditing.level !== 'RequestResponse') return;
-    const items: string[] = [];
+    const items: JsonText[] = [];
     let size = 0;
     for (const { bytes } of entries) {
       size += bytes.length + 1;
       if (!this.#checkSize(size)) return;
+      // An item of a built-in list has no kind and apiVersion, which end at `itemStart`.
       items.push(`{${this.#serialize(bytes).slice(itemStart + 1)}`);
     }
     const listHeader = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
-    this.#responseObject = `${JSON.stringify(listHeader).slice(0, -1)},"items":[${items.join()}]}`;
+    this.#responseObject = appendFields(JSON.stringify(listHeader), { items: `[${items.join()}]` });
   }
 
-  #serialize(object: Uint8Array): string {
+  #serialize(object: Uint8Array): JsonText {
     return this.auditing.omitsManagedFields
       ? textWithoutManagedFields(object)
       : Buffer.from(object).toString();
@@ -115,24 +131,19 @@ export class AuditRecord implements AuditRecorder {
   }
 
   toLine(context: AuditedRequest, stage: AuditStage, log: AuditLog): string {
-    const objects = stage === 'RequestReceived' ? '' : this.#serializeObjects();
+    const bodies =
+      stage === 'RequestReceived'
+        ? {}
+        : { requestObject: this.#requestObject, responseObject: this.#responseObject };
+    const bodyChars = (bodies.requestObject?.length ?? 0) + (bodies.responseObject?.length ?? 0);
     const shouldTruncate = isOversizedUntrusted(context);
-    const omitsObjects = objects.length > (shouldTruncate ? maxStringLength : log.maxObjectChars);
-    if (omitsObjects) this.annotate(truncatedAnnotation, 'true');
+    const omitsBodies = bodyChars > (shouldTruncate ? maxStringLength : log.maxObjectChars);
+    if (omitsBodies) this.annotate(truncatedAnnotation, 'true');
     const event = JSON.stringify(
       this.#buildEvent(context, stage, log),
       shouldTruncate ? truncateStrings : undefined,
     );
-    return `${event.slice(0, -1)}${omitsObjects ? '' : objects}}\n`;
-  }
-
-  #serializeObjects(): string {
-    const requestObject = this.#requestObject;
-    const responseObject = this.#responseObject;
-    return [
-      requestObject === undefined ? '' : `,"requestObject":${requestObject}`,
-      responseObject === undefined ? '' : `,"responseObject":${responseObject}`,
-    ].join('');
+    return `${omitsBodies ? event : appendFields(event, bodies)}\n`;
   }
 
   #buildEvent(context: AuditedRequest, stage: AuditStage, log: AuditLog): object {

@@ -13,6 +13,7 @@ import type { ProtobufCache } from './protobuf-cache.js';
 
 const maxSliceMs = 8;
 
+/** Lists up to this size are sent in one write. */
 const maxSingleWriteBytes = 64 * 1024;
 
 export interface ProtobufList extends ListTypeMeta {

@@ -272,6 +272,7 @@ function statusToV2(status: JsonObject, readAnnotation: AnnotationReader): JsonO
   });
 }
 
+/** The nesting depth of the fields in `spec.behavior`. */
 const behaviorDepth = 4;
 
 /**

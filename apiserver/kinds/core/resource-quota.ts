@@ -1,5 +1,6 @@
 // Strategy for ResourceQuota. Validates resource names, and that the scopes are compatible with the
 // resources and with each other.
+// See https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-scopes.
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { column, objectAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -12,7 +13,6 @@ import {
   objectValidator,
   ifNonEmpty,
   mustBeNonEmpty,
-  type ObjectValidator,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -24,6 +24,7 @@ import { canonicalResourceList, quantityEntries } from '../validation/quantities
 import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { withStatus } from '../validation/status.js';
+import type { ValidationContext } from '../validation/validation-context.js';
 import { stringFormat, alwaysInvalid } from '../validation/value-validators.js';
 
 const podScopes = [
@@ -33,15 +34,22 @@ const podScopes = [
   'NotBestEffort',
   'CrossNamespacePodAffinity',
 ];
-const scopes = new Set([...podScopes, 'PriorityClass', 'VolumeAttributesClass']);
+const supportedScopes = new Set([...podScopes, 'PriorityClass', 'VolumeAttributesClass']);
 const computeNames = /^(?:pods|cpu|memory|(?:requests|limits)\.(?:cpu|memory))$/;
 
+/** Returns true if a quota with this scope may track the resource. */
 function isValidForScope(scope: string, resource: string): boolean {
   if (scope === 'BestEffort') return resource === 'pods';
   if (scope === 'VolumeAttributesClass')
     return ['persistentvolumeclaims', 'requests.storage'].includes(resource);
   return computeNames.test(resource);
 }
+
+/** Only the standard resources of `spec.hard` count. Any scope may track an extended resource. */
+const canTrackAll = (scope: string, spec: JsonObject): boolean =>
+  Object.keys(getObject(spec, 'hard') ?? {})
+    .filter(isStandardQuotaName)
+    .every((resource) => isValidForScope(scope, resource));
 
 const quotaName = stringFormat(validateQuotaResourceName);
 
@@ -58,24 +66,18 @@ const hasConflictingScopes = (names: readonly string[]): boolean =>
     (name) => names.includes(name) && names.includes(`Not${name}`),
   );
 
-/** The standard resource names that the quota tracks, and its scope selector. */
-interface QuotaContext {
-  readonly names: readonly string[];
-  readonly selector: JsonObject | undefined;
-}
-
-const checkScopes: ObjectValidator<QuotaContext> = (spec, ctx) => {
+/** Checks `spec.scopes`. */
+function checkScopes(spec: JsonObject, ctx: ValidationContext): void {
   const listed = [...getStrings(spec, 'scopes')];
   const reject = (detail: string): void => {
     ctx.invalid('scopes', listed, detail);
   };
   for (const scope of listed) {
-    if (!scopes.has(scope)) reject('unsupported scope');
-    else if (ctx.scope.names.some((name) => !isValidForScope(scope, name)))
-      reject('unsupported scope applied to resource');
+    if (!supportedScopes.has(scope)) reject('unsupported scope');
+    else if (!canTrackAll(scope, spec)) reject('unsupported scope applied to resource');
   }
   if (hasConflictingScopes(listed)) reject('conflicting scopes');
-};
+}
 
 const valuesRequired = mustBeNonEmpty(
   "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
@@ -84,13 +86,13 @@ const valuesForbidden = ifNonEmpty(
   alwaysInvalid("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"),
 );
 
-const expression = objectValidator<QuotaContext>((expression, ctx) => {
+/** Checks one item of `spec.scopeSelector.matchExpressions`. */
+function checkExpression(expression: JsonObject, spec: JsonObject, ctx: ValidationContext): void {
   const scope = getString(expression, 'scopeName');
   const operator = getString(expression, 'operator');
-  const { names, selector } = ctx.scope;
-  if (!scopes.has(scope)) ctx.invalid('scopeName', scope, 'unsupported scope');
-  else if (names.some((name) => !isValidForScope(scope, name)))
-    ctx.invalid('', selector, 'unsupported scope applied to resource');
+  if (!supportedScopes.has(scope)) ctx.invalid('scopeName', scope, 'unsupported scope');
+  else if (!canTrackAll(scope, spec))
+    ctx.invalid('', getObject(spec, 'scopeSelector'), 'unsupported scope applied to resource');
   if (podScopes.includes(scope) && operator !== 'Exists')
     ctx.invalid('operator', operator, `must be 'Exists' when scope is any of ${podScopeNames}`);
   if (operator === 'In' || operator === 'NotIn')
@@ -98,29 +100,25 @@ const expression = objectValidator<QuotaContext>((expression, ctx) => {
   else if (operator === 'Exists' || operator === 'DoesNotExist')
     ctx.check('values', expression['values'], valuesForbidden);
   else ctx.invalid('operator', operator, 'not a valid selector operator');
-});
+}
 
 const podScopeNames = podScopes
   .map((scope) => `ResourceQuotaScope${scope}`)
   .join(', ')
   .replace(/, (?=[^,]*$)/, ' or ');
 
-const checkSelector: ObjectValidator<QuotaContext> = (spec, ctx) => {
+function checkSelector(spec: JsonObject, ctx: ValidationContext): void {
   const path = 'scopeSelector.matchExpressions';
   const expressions = getObjects(spec, 'scopeSelector', 'matchExpressions');
-  ctx.each(path, expressions, reportWithoutIndex(expression));
+  const validateItem = objectValidator((expression, itemCtx) => {
+    checkExpression(expression, spec, itemCtx);
+  });
+  ctx.each(path, expressions, reportWithoutIndex(validateItem));
   if (hasConflictingScopes(expressions.map((expression) => getString(expression, 'scopeName'))))
     ctx.invalid(path, [...getStrings(spec, 'scopes')], 'conflicting scopes');
-};
+}
 
-const scopeChecks = objectValidator<QuotaContext>(checkScopes, checkSelector);
-
-const spec = objectValidator({ hard: quotaResourceList }, (spec, ctx) => {
-  const names = Object.keys(getObject(spec, 'hard') ?? {})
-    .filter(isStandardQuotaName)
-    .sort();
-  scopeChecks(spec, ctx.withScope({ names, selector: getObject(spec, 'scopeSelector') }));
-});
+const spec = objectValidator({ hard: quotaResourceList }, checkScopes, checkSelector);
 
 const isLimit = (resource: string): boolean => resource.startsWith('limits.');
 

@@ -31,6 +31,7 @@ export function checkResourceQuantity(
   if (!isIntegerQuantity(quantity) && isIntegerResource(name)) reject('must be an integer');
 }
 
+/** Builds a ResourceList validator. `validateName` checks each resource name. */
 export const resourceList = (validateName: FieldValidator): FieldValidator =>
   skipsAbsent((list, ctx) => {
     if (!isJsonObject(list)) return;

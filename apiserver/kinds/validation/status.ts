@@ -63,6 +63,7 @@ export function statusCountersValidator(
 
 const exceedsReplicasMessage = 'cannot be greater than status.replicas';
 
+/** Bounds each of these counters by `status.replicas`. */
 export const boundedByReplicas = (...fields: readonly string[]): readonly CounterBound[] =>
   fields.map((field) => [field, 'replicas', exceedsReplicasMessage]);
 

@@ -18,6 +18,7 @@ export type Conflicts = ReadonlyMap<
   { readonly manager: Manager; readonly fields: FieldSet }
 >;
 
+/** Returns the conflicts without the fields in `allowed`. */
 export function conflictsOutside(conflicts: Conflicts, allowed: FieldSet): Conflicts {
   const remaining = new Map<string, { manager: Manager; fields: FieldSet }>();
   for (const [id, { manager, fields }] of conflicts) {

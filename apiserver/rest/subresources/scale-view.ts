@@ -16,6 +16,7 @@ import {
 import type { Resource } from '../../kinds/resource.js';
 import { splitScalePath, valueAtPath } from '../../crd/scale-paths.js';
 
+/** Returns the Scale that a read responds with. */
 export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {
   if (!hasReplicas(parent, resource)) {
     const path = JSON.stringify(resource.scale?.specReplicasPath);

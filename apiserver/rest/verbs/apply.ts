@@ -29,6 +29,7 @@ import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 
+/** The applied configuration. */
 export interface Configuration {
   readonly value: Json;
   readonly duplicates: readonly string[];

@@ -120,7 +120,7 @@ export function transactionPanel(request: RequestRecord): DetailPanel {
 export function diskTimingPanel({ eventStore, request, frame }: RequestContext): DetailPanel {
   const column = eventStore.column(request.columnNumber);
   const index = column?.index;
-  if (column === undefined || index === undefined) return largePanel();
+  if (column?.term === undefined || index === undefined) return largePanel();
   const lines = [...eventStore.members.values()]
     .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
     .filter(({ at }) => at <= frame.realTime)

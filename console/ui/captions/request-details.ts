@@ -86,7 +86,7 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
     `member: ${member}`,
   ];
   const entry =
-    column?.index === undefined
+    column?.index === undefined || column.term === undefined
       ? []
       : [
           plain(`entry ${column.index}, term ${column.term}`),

@@ -2,7 +2,7 @@
 // message to arrive, so that its effect is never drawn before it.
 import type { EventOfType } from '../../events.js';
 import type { EventStore } from '../state/event-store.js';
-import type { RequestRecord } from '../state/records.js';
+import { startsTerm, type RequestRecord } from '../state/records.js';
 import { isCommittedAt, membersAt } from '../view-model/members.js';
 import type { PlaybackCursor } from './cursor.js';
 import { clientName, flightSecondsOf, type Flight } from './schedule.js';
@@ -58,11 +58,12 @@ export class MessageNarrator {
   #isIncidental({ kind, index, term: currentTerm }: MessageEvent): boolean {
     if (!isAboutEntry(kind)) return false;
     const columnNumber = this.#eventStore.columnNumberOfEntry(index) ?? Infinity;
-    const { request, term = 0 } = this.#eventStore.column(columnNumber) ?? {};
-    const startsTerm = term > (this.#eventStore.column(columnNumber - 1)?.term || Infinity);
+    const column = this.#eventStore.column(columnNumber);
+    const { request, term = 0 } = column ?? {};
+    const isFirstOfTerm = startsTerm(column, this.#eventStore.column(columnNumber - 1));
     // A new leader also confirms the entries of earlier terms, which the followers already have.
     const isConfirmation = kind !== 'append' && term < currentTerm;
-    return isConfirmation || (request === undefined && !startsTerm);
+    return isConfirmation || (request === undefined && !isFirstOfTerm);
   }
 
   /** The leader reports a follower's disk when it processes the acknowledgment. */

@@ -81,12 +81,13 @@ export class EventStore {
   addListedKeys(keys: readonly ListedKey[]): void {
     this.keyHistories.addListedKeys(keys);
     const first = this.#columns.find(({ revision }) => revision !== undefined)?.revision;
+    const precedesEvents = (revision: number): boolean => first === undefined || revision < first;
     const isUnknown = (revision: number): boolean =>
-      !this.revisions.has(revision) && revision < (first ?? Infinity);
+      !this.revisions.has(revision) && precedesEvents(revision);
     for (const record of revisionsOf(keys, isUnknown)) this.revisions.set(record.revision, record);
     const past = [...this.revisions.keys()].filter(
       (revision) =>
-        revision < (first ?? Infinity) &&
+        precedesEvents(revision) &&
         !this.#columnByRevision.has(revision) &&
         !this.#isHiddenRevision(revision),
     );
@@ -94,7 +95,7 @@ export class EventStore {
     this.#earlierColumns = older.map((revision, n) => {
       const columnNumber = this.#columnsStart - 1 - n;
       this.#columnByRevision.set(revision, columnNumber);
-      return { columnNumber, revision, term: 0, at: 0, appliedAt: 0 };
+      return { columnNumber, revision, at: 0, appliedAt: 0 };
     });
   }
 
@@ -211,7 +212,7 @@ export class EventStore {
     // covers those.
     if (known === undefined && index < (this.#columns[0]?.index ?? 0)) return;
     const column = known ?? this.#addColumn({ index, term, at });
-    if (term > column.term) {
+    if (column.term !== undefined && term > column.term) {
       // A new leader overwrote the entry at this index (Raft §5.3).
       Object.assign(column, { term, at, request: undefined, revision: undefined });
     }
@@ -273,7 +274,7 @@ export class EventStore {
     for (const change of changes) this.keyHistories.addChange(revision, change);
     if (this.hasLog || this.#columnByRevision.has(revision) || this.#isHiddenRevision(revision))
       return;
-    const column = this.#addColumn({ revision, term: 0, at, appliedAt: at });
+    const column = this.#addColumn({ revision, at, appliedAt: at });
     this.#columnByRevision.set(revision, column.columnNumber);
   }
 

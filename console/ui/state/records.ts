@@ -28,8 +28,9 @@ export interface RequestRecord extends Omit<EventOfType<'request'>, 'type'> {
 export interface Column {
   /** Columns are numbered from left to right. Those from before the first event are negative. */
   readonly columnNumber: number;
+  /** A column without an index and a term shows a revision whose log entry is unknown. */
   readonly index?: number;
-  term: number;
+  term?: number;
   /**
    * The entry's last and first revision. They differ if several writes were batched into the entry.
    */
@@ -41,6 +42,10 @@ export interface Column {
   at: Time;
   appliedAt?: Time;
 }
+
+/** Whether an entry follows one of an earlier term. It is false unless both terms are known. */
+export const startsTerm = (column: Column | undefined, previous: Column | undefined): boolean =>
+  column?.term !== undefined && previous?.term !== undefined && column.term > previous.term;
 
 /**
  * The maximum number of revisions per entry. A larger gap comes from a snapshot restore and belongs

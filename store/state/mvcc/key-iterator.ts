@@ -8,6 +8,7 @@ import type { WorkMeter } from '../work-meter.js';
 
 export interface IndexedKeys {
   readonly index: KeyIndex;
+  /** The work budget of one slice. */
   readonly sliceBudget: number;
 }
 

@@ -66,6 +66,7 @@ function deleteCheck(request: AdmissionRequest): AccessCheck {
   return { verb: 'delete', group, version, plural, subresource, namespace, name };
 }
 
+/** Returns the references on which blockOwnerDeletion is newly set. */
 function newlyBlockingOwners(owners: Owners, before: Owners): Owners {
   const isBlocking = ({ blockOwnerDeletion }: OwnerReference): boolean =>
     blockOwnerDeletion === true;

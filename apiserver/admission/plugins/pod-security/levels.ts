@@ -22,6 +22,7 @@ export const formatStandard = ({ level, version }: Standard): string =>
 /** For Pods with more containers than this, evaluation yields before each check. */
 const maxContainersWithoutYield = 500;
 
+/** Returns the violations of a Pod or Pod template. */
 export function* findViolations(
   pod: JsonObject | undefined,
   { level, version = Infinity }: Standard,

@@ -30,6 +30,7 @@ import {
 export type UsageList = Map<string, Quantity>;
 
 export interface QuotaEvaluator {
+  /** Returns true if this evaluator tracks the quota resource name. */
   readonly tracks: (name: string) => boolean;
   readonly usage: (object: KubeObject, nowMs: number) => UsageList;
   /** True if an update can change the object's usage. */

@@ -15,6 +15,7 @@ export interface Quota {
   /** status.hard: the limits that the quota controller last observed. */
   readonly hard: UsageList;
   readonly used: UsageList;
+  /** The resource names in spec.hard. */
   readonly specNames: readonly string[];
   /** False until the quota controller has computed the usage for the current spec. */
   readonly isCounted: boolean;

@@ -35,6 +35,7 @@ export interface ClaimRules {
   readonly uid: ClaimSource | undefined;
   /** The expression for each extra key. */
   readonly extra: ReadonlyMap<string, AuthExpression>;
+  /** Required claims and their values. */
   readonly requiredClaims: ReadonlyMap<string, string>;
   readonly claimConditions: readonly JwtValidationRule[];
   readonly userConditions: readonly JwtValidationRule[];

@@ -32,6 +32,7 @@ export class NodeGraph {
   readonly #nodeNames = new Map<string, string>();
   /** Edges from a key such as `secrets/default/a` to the nodes whose Pods reference the object. */
   readonly #nodesByObject = new RefCountedEdges();
+  /** Edges from a node to the PVCs that its Pods use. */
   readonly #pvcsByNode = new RefCountedEdges();
   readonly #volumesByPvc = new RefCountedEdges();
   readonly #volumesBySecret = new RefCountedEdges();

@@ -15,6 +15,7 @@ import { containerResourceName, resourceList } from '../../validation/resource-l
 import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';
 import { dnsLabel } from '../../validation/value-validators.js';
 
+/** `validateName` checks each resource name. */
 export const resourceRequirements = (validateName: FieldValidator): FieldValidator =>
   objectValidator(
     { limits: resourceList(validateName), requests: resourceList(validateName) },

@@ -16,6 +16,7 @@ export interface EnumValues {
 
 const enumCache = new WeakMap<readonly unknown[], EnumValues>();
 
+/** Returns undefined if the node has no enum. */
 export function enumOf(node: SchemaNode): EnumValues | undefined {
   const allowed = node.enum as readonly Json[] | undefined; // Safe because a schema is JSON.
   if (allowed === undefined || allowed.length === 0) return undefined;

@@ -1,5 +1,6 @@
 // The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
 // when received, outlined when persisted and filled when committed.
+import { startsTerm } from '../../state/records.js';
 import type { MemberView } from '../../view-model/members.js';
 import type { EntryState } from '../../view-model/frame.js';
 import { bottomOf, cellStateOf, type TimelineContext } from '../context.js';
@@ -34,14 +35,13 @@ function Terms({ layout, frame, x, fade }: TimelineContext) {
   const { right, logY, smallFontSize } = layout;
   const bottom = bottomOf(layout);
   const term = Math.max(...frame.members.map((member) => member.term));
-  // A column from before the first event has term 0, and no term is known to start after it.
   const firstEntries = frame.columns
     .map(({ column }) => column)
-    .filter((column, n, columns) => column.term > (columns[n - 1]?.term || Infinity));
+    .filter((column, n, columns) => startsTerm(column, columns[n - 1]));
   return (
     <g font-size={smallFontSize}>
       {term > 0 && <text class="strong" x={right} y={logY}>{`term ${term}`}</text>}
-      {firstEntries.map(({ columnNumber, term: next }) => (
+      {firstEntries.map(({ columnNumber, term: next = 0 }) => (
         <g
           key={columnNumber}
           transform={`translate(${x(columnNumber - 0.5)})`}
