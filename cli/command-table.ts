@@ -1,23 +1,21 @@
 // The table of commands, used for dispatch, help and shell completion. A command's module is
 // imported only when it is needed.
 import type { FlagTable } from '../runtime/flag-parser.js';
-import type { commandHelp } from './command-help.js';
-import type { Command } from './command.js';
+import { clientCommands, type RunClientCommand } from './client-commands.js';
+import type { Command, RunCommand } from './command.js';
+import { helpOf } from './help-of.js';
 
 const serverFlags = async (): Promise<FlagTable> =>
   (await import('../cluster/flags/config.js')).flags;
 
-const clientFlags =
-  (command: ClientCommand): Command['flags'] =>
-  async () =>
-    (await import('./client/flags.js')).flagsForCommand(command);
-
-const helpOf =
-  (name: keyof typeof commandHelp): Command['help'] =>
-  async () =>
-    (await import('./command-help.js')).commandHelp[name];
-
-type ClientCommand = 'apply' | 'get' | 'delete' | 'watch' | 'inspect' | 'at' | 'log' | 'blame';
+function withLocalHost(command: Command<RunClientCommand>): Command {
+  const load = async (): Promise<RunCommand> => {
+    const run = await command.load();
+    const { createLocalHost } = await import('./client/local-host.js');
+    return (argv) => run(argv, createLocalHost());
+  };
+  return { ...command, load };
+}
 
 export const commands: Readonly<Record<string, Command>> = {
   serve: {
@@ -53,70 +51,9 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import('./test-controller/test-controller.js')).testController,
     flags: async () => (await import('./test-controller/flags.js')).testControllerFlags,
   },
-  apply: {
-    group: 'Work with objects',
-    usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
-    summary: 'Create or update objects from manifests.',
-    help: helpOf('apply'),
-    load: async () => (await import('./commands/apply.js')).apply,
-    flags: clientFlags('apply'),
-  },
-  get: {
-    group: 'Work with objects',
-    usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
-    summary: 'Display objects, and watch them with -w.',
-    help: helpOf('get'),
-    load: async () => (await import('./commands/get.js')).get,
-    flags: clientFlags('get'),
-  },
-  delete: {
-    group: 'Work with objects',
-    usage: 'RESOURCE NAME... | RESOURCE -l LABELS | -f FILE|DIR|- [-n NAMESPACE]',
-    summary: 'Delete objects by name, by selector or from manifests.',
-    help: helpOf('delete'),
-    load: async () => (await import('./commands/delete.js')).deleteObjects,
-    flags: clientFlags('delete'),
-  },
-  watch: {
-    group: 'Work with objects',
-    usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
-    summary: 'Watch objects and print the type of each event.',
-    help: helpOf('watch'),
-    load: async () => (await import('./commands/get.js')).watch,
-    flags: clientFlags('watch'),
-  },
-  inspect: {
-    group: 'Explore the store',
-    usage: '[PREFIX] [--watch] [--history KEY]',
-    summary: "Show the store's keys and revisions, or stream changes with --watch.",
-    help: helpOf('inspect'),
-    load: async () => (await import('./commands/inspect.js')).inspect,
-    flags: clientFlags('inspect'),
-  },
-  at: {
-    group: 'Explore the store',
-    usage: 'REVISION|10m|14:30|now',
-    summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
-    help: helpOf('at'),
-    load: async () => (await import('./history/at.js')).at,
-    flags: clientFlags('at'),
-  },
-  log: {
-    group: 'Explore the store',
-    usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
-    summary: 'Show the history of an object: what changed, when, and by whom.',
-    help: helpOf('log'),
-    load: async () => (await import('./history/log.js')).log,
-    flags: clientFlags('log'),
-  },
-  blame: {
-    group: 'Explore the store',
-    usage: 'KIND/NAME [-n NAMESPACE]',
-    summary: 'Show the revision, time and field manager that set each line of an object.',
-    help: helpOf('blame'),
-    load: async () => (await import('./history/blame.js')).blame,
-    flags: clientFlags('blame'),
-  },
+  ...Object.fromEntries(
+    Object.entries(clientCommands).map(([name, command]) => [name, withLocalHost(command)]),
+  ),
   open: {
     group: 'Explore the store',
     usage: 'PATH [FLAGS]',

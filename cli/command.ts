@@ -14,7 +14,7 @@ export interface CommandHelp {
   readonly flagGroups?: readonly FlagGroup[];
 }
 
-export interface Command {
+export interface Command<Run = RunCommand> {
   /** The heading under which `frontdesk help` lists the command. */
   readonly group:
     | 'Run a cluster'
@@ -27,7 +27,7 @@ export interface Command {
   readonly usage: string;
   readonly summary: string;
   readonly help: () => Promise<CommandHelp>;
-  readonly load: () => Promise<RunCommand>;
+  readonly load: () => Promise<Run>;
   /** For a command with subcommands, the union of their flags. */
   readonly flags: () => Promise<FlagTable>;
   /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */

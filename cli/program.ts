@@ -26,8 +26,13 @@ export async function program(argv: readonly string[]): Promise<number> {
     return await run(args);
   } catch (error) {
     const { describeFailure } = await import('../cluster/describe-failure.js');
+    const { adviseKubectl, KubectlOnlyError } = await import('./client/kubectl-advice.js');
     const { line, code } = describeFailure(error);
-    process.stderr.write(`frontdesk: ${line}\n`);
+    const advice =
+      error instanceof KubectlOnlyError
+        ? `; ${adviseKubectl(args, process.env['KUBECONFIG'])}`
+        : '';
+    process.stderr.write(`frontdesk: ${line}${advice}\n`);
     return code;
   }
 }

@@ -1,7 +1,6 @@
 // Turns an error into one line for the user, without a stack trace, and an exit code.
 import { listenAddressOf, type ListenError } from '../runtime/net/listen-error.js';
-import { DataDirError } from '../store/index.js';
-import { UsageError } from './flags/config.js';
+import { UsageError } from '../runtime/flag-parser.js';
 
 export interface Failure {
   readonly line: string;
@@ -10,8 +9,9 @@ export interface Failure {
 
 export function describeFailure(error: unknown): Failure {
   if (error instanceof UsageError) return { line: error.message, code: 2 };
-  if (error instanceof DataDirError) return { line: error.message, code: 1 };
   if (!(error instanceof Error)) return { line: oneLine(String(error)), code: 1 };
+  // The name is compared so that the client commands do not load the store.
+  if (error.name === 'DataDirError') return { line: error.message, code: 1 };
   return { line: oneLine(describeSystemError(error) ?? error.message), code: 1 };
 }
 

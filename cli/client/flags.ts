@@ -7,7 +7,7 @@ import {
 } from '../../runtime/flag-parser.js';
 import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flagNameOf, includesFlag, kubectlFlags } from '../kubectl-names.js';
-import { useKubectlError } from './kubectl-advice.js';
+import { KubectlOnlyError } from './kubectl-advice.js';
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
 /** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
@@ -114,6 +114,7 @@ export const clientFlags = {
     parse: modeOrBoolean(['strict', 'warn', 'ignore'], 'strict', 'ignore'),
   },
   watch: { ...switchFlag('Watch for changes and print them as they happen.'), shorthand: 'w' },
+  'output-watch-events': switchFlag('With --watch, also print the type of each event.'),
   history: textFlag('KEY', 'Show the revisions of this key that have not been compacted.'),
   'keys-only': switchFlag('Print keys without their values.'),
   'show-managed-fields': switchFlag('Include metadata.managedFields in the output.'),
@@ -153,7 +154,7 @@ const readFlags = [
 
 const flagsByCommand = {
   apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
-  get: [...readFlags, 'sort-by', 'watch'],
+  get: [...readFlags, 'sort-by', 'watch', 'output-watch-events'],
   watch: [...readFlags, 'resource-version'],
   delete: [...manifestFlags, 'selector', 'field-selector', 'cascade', 'ignore-not-found', 'wait'],
   inspect: [
@@ -216,10 +217,10 @@ export function parseClientArguments(
     const unknown =
       error instanceof UsageError && /^unknown flag: ([^;]+)/.exec(error.message)?.[1];
     if (!unknown || !kubectlHasFlag(command, flagNameOf(unknown))) throw error;
-    throw useKubectlError(`unknown flag: ${flagNameOf(unknown)}`, argv);
+    throw new KubectlOnlyError(`unknown flag: ${flagNameOf(unknown)}`);
   }
   const format = kubectlOnlyFormats.exec(parsed.flags.output ?? '')?.[0].replace('=', '');
-  if (format !== undefined) throw useKubectlError(`unknown output format: ${format}`, argv);
+  if (format !== undefined) throw new KubectlOnlyError(`unknown output format: ${format}`);
   return parsed;
 }
 

@@ -4,18 +4,18 @@ import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 
+/** The message names only the problem. The program that prints it adds what to do. */
+export class KubectlOnlyError extends UsageError {}
+
 /**
- * The message ends with an `export` line, because kubectl would otherwise act on the cluster in
- * ~/.kube/config.
+ * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG already names the command's cluster,
+ * it ends with an `export` line, because kubectl would otherwise act on the one in ~/.kube/config.
  */
-export function useKubectlError(problem: string, argv: readonly string[]): UsageError {
+export function adviseKubectl(argv: readonly string[], exported = ''): string {
   const args = argv.flatMap((word) => word.split(/(?<=^--kubeconfig)=/));
-  const flagValue = args.find((_word, index) => args[index - 1] === '--kubeconfig');
-  const kubeconfig =
-    [flagValue && resolve(flagValue), process.env['KUBECONFIG']].find(Boolean) ??
-    resolve('frontdesk-data', 'kubeconfig');
-  return new UsageError(
-    `${problem}; use kubectl for this, after you run:\n` +
-      `  export KUBECONFIG=${printable(shellQuote(kubeconfig))}`,
-  );
+  const flagValue = args.find((_word, index) => args[index - 1] === '--kubeconfig') ?? '';
+  const named = flagValue === '' ? exported : resolve(flagValue);
+  if (named !== '' && named === exported) return 'use kubectl for this';
+  const kubeconfig = named === '' ? resolve('frontdesk-data', 'kubeconfig') : named;
+  return `use kubectl for this, after you run:\n  export KUBECONFIG=${printable(shellQuote(kubeconfig))}`;
 }

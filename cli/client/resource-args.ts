@@ -1,6 +1,6 @@
 // Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
-import { UsageError } from '../../cluster/flags/config.js';
-import { ApiClient } from '../../cluster/client/api-client.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
 import {
   checkName,
@@ -8,6 +8,7 @@ import {
   splitResourceAndName,
   type ServedResource,
 } from '../../cluster/client/rest-mapper.js';
+import { connect, type ClientHost } from './host.js';
 
 export interface ResourceArgs {
   readonly client: ApiClient;
@@ -20,6 +21,7 @@ export interface ResourceArgs {
 export async function parseResourceArgs(
   command: ClientCommand,
   argv: readonly string[],
+  host: ClientHost,
 ): Promise<ResourceArgs> {
   const { flags, positionals } = parseClientArguments(command, argv);
   const [first = '', ...rest] = positionals;
@@ -29,7 +31,7 @@ export async function parseResourceArgs(
     : [first, ...rest];
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   if (name !== undefined) checkName(name);
-  const client = await ApiClient.open(flags.kubeconfig, flags);
+  const client = await connect(host, flags);
   const resource = await new RestMapper(client).resolveName(resourceName);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
@@ -55,6 +57,7 @@ function keyToArguments(key: string): readonly string[] {
 export async function parseObjectArgs(
   command: ClientCommand,
   argv: readonly string[],
+  host: ClientHost,
 ): Promise<ObjectArgs> {
   const { positionals } = parseClientArguments(command, argv);
   const [first = '', second = ''] = positionals;
@@ -62,9 +65,10 @@ export async function parseObjectArgs(
     return parseObjectArgs(
       command,
       argv.flatMap((word) => (word === first ? keyToArguments(first) : [word])),
+      host,
     );
   if (first === '' || (second === '' && !/\/./.test(first)))
     throw new UsageError(`specify an object: frontdesk ${command} KIND/NAME`);
-  const args = await parseResourceArgs(command, argv);
+  const args = await parseResourceArgs(command, argv, host);
   return { ...args, name: args.name ?? '' };
 }

@@ -1,19 +1,17 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
-import { setTimeout as delay } from 'node:timers/promises';
-import { ApiClient, ServerError } from '../../cluster/client/api-client.js';
+import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
 import {
   parseClientArguments,
   selectorQuery,
   splitShorthands,
   type ClientArguments,
 } from '../client/flags.js';
-import { useKubectlError } from '../client/kubectl-advice.js';
+import { KubectlOnlyError } from '../client/kubectl-advice.js';
 import {
   dryRunSuffixes,
-  loadManifests,
   nameOf,
   namespaceOf,
-  reportError,
+  readManifestSet,
 } from '../../cluster/client/manifests.js';
 import {
   checkName,
@@ -23,8 +21,9 @@ import {
   splitResourceAndName,
 } from '../../cluster/client/rest-mapper.js';
 import { flagNameOf } from '../kubectl-names.js';
-import { UsageError } from '../../cluster/flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -49,24 +48,24 @@ const propagationPolicies = {
   orphan: 'Orphan',
 };
 
-export async function deleteObjects(argv: readonly string[]): Promise<number> {
+export async function deleteObjects(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = parseClientArguments('delete', argv);
   const { flags } = args;
-  const plan = await createPlanner(args, argv);
+  const plan = await createPlanner(args, argv, host);
   // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
   const ignoresNotFound = flags['ignore-not-found'] === true || selectorQuery(flags).size > 0;
-  const client = await ApiClient.open(flags.kubeconfig, flags);
+  const client = await connect(host, flags);
   try {
     const { targets, isComplete } = await plan(client);
     let exitCode = isComplete ? 0 : 1;
     const deleted: [path: string, uid: string | undefined][] = [];
     for (const target of targets) {
       try {
-        deleted.push([target.path, await deleteTarget(client, target, flags)]);
+        deleted.push([target.path, await deleteTarget(client, target, flags, host)]);
       } catch (error) {
         if (!(error instanceof ServerError)) throw error;
         if (error.code === 404 && ignoresNotFound) continue;
-        reportError(error, target.source);
+        reportError(host, error, target.source);
         exitCode = 1;
       }
     }
@@ -82,19 +81,20 @@ export async function deleteObjects(argv: readonly string[]): Promise<number> {
 async function createPlanner(
   args: ClientArguments,
   argv: readonly string[],
+  host: ClientHost,
 ): Promise<(client: ApiClient) => Promise<Plan>> {
   const { flags, positionals } = args;
   if (selectorQuery(flags).size > 0) {
     const words = parseSelectedResources(args, argv);
-    return (client) => planSelection(client, words, flags);
+    return (client) => planSelection(client, words, flags, host);
   }
   if (flags.filename === undefined) {
     const names = parseNames(positionals);
     return (client) => planNames(client, names, flags);
   }
   if (positionals.length > 0) throw new UsageError('specify either resource names or -f, not both');
-  const manifests = await loadNamedManifests(flags);
-  return (client) => planManifests(client, manifests, flags);
+  const manifests = await loadNamedManifests(flags, host);
+  return (client) => planManifests(client, manifests, flags, host);
 }
 
 /** Resolves to the object's UID if the server reports one. */
@@ -102,6 +102,7 @@ async function deleteTarget(
   client: ApiClient,
   target: Target,
   flags: Flags,
+  host: ClientHost,
 ): Promise<string | undefined> {
   let uid: string | undefined;
   const { 'dry-run': dryRun = 'none', cascade = 'background' } = flags;
@@ -111,10 +112,10 @@ async function deleteTarget(
       dryRun: dryRun === 'server' ? ['All'] : undefined,
     });
     const response = await client.send({ method: 'DELETE', path: target.path, body });
-    for (const warning of response.warnings) process.stderr.write(`Warning: ${warning}\n`);
+    for (const warning of response.warnings) reportWarning(host, warning);
     if (flags.wait === true) uid = uidOf(JSON.parse(response.body));
   }
-  process.stdout.write(`${target.label} deleted${dryRunSuffixes[dryRun]}\n`);
+  host.stdout(`${target.label} deleted${dryRunSuffixes[dryRun]}\n`);
   return uid;
 }
 
@@ -134,7 +135,7 @@ async function waitUntilGone(
     for (;;) {
       const current = uidOf(await client.json({ path }));
       if (uid !== undefined && current !== uid) return;
-      await delay(waitIntervalMs);
+      await client.pause(waitIntervalMs);
     }
   } catch (error) {
     if (!(error instanceof ServerError && error.code === 404)) throw error;
@@ -173,7 +174,7 @@ function parseSelectedResources(
   { flags, positionals }: ClientArguments,
   argv: readonly string[],
 ): string[] {
-  if (flags.filename !== undefined) throw useKubectlError('-f does not take a selector', argv);
+  if (flags.filename !== undefined) throw new KubectlOnlyError('-f does not take a selector');
   const [first = ''] = positionals;
   if (first === '') throw new UsageError('specify the resource to delete: RESOURCE -l LABELS');
   if (positionals.length > 1 || first.includes('/'))
@@ -193,6 +194,7 @@ async function planSelection(
   client: ApiClient,
   words: readonly string[],
   flags: Flags,
+  host: ClientHost,
 ): Promise<Plan> {
   const resources = new RestMapper(client);
   const namespace = flags.namespace ?? client.namespace;
@@ -208,13 +210,16 @@ async function planSelection(
       }
     }
   }
-  if (targets.length === 0) process.stdout.write('No resources found\n');
+  if (targets.length === 0) host.stdout('No resources found\n');
   return { targets, isComplete: true };
 }
 
 /** Throws unless every file is valid and every object has a usable name. */
-async function loadNamedManifests(flags: Flags): Promise<readonly SourceManifest[]> {
-  const { manifests, errors } = await loadManifests(flags);
+async function loadNamedManifests(
+  flags: Flags,
+  host: ClientHost,
+): Promise<readonly SourceManifest[]> {
+  const { manifests, errors } = await readManifestSet(flags, host.manifests);
   if (errors[0] !== undefined) throw errors[0];
   for (const { object, source } of manifests) withSource(source, () => nameOf(object));
   return manifests;
@@ -225,6 +230,7 @@ async function planManifests(
   client: ApiClient,
   manifests: readonly SourceManifest[],
   flags: Flags,
+  host: ClientHost,
 ): Promise<Plan> {
   const resources = new RestMapper(client);
   const namespaces = { flag: flags.namespace, context: client.namespace };
@@ -235,7 +241,7 @@ async function planManifests(
       .resolveKind(object.apiVersion, object.kind)
       .catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
-        reportError(error, source);
+        reportError(host, error, source);
         isComplete = false;
       });
     if (resource === undefined) continue;

@@ -8,7 +8,7 @@ export const maxWidth = 100;
 /** Returns the text of `frontdesk help NAME`. */
 export async function describeCommand(
   name: string,
-  command: Command,
+  command: Command<unknown>,
   width = maxWidth,
 ): Promise<string> {
   const { usage, summary, envPrefix } = command;
@@ -30,7 +30,7 @@ export async function describeCommand(
 
 async function describeUngroupedFlags(
   name: string,
-  command: Command,
+  command: Command<unknown>,
   width: number,
 ): Promise<string> {
   if (command.subcommands === undefined) {

@@ -1,9 +1,9 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import { UsageError } from '../../cluster/flags/config.js';
-import { ApiClient, ServerError } from '../../cluster/client/api-client.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { ServerError } from '../../cluster/client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { reportError } from '../../cluster/client/manifests.js';
+import { connect, reportError, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
@@ -44,20 +44,22 @@ interface ObjectOrList {
 // 64-bit integers.
 const parseResponse = (body: string): ObjectOrList => parseTrustedJson(body) as ObjectOrList;
 
-export async function get(argv: readonly string[]): Promise<number> {
+export async function get(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('get', argv);
   const output = parseOutput(flags);
   if (flags.watch === true) {
     if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
-    const args = await parseResourceArgs('get', argv);
-    await listAndWatch(args, output, false);
+    const args = await parseResourceArgs('get', argv, host);
+    await listAndWatch(args, output, flags['output-watch-events'] === true, host);
     args.client.close();
     return 0;
   }
+  if (flags['output-watch-events'] === true)
+    throw new UsageError('--output-watch-events needs --watch');
   const requested = parseTargets(positionals);
   if (selectorQuery(flags).size > 0 && requested.some(([, name]) => name !== undefined))
     throw new UsageError('specify either resource names or a selector, not both');
-  const client = await ApiClient.open(flags.kubeconfig, flags);
+  const client = await connect(host, flags);
   try {
     const resources = new RestMapper(client);
     const namespace =
@@ -67,7 +69,7 @@ export async function get(argv: readonly string[]): Promise<number> {
       for (const resource of await resources.resolveNameOrCategory(word))
         targets.push({ client, resource, name, namespace, flags });
     }
-    return await printCurrent(targets, output, flags);
+    return await printCurrent(targets, output, flags, host);
   } finally {
     client.close();
   }
@@ -84,10 +86,10 @@ function parseTargets(words: readonly string[]): [resource: string, name?: strin
   return resources.flatMap((resource) => names.map((name): [string, string] => [resource, name]));
 }
 
-export async function watch(argv: readonly string[]): Promise<number> {
+export async function watch(argv: readonly string[], host: ClientHost): Promise<number> {
   const output = parseOutput(parseClientArguments('watch', argv).flags);
-  const args = await parseResourceArgs('watch', argv);
-  await listAndWatch(args, output, true);
+  const args = await parseResourceArgs('watch', argv, host);
+  await listAndWatch(args, output, true, host);
   args.client.close();
   return 0;
 }
@@ -137,6 +139,7 @@ async function printCurrent(
   targets: readonly ResourceArgs[],
   output: Output,
   flags: Flags,
+  host: ClientHost,
 ): Promise<number> {
   const query = selectorQuery(flags);
   const showsTable = isTable(output.format);
@@ -150,7 +153,7 @@ async function printCurrent(
       results.push({ target, response: parseResponse(body) });
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
-      reportError(error);
+      reportError(host, error);
     }
   }
   const [first] = results;
@@ -158,21 +161,19 @@ async function printCurrent(
   if (showsTable) {
     const showKinds = targets.some(({ resource }) => resource !== first.target.resource);
     const text = formatTables(results, output, showKinds);
-    if (text === '') reportEmpty(targets, flags);
-    else process.stdout.write(text);
+    if (text === '') reportEmpty(targets, flags, host);
+    else host.stdout(text);
   } else
-    process.stdout.write(
-      formatObjects(results, output, targets.length === 1 ? first : undefined, flags),
-    );
+    host.stdout(formatObjects(results, output, targets.length === 1 ? first : undefined, flags));
   return results.length === targets.length ? 0 : 1;
 }
 
-function reportEmpty(targets: readonly ResourceArgs[], flags: Flags): void {
+function reportEmpty(targets: readonly ResourceArgs[], flags: Flags, host: ClientHost): void {
   const { namespace = 'default' } = targets.find(({ resource }) => resource.namespaced) ?? {};
   const namespaceSuffix = namespace === 'default' ? '' : ` in ${namespace} namespace.`;
   // Scripts count the lines of a table that has no header.
-  const stream = flags['no-headers'] === true ? process.stderr : process.stdout;
-  stream.write(`No resources found${namespaceSuffix}\n`);
+  const write = flags['no-headers'] === true ? host.stderr : host.stdout;
+  write(`No resources found${namespaceSuffix}\n`);
 }
 
 /** @param singleResult The result, if the command has a single target. */
@@ -268,7 +269,12 @@ const customColumnsPrinter = (flags: Flags, events?: boolean): TablePrinter =>
   });
 
 /** Prints the existing objects, unless it resumes, and then each change. `events` adds its type. */
-async function listAndWatch(args: ResourceArgs, output: Output, events: boolean): Promise<void> {
+async function listAndWatch(
+  args: ResourceArgs,
+  output: Output,
+  events: boolean,
+  host: ClientHost,
+): Promise<void> {
   const { client, resource, name, namespace, flags } = args;
   const { format, template, columns } = output;
   const query = selectorQuery(flags);
@@ -289,7 +295,7 @@ async function listAndWatch(args: ResourceArgs, output: Output, events: boolean)
     return formatDocument(events ? { type, object: printed } : printed, format);
   };
   const show = (type: string, object: unknown): void => {
-    process.stdout.write(formatEvent(type, object));
+    host.stdout(formatEvent(type, object));
   };
   const showExisting = async (): Promise<string> => {
     const initial = parseResponse((await client.send(request())).body);

@@ -2,7 +2,7 @@
 import { didYouMean } from '../../runtime/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
-import { useKubectlError } from '../client/kubectl-advice.js';
+import { adviseKubectl } from '../client/kubectl-advice.js';
 import { kubectlCommands } from '../kubectl-names.js';
 import { describeCommand, maxWidth } from './describe-command.js';
 
@@ -29,7 +29,8 @@ export const findCommand = (name: string): Command | undefined =>
 
 function unknownCommandMessage(name: string, args: readonly string[]): string {
   const problem = `unknown command ${JSON.stringify(name)}`;
-  if (kubectlCommands.includes(name)) return useKubectlError(problem, args).message;
+  if (kubectlCommands.includes(name))
+    return `${problem}; ${adviseKubectl(args, process.env['KUBECONFIG'])}`;
   return `${problem}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
 }
 

@@ -4,6 +4,7 @@ import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientArguments } from '../client/flags.js';
 import { printable } from '../../runtime/sanitize.js';
+import { fitToLine, type Screen } from '../output/screen.js';
 
 export const inspectKeysPath = '/inspect/v1/keys';
 
@@ -41,7 +42,7 @@ export const documentFormat = ({ output }: Flags): string | undefined =>
   output === 'pretty' ? undefined : output;
 
 /** Formats a key and its revisions on one line, followed by its value. */
-export function describeKey(entry: InspectedKey, flags: Flags): string {
+export function describeKey(entry: InspectedKey, flags: Flags, screen: Screen): string {
   const { key, createRevision, modRevision, version } = entry;
   const revisions =
     version === undefined
@@ -50,30 +51,21 @@ export function describeKey(entry: InspectedKey, flags: Flags): string {
   const formats = [entry.encoding, entry.encryption].map((it) =>
     it === undefined ? '' : `  ${it}`,
   );
-  return `${printable(key + revisions + formats.join(''))}\n${describeValue(entry, flags)}`;
+  return `${printable(key + revisions + formats.join(''))}\n${describeValue(entry, flags, screen)}`;
 }
 
 /** Formats a value as one line that fits the terminal, or with `-o pretty` as indented YAML. */
-export function describeValue({ value, bytes }: InspectedKey, { output }: Flags): string {
+export function describeValue(
+  { value, bytes }: InspectedKey,
+  { output }: Flags,
+  screen: Screen,
+): string {
   if (value !== undefined && output === 'pretty') {
     const lines = formatValue(value, 'yaml').replace(/\n$/, '').split('\n');
     return lines.map((line) => `  ${printable(line)}\n`).join('');
   }
   const text = value === undefined ? bytes : stringifyJson(toJson(value));
-  return text === undefined ? '' : `  ${fitToLine(text, 2)}\n`;
-}
-
-/** Returns the terminal columns left after `usedColumns`, or Infinity if stdout is not a terminal. */
-export function remainingColumns(usedColumns: number): number {
-  const { isTTY, columns } = process.stdout;
-  return isTTY ? Math.max(columns - usedColumns, 0) : Infinity;
-}
-
-/** Escapes control characters and truncates the text to the rest of the terminal line. */
-export function fitToLine(raw: string, usedColumns: number): string {
-  const text = printable(raw);
-  const available = remainingColumns(usedColumns);
-  return text.length <= available ? text : `${text.slice(0, Math.max(available - 1, 0))}…`;
+  return text === undefined ? '' : `  ${fitToLine(text, 2, screen)}\n`;
 }
 
 /** Formats a value for `-o json` or `-o yaml`. `sortKeys` orders YAML keys as kubectl does. */

@@ -9,14 +9,14 @@ import {
   documentFormat,
   formatDocument,
   inspectKeysPath,
-  fitToLine,
-  remainingColumns,
   filterKeyFields,
   type InspectedKey,
 } from './inspect-format.js';
 import { colorize } from '../output/colors.js';
 import { printable } from '../../runtime/sanitize.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import type { ClientHost } from '../client/host.js';
+import { fitToLine, remainingColumns, type Screen } from '../output/screen.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -31,7 +31,12 @@ type Verb = 'create' | 'update' | 'delete';
 
 const maxFields = 8;
 
-export async function watchChanges(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
+export async function watchChanges(
+  client: ApiClient,
+  prefix: string,
+  flags: Flags,
+  host: ClientHost,
+): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
   const format = documentFormat(flags);
   let count = 0;
@@ -42,20 +47,26 @@ export async function watchChanges(client: ApiClient, prefix: string, flags: Fla
     const kv = filterKeyFields(change.kv, flags);
     if (format !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;
-      process.stdout.write(formatDocument({ type, revision, kv }, format));
-    } else process.stdout.write(`${formatChange(change, kv, flags, new Date())}\n`);
-    if (flags.output === 'pretty') process.stdout.write(describeValue(kv, flags));
+      host.stdout(formatDocument({ type, revision, kv }, format));
+    } else host.stdout(`${formatChange(change, kv, flags, new Date(), host.screen)}\n`);
+    if (flags.output === 'pretty') host.stdout(describeValue(kv, flags, host.screen));
     if (++count === flags.limit) return;
   }
 }
 
-function formatChange(change: Change, kv: InspectedKey, flags: Flags, now: Date): string {
+function formatChange(
+  change: Change,
+  kv: InspectedKey,
+  flags: Flags,
+  now: Date,
+  screen: Screen,
+): string {
   const verb = verbOf(change);
   const key = printable(kv.key);
   const prefix = [
-    colorize('quiet', now.toTimeString().slice(0, 8)),
+    colorize('quiet', now.toTimeString().slice(0, 8), screen),
     String(change.revision).padStart(6),
-    colorize(verb, verb),
+    colorize(verb, verb, screen),
     key,
   ].join('  ');
   if (verb !== 'update' || flags['keys-only'] === true) return prefix;
@@ -63,7 +74,8 @@ function formatChange(change: Change, kv: InspectedKey, flags: Flags, now: Date)
   // This adds up the four columns and their gaps, because `prefix.length` includes color codes.
   const prefixLength = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + key.length;
   const usedColumns = prefixLength + 2;
-  return `${prefix}  ${fitToLine(describeFields(before, kv, remainingColumns(usedColumns)), usedColumns)}`;
+  const fields = describeFields(before, kv, remainingColumns(usedColumns, screen));
+  return `${prefix}  ${fitToLine(fields, usedColumns, screen)}`;
 }
 
 function verbOf({ type, kv }: Change): Verb {

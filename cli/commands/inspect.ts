@@ -1,6 +1,6 @@
 // `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
 // --watch is in inspect-watch.ts.
-import { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { watchChanges } from './inspect-watch.js';
 import {
@@ -14,21 +14,23 @@ import {
 import { printable } from '../../runtime/sanitize.js';
 import { summaryText } from '../output/summary-text.js';
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
-import { UsageError } from '../../cluster/flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { connect, type ClientHost } from '../client/host.js';
 
 type Flags = ClientArguments['flags'];
 
 const defaultKeyLimit = 1000;
 
-export async function inspect(argv: readonly string[]): Promise<number> {
+export async function inspect(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('inspect', argv);
   if (positionals.length > 1) throw new UsageError('inspect takes one prefix');
-  const client = await ApiClient.open(flags.kubeconfig, flags);
+  const client = await connect(host, flags);
   const [prefix = '/registry/'] = positionals;
-  if (flags.history !== undefined) await showHistory(client, flags.history, flags);
-  else if (flags.watch === true) await watchChanges(client, prefix, flags);
-  else if (process.stdout.isTTY && !selectsKeys(argv, positionals)) await showSummary(client);
-  else await showKeys(client, prefix, flags);
+  if (flags.history !== undefined) await showHistory(client, flags.history, flags, host);
+  else if (flags.watch === true) await watchChanges(client, prefix, flags, host);
+  else if (host.screen.isTerminal && !selectsKeys(argv, positionals))
+    await showSummary(client, host);
+  else await showKeys(client, prefix, flags, host);
   client.close();
   return 0;
 }
@@ -38,15 +40,18 @@ const selectsKeys = (argv: readonly string[], words: readonly string[]): boolean
   words.length > 0 ||
   argv.some((it) => it.startsWith('-') && !/^--(?:kubeconfig|context|as)\b/.test(it));
 
-async function showSummary(client: ApiClient): Promise<void> {
+async function showSummary(client: ApiClient, host: ClientHost): Promise<void> {
   // Safe because this is the response of our own endpoint.
   const summary = (await client.json({ path: `${inspectKeysPath}?summary=1` })) as KeySummary;
-  process.stdout.write(
-    `${summaryText(summary)}\nShow keys and values with: frontdesk inspect PREFIX\n`,
-  );
+  host.stdout(`${summaryText(summary)}\nShow keys and values with: frontdesk inspect PREFIX\n`);
 }
 
-async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
+async function showKeys(
+  client: ApiClient,
+  prefix: string,
+  flags: Flags,
+  host: ClientHost,
+): Promise<void> {
   const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? defaultKeyLimit) });
   const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
@@ -58,19 +63,22 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
   const entries = keys.map((key) => filterKeyFields(key, flags));
   const format = documentFormat(flags);
   if (format !== undefined) {
-    process.stdout.write(formatDocument({ revision, count, keys: entries }, format));
+    host.stdout(formatDocument({ revision, count, keys: entries }, format));
     return;
   }
   const shownSuffix = count > keys.length ? `, ${keys.length} shown` : '';
   if (count === 0 && !prefix.startsWith('/'))
-    process.stderr.write(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
-  process.stdout.write(
-    `# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${shownSuffix}\n`,
-  );
-  for (const key of entries) process.stdout.write(describeKey(key, flags));
+    host.stderr(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
+  host.stdout(`# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${shownSuffix}\n`);
+  for (const key of entries) host.stdout(describeKey(key, flags, host.screen));
 }
 
-async function showHistory(client: ApiClient, key: string, flags: Flags): Promise<void> {
+async function showHistory(
+  client: ApiClient,
+  key: string,
+  flags: Flags,
+  host: ClientHost,
+): Promise<void> {
   const query = new URLSearchParams({ history: key });
   const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
@@ -87,7 +95,7 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
   const format = documentFormat(flags);
   if (format !== undefined) {
     const document = { key, revision, compactRevision, events: entries };
-    process.stdout.write(formatDocument(document, format));
+    host.stdout(formatDocument(document, format));
     return;
   }
   const name = printable(key);
@@ -97,15 +105,15 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     );
   const shownSuffix =
     entries.length < events.length ? `; last ${entries.length} of ${events.length} changes` : '';
-  process.stdout.write(
+  host.stdout(
     `# ${name} at revision ${revision}; compacted up to ${compactRevision}${shownSuffix}\n`,
   );
   if (events.length === 0)
-    process.stdout.write(
+    host.stdout(
       `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,
     );
   for (const event of entries) {
-    const value = 'kv' in event ? describeKey(event.kv, flags) : '';
-    process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);
+    const value = 'kv' in event ? describeKey(event.kv, flags, host.screen) : '';
+    host.stdout(`${event.type} at revision ${event.revision}\n${value}`);
   }
 }

@@ -1,15 +1,11 @@
 // `frontdesk at REVISION` prints shell commands that point kubectl at a read-only view of a past
 // revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
 // and records the original $KUBECONFIG.
-import { mkdtemp, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
-import { UsageError } from '../../cluster/flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { ApiClient } from '../../cluster/client/api-client.js';
-import { readClientConfig, type ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
+import type { ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
 import { parseClientArguments } from '../client/flags.js';
-import { formatKubeconfig } from '../client/kubeconfig-writer.js';
+import { createClient, type ClientHost } from '../client/host.js';
 import { parsePointInTime, type PointInTime } from './parse-time.js';
 
 /** The extension that `at` adds to the kubeconfig's cluster entry. */
@@ -19,53 +15,52 @@ interface AtExtension {
 }
 
 const extensionName = 'frontdesk-at';
-const tempDirPrefix = 'frontdesk-at-';
 const returnHint = 'to return, run: eval "$(frontdesk at now)"';
 
-export async function at(argv: readonly string[]): Promise<number> {
+export async function at(argv: readonly string[], host: ClientHost): Promise<number> {
   try {
-    return await switchKubeconfig(argv);
+    return await switchKubeconfig(argv, host);
   } catch (error) {
     // The shell still points at the live cluster, so `eval "$(frontdesk at 7)" && kubectl delete …`
     // must not run its second command.
-    if (!process.stdout.isTTY) process.stdout.write('false\n');
+    if (!host.screen.isTerminal) host.stdout('false\n');
     throw error;
   }
 }
 
-async function switchKubeconfig(argv: readonly string[]): Promise<number> {
+async function switchKubeconfig(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('at', argv);
   const [when = '', extra] = positionals;
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   const target = parsePointInTime(when, new Date());
   const isNow = target.type === 'now';
-  const config = await readClientConfig(flags.kubeconfig, flags);
+  const config = await host.kubeconfigs.read(flags.kubeconfig, flags);
   const activeExtension = readAtExtension(config);
   if (isNow && activeExtension === undefined) {
-    process.stderr.write('kubectl already shows the live cluster\n');
+    host.stderr('kubectl already shows the live cluster\n');
     return 0;
   }
-  const revision = isNow ? 0 : await resolveRevision(target, config);
-  if (process.stdout.isTTY) {
-    if (!isNow) await checkRevision(atRevision(config, revision, { back: '' }));
-    process.stderr.write(`to switch this shell, run: eval "$(frontdesk at ${when})"\n`);
+  const revision = isNow ? 0 : await resolveRevision(target, config, host);
+  if (host.screen.isTerminal) {
+    if (!isNow) await checkRevision(atRevision(config, revision, { back: '' }), host);
+    host.stderr(`to switch this shell, run: eval "$(frontdesk at ${when})"\n`);
     return 0;
   }
-  const currentPath = flags.kubeconfig ?? process.env['KUBECONFIG'] ?? '';
+  const currentPath = flags.kubeconfig ?? host.kubeconfigs.current;
   const originalPath = activeExtension?.back ?? currentPath;
   const nextPath = isNow
     ? originalPath
-    : await writeRevisionKubeconfig(config, revision, originalPath);
-  process.stdout.write(`export KUBECONFIG=${shellQuote(nextPath)}${cleanupCommand(currentPath)}\n`);
-  process.stderr.write(
+    : await writeRevisionKubeconfig(config, revision, originalPath, host);
+  host.stdout(`export KUBECONFIG=${shellQuote(nextPath)}${cleanupCommand(currentPath, host)}\n`);
+  host.stderr(
     `kubectl shows ${isNow ? 'now' : `revision ${revision} (read-only); ${returnHint}`}\n`,
   );
   return 0;
 }
 
 /** Throws the server's error if the revision is not available. */
-async function checkRevision(historical: ClientConfig): Promise<void> {
-  const client = await ApiClient.with(historical);
+async function checkRevision(historical: ClientConfig, host: ClientHost): Promise<void> {
+  const client = await createClient(host, historical);
   await client.json({ path: '/api' });
   client.close();
 }
@@ -80,32 +75,31 @@ async function writeRevisionKubeconfig(
   config: ClientConfig,
   revision: number,
   originalPath: string,
+  host: ClientHost,
 ): Promise<string> {
   const historical = atRevision(config, revision, { back: originalPath });
-  await checkRevision(historical);
-  const file = join(await mkdtemp(join(tmpdir(), tempDirPrefix)), 'kubeconfig');
-  await writeFile(file, formatKubeconfig(historical, `revision-${revision}`), { mode: 0o600 });
-  return file;
+  await checkRevision(historical, host);
+  return host.kubeconfigs.writeTemporary(historical, `revision-${revision}`);
 }
 
 /**
  * Returns a shell command that removes the previous temporary kubeconfig. The shell does this,
  * because frontdesk cannot know whether its output is evaluated.
  */
-function cleanupCommand(currentPath: string): string {
-  const dir = dirname(currentPath);
-  const isOurs = dirname(dir) === tmpdir() && basename(dir).startsWith(tempDirPrefix);
-  return isOurs ? `; rm -rf ${shellQuote(dir)}` : '';
+function cleanupCommand(currentPath: string, host: ClientHost): string {
+  const dir = host.kubeconfigs.temporaryDirectoryOf(currentPath);
+  return dir === undefined ? '' : `; rm -rf ${shellQuote(dir)}`;
 }
 
 async function resolveRevision(
   target: Exclude<PointInTime, { type: 'now' }>,
   config: ClientConfig,
+  host: ClientHost,
 ): Promise<number> {
   if (target.type === 'revision') return target.revision;
   const { cluster } = config;
   const liveConfig = { ...config, cluster: { ...cluster, server: liveUrl(cluster.server) } };
-  const client = await ApiClient.with(liveConfig);
+  const client = await createClient(host, liveConfig);
   const query = new URLSearchParams({ time: target.time.toISOString() });
   const response = await client.json({ path: `/inspect/v1/moment?${query.toString()}` });
   client.close();

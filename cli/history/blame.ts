@@ -2,7 +2,7 @@
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-import { fitToLine } from '../commands/inspect-format.js';
+import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
 import { formatObjectName } from '../../cluster/client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
@@ -10,9 +10,10 @@ import { readChanges } from './changes.js';
 import { localTime } from './local-time.js';
 import type { KubernetesObject } from './managers.js';
 import { updateBlame, initialBlame, type BlameEntry, type BlameNode } from './blame-index.js';
+import type { ClientHost } from '../client/host.js';
 
-export async function blame(argv: readonly string[]): Promise<number> {
-  const args = await parseObjectArgs('blame', argv);
+export async function blame(argv: readonly string[], host: ClientHost): Promise<number> {
+  const args = await parseObjectArgs('blame', argv, host);
   let object: KubernetesObject | undefined;
   let node: BlameNode | undefined;
   let deletedAtRevision = 0;
@@ -33,7 +34,7 @@ export async function blame(argv: readonly string[]): Promise<number> {
     const advice = `was deleted in revision ${deletedAtRevision}; eval "$(frontdesk at ${lastRevision})" shows the state before that`;
     throw new Error(deletedAtRevision === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
-  process.stdout.write(formatBlame(object, node));
+  host.stdout(formatBlame(object, node, host.screen));
   return 0;
 }
 
@@ -48,7 +49,11 @@ interface Line {
  * Formats the annotated object. managedFields are omitted, because the annotations derive from
  * them.
  */
-export function formatBlame(object: KubernetesObject, node: BlameNode): string {
+export function formatBlame(
+  object: KubernetesObject,
+  node: BlameNode,
+  screen = plainScreen,
+): string {
   const toLines: ToYamlLines = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
   const metadata = Object.entries(object.metadata ?? {}).filter(
     ([name]) => name !== 'managedFields',
@@ -61,9 +66,9 @@ export function formatBlame(object: KubernetesObject, node: BlameNode): string {
   );
   const body = lines.map(({ text }, index) => {
     const prefix = prefixes[index] ?? '';
-    return `${colorize('quiet', prefix)}  ${fitToLine(text, prefix.length + 2)}\n`;
+    return `${colorize('quiet', prefix, screen)}  ${fitToLine(text, prefix.length + 2, screen)}\n`;
   });
-  return `${colorize('quiet', header.trimEnd())}\n${body.join('')}`;
+  return `${colorize('quiet', header.trimEnd(), screen)}\n${body.join('')}`;
 }
 
 /**

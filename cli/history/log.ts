@@ -2,7 +2,7 @@
 // author and changed fields.
 import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import { describeField } from '../output/field-diff.js';
-import { fitToLine } from '../commands/inspect-format.js';
+import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatObjectName } from '../../cluster/client/rest-mapper.js';
@@ -10,11 +10,12 @@ import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges, type HistoryStart, type Change } from './changes.js';
 import { lastWriterOf, type KubernetesObject } from './managers.js';
 import { localTime } from './local-time.js';
+import type { ClientHost } from '../client/host.js';
 
 const maxFields = 100;
 
-export async function log(argv: readonly string[]): Promise<number> {
-  const args = await parseObjectArgs('log', argv);
+export async function log(argv: readonly string[], host: ClientHost): Promise<number> {
+  const args = await parseObjectArgs('log', argv, host);
   const { client, resource, name, flags } = args;
   const { limit = Infinity } = flags;
   let historyStart: HistoryStart = { oldest: 1, object: undefined };
@@ -23,7 +24,7 @@ export async function log(argv: readonly string[]): Promise<number> {
   let total = 0;
   for await (const change of readChanges(args, (start) => (historyStart = start))) {
     total++;
-    texts.push(formatLogEntry(change));
+    texts.push(formatLogEntry(change, host.screen));
     // Trimming at twice the limit avoids copying the array for every change.
     if (texts.length >= 2 * limit) texts = texts.slice(-limit);
   }
@@ -37,7 +38,7 @@ export async function log(argv: readonly string[]): Promise<number> {
     ...(startEntry === undefined || total >= limit ? [] : [startEntry]),
     ...texts.slice(-limit),
   ];
-  process.stdout.write((flags.reverse === true ? entries : entries.reverse()).join('\n'));
+  host.stdout((flags.reverse === true ? entries : entries.reverse()).join('\n'));
   return 0;
 }
 
@@ -48,17 +49,17 @@ const colors = {
   deleted: 'delete',
 } as const;
 
-export function formatLogEntry(change: Change): string {
+export function formatLogEntry(change: Change, screen = plainScreen): string {
   const { revision, verb, time, user, managers, before, after } = change;
   const userSuffix = user === undefined ? '' : ` by ${printable(user)}`;
-  const heading = `revision ${revision}  ${localTime(time)}  ${colorize(colors[verb], verb)}${userSuffix}${formatManagers(managers)}\n`;
+  const heading = `revision ${revision}  ${localTime(time)}  ${colorize(colors[verb], verb, screen)}${userSuffix}${formatManagers(managers)}\n`;
   if (before === undefined || after === undefined) return heading;
   const fields = withoutBookkeeping(
     changedFields(withoutWriteMetadata(before), withoutWriteMetadata(after), maxFields),
   );
   const isSecret = after.kind === 'Secret';
   const lines = fields.map((field) => describeField(isSecret ? redact(field) : field));
-  return heading + lines.map((line) => `    ${fitToLine(line, 4)}\n`).join('');
+  return heading + lines.map((line) => `    ${fitToLine(line, 4, screen)}\n`).join('');
 }
 
 const formatManagers = (managers: readonly string[]): string =>

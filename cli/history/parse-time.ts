@@ -2,7 +2,7 @@
 // (14:30, 14:30:05), a full date and time, or `now`.
 import { dayMs } from '../../runtime/time-units.js';
 import { parseGoDuration } from '../../apiserver/apimachinery/duration.js';
-import { UsageError } from '../../cluster/flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 
 export type PointInTime =
   | { readonly type: 'now' }

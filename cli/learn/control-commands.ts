@@ -1,22 +1,10 @@
-// Subcommands such as `frontdesk learn kill leader`, which send a control command to a running
-// `frontdesk learn`. Its console URL and session cookie are read from a file next to $KUBECONFIG.
-import { readFile, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError } from '../../cluster/flags/config.js';
+// Subcommands such as `frontdesk learn kill leader`, which send a control command to the console.
+import { UsageError } from '../../runtime/flag-parser.js';
 import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
-import { ApiClient } from '../../cluster/client/api-client.js';
+import { connect, type ClientHost } from '../client/host.js';
 
-interface ConsoleAddress {
-  readonly url: string;
-  readonly cookie: string;
-}
-
-const addressFile = (dir: string): string => join(dir, 'page.json');
-
-/** The file is as sensitive as the admin kubeconfig next to it. */
-export const writeConsoleAddress = (dir: string, address: ConsoleAddress): Promise<void> =>
-  writeFile(addressFile(dir), JSON.stringify(address), { mode: 0o600 });
+/** Resolves to the console's confirmation. */
+export type SendCommand = (command: ControlCommand) => Promise<string>;
 
 const faultCommand =
   (kind: Fault) =>
@@ -53,7 +41,7 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
     command: () => ({ type: 'controllers', isRunning: false }),
   },
   'lag-watches': { argumentType: 'nothing', command: () => ({ type: 'lag' }) },
-  restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file: resolve(file) }) },
+  restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file }) },
 };
 
 const usage = `expected one of ${Object.keys(subcommands).join(', ')}`;
@@ -63,10 +51,11 @@ const argumentErrors = {
   breakpoint: `specify where to hold the next write: ${breakpoints.join(', ')}`,
 } as const;
 
-export async function runControlCommand([
-  first = '',
-  ...words
-]: readonly string[]): Promise<number> {
+export async function runControlCommand(
+  [first = '', ...words]: readonly string[],
+  host: ClientHost,
+  send: SendCommand,
+): Promise<number> {
   // `mend` is an alias of `heal`.
   const name = first === 'mend' ? 'heal' : first;
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
@@ -81,9 +70,8 @@ export async function runControlCommand([
   )
     throw new UsageError(argumentErrors[argumentType]);
   const commands = (argumentType === 'nothing' ? [''] : args).map(command);
-  const address = await readConsoleAddress();
-  for (const each of commands) process.stdout.write(`${await sendCommand(address, each)}\n`);
-  if (name === 'heal' && args.includes('all')) await waitForLeader();
+  for (const each of commands) host.stdout(`${await send(each)}\n`);
+  if (name === 'heal' && args.includes('all')) await waitForLeader(host);
   return 0;
 }
 
@@ -91,8 +79,8 @@ const maxLeaderWaitMs = 30_000;
 const retryMs = 200;
 
 /** Waits until the server is ready, so that the user's next command finds a leader. */
-async function waitForLeader(): Promise<void> {
-  const client = await ApiClient.open(undefined);
+async function waitForLeader(host: ClientHost): Promise<void> {
+  const client = await connect(host, {});
   const deadlineMs = Date.now() + maxLeaderWaitMs;
   try {
     for (;;) {
@@ -102,37 +90,10 @@ async function waitForLeader(): Promise<void> {
       } catch (cause) {
         if (Date.now() >= deadlineMs)
           throw new Error('the members have not elected a leader yet', { cause });
-        await sleep(retryMs);
+        await client.pause(retryMs);
       }
     }
   } finally {
     client.close();
   }
-}
-
-async function readConsoleAddress(): Promise<ConsoleAddress> {
-  const file = addressFile(dirname(resolve(process.env['KUBECONFIG'] ?? '.')));
-  try {
-    // Safe because `writeConsoleAddress` wrote this file.
-    return JSON.parse(await readFile(file, 'utf8')) as ConsoleAddress;
-  } catch (cause) {
-    const advice = 'run the export KUBECONFIG line that it printed';
-    throw new Error(`cannot find a running frontdesk learn: ${advice}`, { cause });
-  }
-}
-
-/** Resolves to the console's confirmation. */
-async function sendCommand(
-  { url, cookie }: ConsoleAddress,
-  command: ControlCommand,
-): Promise<string> {
-  const headers = { 'Content-Type': 'application/json', Cookie: cookie };
-  const request = { method: 'POST', headers, body: JSON.stringify(command) };
-  const response = await fetch(new URL('commands', url), request).catch((cause: unknown) => {
-    throw new Error('frontdesk learn is no longer running', { cause });
-  });
-  // Safe because the console's confirmations and errors have this shape.
-  const { message } = (await response.json()) as { message: string };
-  if (!response.ok) throw new Error(message);
-  return message;
 }

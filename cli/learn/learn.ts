@@ -17,7 +17,9 @@ import { freePorts } from '../../runtime/net/free-ports.js';
 import { startTcpProxy } from './tcp-proxy.js';
 import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
-import { runControlCommand, writeConsoleAddress } from './control-commands.js';
+import { createLocalHost } from '../client/local-host.js';
+import { sendToConsole, writeConsoleAddress } from './console-address.js';
+import { runControlCommand } from './control-commands.js';
 import type { MemberState } from '../../console/events.js';
 
 const connectTimeoutMs = 60_000;
@@ -25,7 +27,8 @@ const historyCheckMs = 10_000;
 
 export async function learn(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(learnFlags, argv, process.env);
-  if (positionals.length > 0) return runControlCommand(positionals);
+  if (positionals.length > 0)
+    return runControlCommand(positionals, createLocalHost(), sendToConsole);
   const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false });
   // SIGHUP means that the terminal was closed.
   process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));

@@ -1,21 +1,10 @@
-// A small API client for the server and credentials of a kubeconfig's current context.
-import { Agent as HttpAgent, request, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
-import { checkServerIdentity } from 'node:tls';
-import {
-  basicAuthorization,
-  impersonationHeaders,
-  readCredentials,
-  readServerEndpoint,
-  type RequestHeaders,
-  type ServerEndpoint,
-} from '../../apiserver/kubeconfig/connection.js';
+// A small API client. Its transport knows the server and the credentials.
+import { setTimeout as delay } from 'node:timers/promises';
+import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import { isJsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
-import { readClientConfig, type ClientConfig, type ConfigOverrides } from './kubeconfig-loader.js';
-import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
+import type { ClientTransport, HttpResponse } from './transport.js';
 
 export interface ApiResponse {
   readonly code: number;
@@ -31,46 +20,38 @@ export interface ApiRequest {
   readonly body?: string;
 }
 
+export interface ApiClientOptions {
+  /** The namespace of the kubeconfig's context. */
+  readonly namespace: string;
+  readonly userAgent?: string;
+  /** Ends the client's requests and waits. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 export class ServerError extends Error {
   readonly code: number;
-  constructor(code: number, message: string) {
+  /** The paths of the fields that the Status names as causes, such as `spec.ports[0].port`. */
+  readonly fields: readonly string[];
+
+  constructor(code: number, message: string, fields: readonly string[] = []) {
     super(message);
     this.name = 'ServerError';
     this.code = code;
+    this.fields = fields;
   }
-}
-
-/** The connections and headers that belong to one set of credentials. */
-interface Session {
-  readonly agent: HttpAgent;
-  readonly headers: RequestHeaders;
-  readonly expiresAtMs: number;
 }
 
 export class ApiClient {
-  readonly #config: ClientConfig;
-  readonly #server: ServerEndpoint;
-  #session: Session;
-  #renewal: Promise<void> | undefined;
+  readonly namespace: string;
+  readonly #transport: ClientTransport;
+  readonly #userAgent: string;
+  readonly #signal: AbortSignal;
 
-  private constructor(config: ClientConfig, server: ServerEndpoint, session: Session) {
-    this.#config = config;
-    this.#server = server;
-    this.#session = session;
-  }
-
-  /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
-  static async open(path: string | undefined, overrides?: ConfigOverrides): Promise<ApiClient> {
-    return ApiClient.with(await readClientConfig(path, overrides));
-  }
-
-  static async with(config: ClientConfig): Promise<ApiClient> {
-    const server = await readServerEndpoint(config.cluster);
-    return new ApiClient(config, server, await openSession(config, server));
-  }
-
-  get namespace(): string {
-    return this.#config.namespace;
+  constructor(transport: ClientTransport, options: ApiClientOptions) {
+    this.namespace = options.namespace;
+    this.#transport = transport;
+    this.#userAgent = options.userAgent ?? 'frontdesk/0.1';
+    this.#signal = options.signal ?? new AbortController().signal;
   }
 
   /** Returns the parsed body. Throws a ServerError if the request fails. */
@@ -80,130 +61,83 @@ export class ApiClient {
   }
 
   async send(apiRequest: ApiRequest): Promise<ApiResponse> {
-    const response = await this.#startRequest(apiRequest);
-    const body = await readBody(response);
-    const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, errorMessage(body, code));
-    const warnings = response.headersDistinct['warning'] ?? [];
-    return { code, body, warnings: warnings.map(warningText) };
+    const response = await this.#request(apiRequest);
+    const warnings = response.warnings.map(warningText);
+    return { code: response.code, body: await readBody(response), warnings };
+  }
+
+  /** Yields the text of a streaming response as it arrives. */
+  async *stream(apiRequest: ApiRequest): AsyncGenerator<string> {
+    yield* decodeBody(await this.#request(apiRequest));
   }
 
   /** Yields the lines of a streaming response as they arrive. */
   async *lines(apiRequest: ApiRequest): AsyncGenerator<string> {
-    const response = await this.#startRequest(apiRequest);
-    const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, errorMessage(await readBody(response), code));
-    response.setEncoding('utf8');
     let partialLine = '';
-    for await (const chunk of response) {
-      const lines = `${partialLine}${String(chunk)}`.split('\n');
+    for await (const text of this.stream(apiRequest)) {
+      const lines = `${partialLine}${text}`.split('\n');
       partialLine = lines.pop() ?? '';
       yield* lines.filter((line) => line !== '');
     }
   }
 
+  /** Waits between two polls. Rejects when the client's signal aborts. */
+  pause(durationMs: number): Promise<void> {
+    return delay(durationMs, undefined, { signal: this.#signal });
+  }
+
   close(): void {
-    this.#session.agent.destroy();
+    this.#transport.close();
   }
 
-  /** Runs the exec plugin again, once for all concurrent requests. */
-  async #renew(): Promise<void> {
-    try {
-      // The old agent may still serve a watch. Its idle sockets do not keep the process alive.
-      this.#session = await openSession(this.#config, this.#server);
-    } finally {
-      this.#renewal = undefined;
-    }
-  }
-
-  async #startRequest(apiRequest: ApiRequest): Promise<IncomingMessage> {
-    if (Date.now() >= this.#session.expiresAtMs) await (this.#renewal ??= this.#renew());
-    const { url, host, port } = this.#server;
-    const { agent, headers } = this.#session;
-    // With a string body, Node.js would encode the header bytes as UTF-8 a second time.
-    const body = apiRequest.body === undefined ? undefined : Buffer.from(apiRequest.body);
-    return new Promise((resolve, reject) => {
-      const outgoing = request(
-        {
-          agent,
-          protocol: url.protocol,
-          host,
-          port,
-          defaultPort: url.protocol === 'https:' ? 443 : 80,
-          method: apiRequest.method ?? 'GET',
-          path: `${url.pathname.replace(/\/$/, '')}${apiRequest.path}`,
-          headers: {
-            Accept: apiRequest.accept ?? 'application/json',
-            'User-Agent': 'frontdesk/0.1',
-            ...headers,
-            ...(body !== undefined && {
-              'Content-Type': apiRequest.contentType ?? 'application/json',
-              'Content-Length': body.length,
-            }),
-          },
-        },
-        resolve,
-      );
-      outgoing.once('error', reject);
-      outgoing.end(body);
+  async #request(apiRequest: ApiRequest): Promise<HttpResponse> {
+    const { method = 'GET', path, body } = apiRequest;
+    const { accept = 'application/json', contentType = 'application/json' } = apiRequest;
+    this.#signal.throwIfAborted();
+    const response = await this.#transport.request({
+      method,
+      path,
+      headers: {
+        Accept: accept,
+        'User-Agent': this.#userAgent,
+        ...(body !== undefined && { 'Content-Type': contentType }),
+      },
+      body: body === undefined ? undefined : Buffer.from(body),
+      signal: this.#signal,
     });
+    if (response.code >= 400) throw toServerError(await readBody(response), response.code);
+    return response;
   }
 }
 
-async function openSession(config: ClientConfig, server: ServerEndpoint): Promise<Session> {
-  const { url, serverName, ca, skipsVerification } = server;
-  const impersonation = impersonationHeaders(config.user);
-  const isTls = url.protocol === 'https:';
-  // Like kubectl, the client never sends the user's credentials over plain HTTP.
-  const credentials = isTls ? await obtainCredentials(config, ca) : {};
-  const { authorization = authorizationInUrl(url), keyPair, expiresAtMs = Infinity } = credentials;
-  const agent = isTls
-    ? new HttpsAgent({
-        ...clientTlsOptions({ ca, cert: keyPair?.certificate, key: keyPair?.key }),
-        keepAlive: true,
-        rejectUnauthorized: !skipsVerification,
-        servername: serverNameOf(serverName),
-        checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
-      })
-    : new HttpAgent({ keepAlive: true });
-  const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
-  return { agent, headers, expiresAtMs };
+async function* decodeBody({ body }: HttpResponse): AsyncGenerator<string> {
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  for await (const chunk of body) yield decoder.decode(chunk, { stream: true });
+  yield decoder.decode();
 }
 
-/** As in kubectl, the exec plugin runs only if the user has no other credentials. */
-async function obtainCredentials(
-  { user, cluster }: ClientConfig,
-  ca: string | undefined,
-): Promise<ExpiringCredentials> {
-  const credentials = await readCredentials(user);
-  if (user.exec === undefined || Object.keys(credentials).length > 0) return credentials;
-  return runExecPlugin(user.exec, cluster, ca);
-}
-
-const authorizationInUrl = ({ username, password }: URL): string | undefined =>
-  username === ''
-    ? undefined
-    : basicAuthorization(decodeURIComponent(username), decodeURIComponent(password));
-
-async function readBody(response: IncomingMessage): Promise<string> {
-  response.setEncoding('utf8');
-  let text = '';
-  for await (const chunk of response) text += String(chunk);
-  return text;
+async function readBody(response: HttpResponse): Promise<string> {
+  let body = '';
+  for await (const text of decodeBody(response)) body += text;
+  return body;
 }
 
 /** The body is usually a Status, in JSON or YAML. */
-function errorMessage(body: string, code: number): string {
+function toServerError(body: string, code: number): ServerError {
   try {
     const status = readDocuments(Buffer.from(body))[0]?.value;
     if (isJsonObject(status) && typeof status['message'] === 'string') {
       const reason = typeof status['reason'] === 'string' ? ` (${status['reason']})` : '';
-      return `error from server${reason}: ${status['message']}`;
+      const fields = getObjects(status, 'details', 'causes').flatMap(({ field }) =>
+        typeof field === 'string' ? [field] : [],
+      );
+      return new ServerError(code, `error from server${reason}: ${status['message']}`, fields);
     }
   } catch {
     // Any other body is shown as it is.
   }
-  return `error from server: ${body.trim() === '' ? `status ${code}` : body.trim()}`;
+  const text = body.trim() === '' ? `status ${code}` : body.trim();
+  return new ServerError(code, `error from server: ${text}`);
 }
 
 /** Extracts the text of `299 - "text"`. The header is UTF-8, which Node.js reads as Latin-1. */

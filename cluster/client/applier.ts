@@ -1,7 +1,6 @@
 // Applies a set of manifests as `kubectl apply` does.
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { UsageError } from '../flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/apply-order.js';
 import { ServerError, type ApiClient } from './api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
@@ -117,7 +116,7 @@ export class Applier {
           this.#crds.splice(this.#crds.indexOf(crd), 1);
           throw error;
         }
-        await delay(crdPollIntervalMs);
+        await this.#client.pause(crdPollIntervalMs);
         this.#resources.invalidate(object.apiVersion);
       }
     }

@@ -1,15 +1,10 @@
 // Reads the manifests that -f names, and determines which API object each one addresses.
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.js';
-import { describeFailure } from '../describe-failure.js';
 import { checkName, type ServedResource } from './rest-mapper.js';
 import { inApplyOrder } from '../server/initial-objects/apply-order.js';
-import { expandGlob, findManifestFiles } from '../server/initial-objects/glob.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
-import { UsageError } from '../flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
   decodeText,
@@ -33,19 +28,31 @@ export interface ManifestLocations {
   readonly recursive?: boolean | undefined;
 }
 
+/** Where the files come from. local-manifests.ts reads those of this machine. */
+export interface ManifestInputs {
+  readonly exists: (path: string) => boolean;
+  /** Yields the files that one argument of -f names. Throws if it names none. */
+  readonly read: (
+    argument: string,
+    recursive: boolean,
+  ) => AsyncIterable<[name: string, bytes: Uint8Array]>;
+  readonly onWarning: (text: string) => void;
+}
+
 /** Throws if a path does not exist, or if the files are valid but hold no objects. */
-export async function loadManifests({
-  filename,
-  recursive = false,
-}: ManifestLocations): Promise<ManifestSet> {
+export async function readManifestSet(
+  { filename, recursive = false }: ManifestLocations,
+  inputs: ManifestInputs,
+): Promise<ManifestSet> {
   if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
   const files: SourceManifest[][] = [];
   const errors: ManifestError[] = [];
   // The name of an existing file may contain a comma.
-  for (const argument of existsSync(filename) ? [filename] : filename.split(',')) {
-    for await (const [name, bytes] of readInputs(argument, recursive)) {
+  for (const argument of inputs.exists(filename) ? [filename] : filename.split(',')) {
+    if (argument === '') throw new UsageError('a file name given with -f may not be empty');
+    for await (const [name, bytes] of inputs.read(argument, recursive)) {
       try {
-        files.push(readManifestFile(bytes, name));
+        files.push(readManifestFile(bytes, name, inputs));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
         errors.push(error);
@@ -57,14 +64,16 @@ export async function loadManifests({
   return { manifests, errors };
 }
 
-function readManifestFile(bytes: Uint8Array, name: string): SourceManifest[] {
+function readManifestFile(
+  bytes: Uint8Array,
+  name: string,
+  { onWarning }: ManifestInputs,
+): SourceManifest[] {
   const directory = shellQuote(dirname(name));
   const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
   let manifests: SourceManifest[];
   try {
-    const documents = readDocuments(bytes, name, (text) =>
-      process.stderr.write(`Warning: ${text}\n`),
-    );
+    const documents = readDocuments(bytes, name, onWarning);
     manifests = documents.flatMap(({ value, document, line }, index) => {
       const sourceOfKey = (key: string): string | undefined => {
         const found = findKeyLine(bytes, key, line, documents[index + 1]?.line);
@@ -105,30 +114,6 @@ export function sourceOfError(error: unknown, { source, sourceOfKey }: SourceMan
   return (key === undefined ? undefined : sourceOfKey?.(key)) ?? source;
 }
 
-async function* readInputs(
-  argument: string,
-  recursive: boolean,
-): AsyncGenerator<[name: string, bytes: Uint8Array]> {
-  if (argument === '') throw new UsageError('a file name given with -f may not be empty');
-  if (argument === '-') yield ['standard input', await buffer(process.stdin)];
-  else if (/^https?:\/\//.test(argument)) yield [argument, await download(argument)];
-  else {
-    const paths = await expandGlob(argument);
-    if (paths.length === 0) throw new Error(`${argument} does not exist`);
-    for (const file of await findManifestFiles(paths, { recursive }))
-      yield [file, await readFile(file)];
-  }
-}
-
-async function download(url: string): Promise<Uint8Array> {
-  const response = await fetch(url).catch((error: unknown) => {
-    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    throw new Error(`cannot read ${url}: ${errorMessage(cause)}`, { cause });
-  });
-  if (!response.ok) throw new Error(`cannot read ${url}: the server returned ${response.status}`);
-  return new Uint8Array(await response.arrayBuffer());
-}
-
 /** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */
 export function nameOf({ metadata }: KubeObject): string {
   const name = stringField(metadata.name, 'name');
@@ -162,12 +147,6 @@ function stringField(value: Json | undefined, field: string): string {
   if (value === undefined || value === null) return '';
   if (typeof value !== 'string') throw new UsageError(`metadata.${field} must be a string`);
   return value;
-}
-
-/** Prints an error, prefixed with the position of the manifest that caused it. */
-export function reportError(error: unknown, source?: string): void {
-  const prefix = source === undefined ? '' : `${source}: `;
-  process.stderr.write(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
 }
 
 /** The suffix of a result line in each --dry-run mode, as kubectl prints it. */

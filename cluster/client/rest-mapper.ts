@@ -1,6 +1,6 @@
 // Maps resource names and kinds to API resources through discovery, and builds their URL paths.
 import { ServerError, type ApiClient } from './api-client.js';
-import { UsageError } from '../flags/config.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, jest } from '@jest/globals';
-import { runControlCommand, writeConsoleAddress } from '../../cli/learn/control-commands.js';
+import { writeConsoleAddress } from '../../cli/learn/console-address.js';
+import { learn } from '../../cli/learn/learn.js';
 
 it.each(['heal', 'mend'])(
   'learn %s heals one member, or all and waits for a leader',
@@ -31,8 +32,8 @@ it.each(['heal', 'mend'])(
         clusters: [{ name: 'learn', cluster: { server: url } }],
       };
       await writeFile(join(dir, 'kubeconfig'), JSON.stringify(kubeconfig));
-      await runControlCommand([name, 'member-2']);
-      await runControlCommand([name]);
+      await learn([name, 'member-2']);
+      await learn([name]);
       expect(received).toEqual([
         { type: 'heal', member: 'member-2' },
         { type: 'heal', member: 'all' },

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { isJsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
-import { ApiClient } from '../../../cluster/client/api-client.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
 import { Command } from '../../command.js';
 import { isRead, isUserRequest } from '../history.js';
 import type { TrySettings } from '../options.js';
@@ -144,7 +144,7 @@ class Release {
 
   /** Returns the chart's objects, with its hooks and CRDs, or none if it cannot be rendered. */
   async #render(trial: Trial, verb: 'install' | 'upgrade', args: readonly string[]) {
-    const client = await ApiClient.open(trial.kubeconfigPath);
+    const client = await openClient(trial.kubeconfigPath);
     const version = await client.json({ path: '/version' }).finally(() => {
       client.close();
     });

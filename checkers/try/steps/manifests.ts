@@ -3,7 +3,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../apiserver/pki/pki.js';
-import { ApiClient } from '../../../cluster/client/api-client.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
 import { Applier } from '../../../cluster/client/applier.js';
 import { sourceOfError, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
@@ -42,7 +42,7 @@ async function applyAll(
   { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
   manifests: readonly SourceManifest[],
 ): Promise<{ accepted: SourceManifest[]; errors: string[] }> {
-  const client = await ApiClient.open(kubeconfigPath);
+  const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const applier = new Applier(client, {
     // With phases, the server's warnings are findings.

@@ -1,5 +1,5 @@
 // Reads the inputs of a run before its cluster starts, and chooses the step of each phase.
-import { loadManifests } from '../../../cluster/client/manifests.js';
+import { loadManifests } from '../../../cluster/client/local-manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { renderKustomization } from '../../kustomize.js';
 import type { TrySettings } from '../options.js';

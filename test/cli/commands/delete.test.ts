@@ -3,6 +3,7 @@ import { ApiClient } from '../../../cluster/client/api-client.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });
 const remaining = async (): Promise<string[]> =>
@@ -83,7 +84,7 @@ it('delete waits for finalizers only with --wait', async () => {
   await cli.apply(held(['example.com/hold']));
   expect((await cli.run('delete', 'cm', 'c')).code).toBe(0);
   expect((await cli.run('delete', 'cm', 'c', '--wait', '--dry-run=server')).code).toBe(0);
-  const client = await ApiClient.open(cli.kubeconfigPath());
+  const client = await openClient(cli.kubeconfigPath());
   const reads = jest.spyOn(ApiClient.prototype, 'json');
   const path = '/api/v1/namespaces/default/configmaps/c';
   const waiting = cli.run('delete', 'cm', 'c', '--wait');

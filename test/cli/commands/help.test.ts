@@ -89,7 +89,7 @@ describe('completion', () => {
     expect(await complete('snapshot', 're')).toEqual(['restore']);
     expect(await complete('serve', '--in-m')).toEqual(['--in-memory']);
     expect(await complete('--in-m')).toEqual(['--in-memory']);
-    expect(await complete('get', '--out')).toEqual(['--output=']);
+    expect(await complete('get', '--out')).toEqual(['--output=', '--output-watch-events']);
     expect(await complete('help', 'et')).toEqual(['etcd']);
   });
 

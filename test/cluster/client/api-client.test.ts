@@ -6,7 +6,7 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ApiClient } from '../../../cluster/client/api-client.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
 import { readClientConfig } from '../../../cluster/client/kubeconfig-loader.js';
 import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
 import { atRevision } from '../../../cli/history/at.js';
@@ -78,7 +78,7 @@ users: [{ name: a, user: ${JSON.stringify(user)} }]
 }
 
 async function send(...config) {
-  const client = await ApiClient.open(await write(...config));
+  const client = await openClient(await write(...config));
   try {
     return await client.json({ method: 'POST', path: '/api', body: '{}' });
   } finally {
@@ -148,7 +148,7 @@ describe('ApiClient', () => {
   });
 
   it('decodes warnings as UTF-8, and treats an empty namespace as default', async () => {
-    const client = await ApiClient.open(await write({}));
+    const client = await openClient(await write({}));
     expect((await client.send({ path: '/api' })).warnings).toEqual(['"größe"']);
     expect(client.namespace).toBe('default');
     client.close();
@@ -198,7 +198,7 @@ describe('an exec plugin', () => {
     const path = await write(user, { extensions });
     const past = atRevision(await readClientConfig(path), 7, { back: '' });
     await writeFile(path, formatKubeconfig(past, 'past'));
-    (await ApiClient.open(path)).close();
+    (await openClient(path)).close();
     expect((await pluginInputs())[0].spec.cluster).toEqual({
       server: past.cluster.server,
       'tls-server-name': 'kubernetes',

@@ -1,0 +1,80 @@
+// The part of the command table that talks to a server. These commands use only their host, so the
+// playground runs them too.
+import type { ClientCommand } from './client/flags.js';
+import type { ClientHost } from './client/host.js';
+import type { Command } from './command.js';
+import { helpOf } from './help-of.js';
+
+export type RunClientCommand = (argv: readonly string[], host: ClientHost) => Promise<number>;
+
+const clientFlags =
+  (command: ClientCommand): Command['flags'] =>
+  async () =>
+    (await import('./client/flags.js')).flagsForCommand(command);
+
+export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>> = {
+  apply: {
+    group: 'Work with objects',
+    usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
+    summary: 'Create or update objects from manifests.',
+    help: helpOf('apply'),
+    load: async () => (await import('./commands/apply.js')).apply,
+    flags: clientFlags('apply'),
+  },
+  get: {
+    group: 'Work with objects',
+    usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
+    summary: 'Display objects, and watch them with -w.',
+    help: helpOf('get'),
+    load: async () => (await import('./commands/get.js')).get,
+    flags: clientFlags('get'),
+  },
+  delete: {
+    group: 'Work with objects',
+    usage: 'RESOURCE NAME... | RESOURCE -l LABELS | -f FILE|DIR|- [-n NAMESPACE]',
+    summary: 'Delete objects by name, by selector or from manifests.',
+    help: helpOf('delete'),
+    load: async () => (await import('./commands/delete.js')).deleteObjects,
+    flags: clientFlags('delete'),
+  },
+  watch: {
+    group: 'Work with objects',
+    usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
+    summary: 'Watch objects and print the type of each event.',
+    help: helpOf('watch'),
+    load: async () => (await import('./commands/get.js')).watch,
+    flags: clientFlags('watch'),
+  },
+  inspect: {
+    group: 'Explore the store',
+    usage: '[PREFIX] [--watch] [--history KEY]',
+    summary: "Show the store's keys and revisions, or stream changes with --watch.",
+    help: helpOf('inspect'),
+    load: async () => (await import('./commands/inspect.js')).inspect,
+    flags: clientFlags('inspect'),
+  },
+  at: {
+    group: 'Explore the store',
+    usage: 'REVISION|10m|14:30|now',
+    summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
+    help: helpOf('at'),
+    load: async () => (await import('./history/at.js')).at,
+    flags: clientFlags('at'),
+  },
+  log: {
+    group: 'Explore the store',
+    usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
+    summary: 'Show the history of an object: what changed, when, and by whom.',
+    help: helpOf('log'),
+    load: async () => (await import('./history/log.js')).log,
+    flags: clientFlags('log'),
+  },
+  blame: {
+    group: 'Explore the store',
+    usage: 'KIND/NAME [-n NAMESPACE]',
+    summary: 'Show the revision, time and field manager that set each line of an object.',
+    help: helpOf('blame'),
+    load: async () => (await import('./history/blame.js')).blame,
+    flags: clientFlags('blame'),
+  },
+};

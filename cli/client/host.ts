@@ -1,0 +1,64 @@
+// Everything outside the process that a client command uses. local-host.ts provides it on this
+// machine, and the playground's shell provides it in a browser.
+import { ApiClient } from '../../cluster/client/api-client.js';
+import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
+import type { ManifestInputs } from '../../cluster/client/manifests.js';
+import type { ClientTransport } from '../../cluster/client/transport.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
+import type { Screen } from '../output/screen.js';
+
+export interface ClientHost {
+  /** The name by which the client was called. It starts the User-Agent and the field managers. */
+  readonly name: 'frontdesk' | 'kubectl';
+  readonly stdout: (text: string) => void;
+  readonly stderr: (text: string) => void;
+  /** What stdout is connected to. */
+  readonly screen: Screen;
+  /** Aborts when the user interrupts the command. A process needs none, because it exits. */
+  readonly signal?: AbortSignal;
+  readonly manifests: ManifestInputs;
+  readonly readFile: (path: string) => Promise<Uint8Array>;
+  /** Resolves to the names of a directory's regular files, or to undefined for any other path. */
+  readonly listFiles: (path: string) => Promise<readonly string[] | undefined>;
+  readonly kubeconfigs: Kubeconfigs;
+  readonly connect: (config: ClientConfig) => Promise<ClientTransport>;
+}
+
+export interface Kubeconfigs {
+  /** The value of $KUBECONFIG, or '' if it is unset. */
+  readonly current: string;
+  /** Without a `path`, it reads the current or the default kubeconfig. */
+  readonly read: (path: string | undefined, overrides: ConfigOverrides) => Promise<ClientConfig>;
+  /** Resolves to the path of the new file. */
+  readonly writeTemporary: (config: ClientConfig, contextName: string) => Promise<string>;
+  /** Returns the directory that `writeTemporary` created for a file, if it created one. */
+  readonly temporaryDirectoryOf: (path: string) => string | undefined;
+}
+
+export async function createClient(host: ClientHost, config: ClientConfig): Promise<ApiClient> {
+  return new ApiClient(await host.connect(config), {
+    namespace: config.namespace,
+    userAgent: `${host.name}/0.1`,
+    signal: host.signal,
+  });
+}
+
+/** Returns a client of the server that --kubeconfig, --context and --as select. */
+export async function connect(
+  host: ClientHost,
+  flags: ConfigOverrides & { readonly kubeconfig?: string | undefined },
+): Promise<ApiClient> {
+  return createClient(host, await host.kubeconfigs.read(flags.kubeconfig, flags));
+}
+
+/** Prints an error, prefixed with the position of the manifest that caused it. */
+export function reportError(host: ClientHost, error: unknown, source?: string): void {
+  // An interruption ends the command, and is not the error of one object.
+  host.signal?.throwIfAborted();
+  const prefix = source === undefined ? '' : `${source}: `;
+  host.stderr(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
+}
+
+export function reportWarning(host: ClientHost, text: string): void {
+  host.stderr(`Warning: ${text}\n`);
+}

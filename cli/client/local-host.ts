@@ -1,0 +1,49 @@
+// The client commands' host on this machine: the process's streams, its files and the network.
+import { mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { HttpTransport } from '../../cluster/client/http-transport.js';
+import { readClientConfig, type ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
+import { localInputs } from '../../cluster/client/local-manifests.js';
+import { stdoutScreen } from '../output/screen.js';
+import type { ClientHost } from './host.js';
+import { formatKubeconfig } from './kubeconfig-writer.js';
+
+const tempDirPrefix = 'frontdesk-at-';
+
+export const createLocalHost = (): ClientHost => ({
+  name: 'frontdesk',
+  stdout: (text) => process.stdout.write(text),
+  stderr: (text) => process.stderr.write(text),
+  // A terminal can be resized during a watch.
+  get screen() {
+    return stdoutScreen();
+  },
+  manifests: localInputs,
+  readFile: (path) => readFile(path),
+  listFiles,
+  kubeconfigs: {
+    current: process.env['KUBECONFIG'] ?? '',
+    read: readClientConfig,
+    writeTemporary,
+    temporaryDirectoryOf,
+  },
+  connect: (config) => HttpTransport.open(config),
+});
+
+async function listFiles(path: string): Promise<readonly string[] | undefined> {
+  if (!(await stat(path)).isDirectory()) return undefined;
+  const entries = await readdir(path, { withFileTypes: true });
+  return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
+}
+
+async function writeTemporary(config: ClientConfig, contextName: string): Promise<string> {
+  const file = join(await mkdtemp(join(tmpdir(), tempDirPrefix)), 'kubeconfig');
+  await writeFile(file, formatKubeconfig(config, contextName), { mode: 0o600 });
+  return file;
+}
+
+function temporaryDirectoryOf(path: string): string | undefined {
+  const dir = dirname(path);
+  return dirname(dir) === tmpdir() && basename(dir).startsWith(tempDirPrefix) ? dir : undefined;
+}

@@ -1,0 +1,43 @@
+// Reaches the console of a running `frontdesk learn`. Its URL and session cookie are in a file next
+// to $KUBECONFIG.
+import { readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import type { ControlCommand } from '../../console/events.js';
+
+interface ConsoleAddress {
+  readonly url: string;
+  readonly cookie: string;
+}
+
+const addressFile = (dir: string): string => join(dir, 'page.json');
+
+/** The file is as sensitive as the admin kubeconfig next to it. */
+export const writeConsoleAddress = (dir: string, address: ConsoleAddress): Promise<void> =>
+  writeFile(addressFile(dir), JSON.stringify(address), { mode: 0o600 });
+
+async function readConsoleAddress(): Promise<ConsoleAddress> {
+  const file = addressFile(dirname(resolve(process.env['KUBECONFIG'] ?? '.')));
+  try {
+    // Safe because `writeConsoleAddress` wrote this file.
+    return JSON.parse(await readFile(file, 'utf8')) as ConsoleAddress;
+  } catch (cause) {
+    const advice = 'run the export KUBECONFIG line that it printed';
+    throw new Error(`cannot find a running frontdesk learn: ${advice}`, { cause });
+  }
+}
+
+/** Resolves to the console's confirmation. */
+export async function sendToConsole(command: ControlCommand): Promise<string> {
+  const { url, cookie } = await readConsoleAddress();
+  // The console's process has another working directory.
+  const sent = command.type === 'restore' ? { ...command, file: resolve(command.file) } : command;
+  const headers = { 'Content-Type': 'application/json', Cookie: cookie };
+  const request = { method: 'POST', headers, body: JSON.stringify(sent) };
+  const response = await fetch(new URL('commands', url), request).catch((cause: unknown) => {
+    throw new Error('frontdesk learn is no longer running', { cause });
+  });
+  // Safe because the console's confirmations and errors have this shape.
+  const { message } = (await response.json()) as { message: string };
+  if (!response.ok) throw new Error(message);
+  return message;
+}

@@ -1,0 +1,25 @@
+// How the API client reaches a server. http-transport.ts uses the network, and the playground sends
+// the requests to a Web Worker.
+
+export interface HttpRequest {
+  readonly method: string;
+  /** The path and query, relative to the server's URL. */
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array | undefined;
+  /** Ends the request. The promise of the response, or its body, then rejects. */
+  readonly signal: AbortSignal;
+}
+
+export interface HttpResponse {
+  readonly code: number;
+  /** The values of the Warning headers. Each character stands for one byte. */
+  readonly warnings: readonly string[];
+  readonly body: AsyncIterable<Uint8Array>;
+}
+
+export interface ClientTransport {
+  /** Adds the credentials, and resolves when the head of the response has arrived. */
+  request(request: HttpRequest): Promise<HttpResponse>;
+  close(): void;
+}

@@ -1,0 +1,17 @@
+// The link to a page that embeds the console next to terminals, as the playground does.
+import { signal } from '@preact/signals';
+
+export interface Embedder {
+  /** Shows a terminal and runs the command there. The second one is for commands that keep running. */
+  runCommand(command: string, terminal: 'first' | 'second'): void;
+  /** Presses Ctrl-C in the second terminal, if it is open. */
+  interruptSecondTerminal(): void;
+  /** Receives the number of the open lesson, from 1. */
+  onLessonChange?(lesson: number | undefined): void;
+}
+
+/** While this is set, each lesson step has a Run button. */
+export const embedder = signal<Embedder | undefined>(undefined);
+
+/** The embedding page sets this to open a lesson. It runs no command. */
+export const requestedLesson = signal<number | undefined>(undefined);

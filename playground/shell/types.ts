@@ -1,0 +1,54 @@
+// What the shell needs from the page, and what it gives to the page's terminal and editor.
+import type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
+import type { ControlCommand } from '../../console/events.js';
+
+export type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
+
+/** The cluster that the shell's commands act on. Each method rejects with a message for the user. */
+export interface ShellHost {
+  /** Sends a request to a running member, as the administrator. */
+  request(request: HttpRequest): Promise<HttpResponse>;
+  /** Executes a console command other than `restore` and `link`, and resolves to its confirmation. */
+  control(command: ControlCommand): Promise<string>;
+  saveSnapshot(): Promise<Uint8Array>;
+  /** Resolves to a confirmation when the members serve reads again. */
+  restoreSnapshot(snapshot: Uint8Array): Promise<string>;
+}
+
+/** A terminal emulator, such as xterm.js. */
+export interface Terminal {
+  /** The text has escape sequences, and its lines end with CRLF. */
+  write(text: string): void;
+  readonly columns: number;
+  onBusyChange?(isBusy: boolean): void;
+}
+
+/** The shell of one terminal. It has its own variables and history, and does the line editing. */
+export interface Session {
+  readonly isBusy: boolean;
+  /** Receives keys and pasted text. */
+  input(data: string): void;
+  /** Runs a line as if it were typed, after any running command. Resolves to its exit code. */
+  run(line: string): Promise<number>;
+  /** Saves the text as manifest.yaml, and runs `frontdesk apply -f manifest.yaml`. */
+  apply(text: string): Promise<ApplyResult>;
+  /** Does what Ctrl-C does. */
+  interrupt(): void;
+  close(): void;
+}
+
+export interface ApplyResult {
+  readonly exitCode: number;
+  /** One line for each object that was applied, such as `pod/web created`. */
+  readonly output: string;
+  readonly problems: readonly Problem[];
+}
+
+export interface Problem {
+  readonly severity: 'error' | 'warning';
+  readonly message: string;
+  /** The line of the text, from 1. */
+  readonly line: number | undefined;
+}
+
+export const maxManifestBytes = 2 ** 20;
