@@ -32,6 +32,8 @@ export interface Case {
   readonly programs?: readonly string[];
   /** Additional flags for the server. */
   readonly flags?: readonly string[];
+  /** Runs this many API servers of each target on a real etcd, with the load spread over them. */
+  readonly serversOnEtcd?: number;
   /** Each round gets a new server. By default, all rounds of a case share one. */
   readonly needsNewServer?: boolean;
   /** Limits the rounds of a slow case, unless --rounds is given. */
@@ -45,7 +47,10 @@ export function median(values: readonly number[]): number {
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-interface LoadOptions extends Pick<Case, 'name' | 'isOptional' | 'targets'> {
+export interface LoadOptions extends Pick<
+  Case,
+  'name' | 'isOptional' | 'targets' | 'programs' | 'serversOnEtcd'
+> {
   readonly label: string;
   /** The number of requests in a round. */
   readonly count?: number;

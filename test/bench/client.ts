@@ -114,13 +114,15 @@ class Connection {
 }
 
 export class Client {
-  readonly #port: number;
+  readonly #ports: readonly number[];
   readonly #secureContext: SecureContext;
   readonly #all = new Set<Connection>();
   readonly #idle: Connection[] = [];
+  #connectionCount = 0;
 
-  constructor(port: number, ca: string) {
-    this.#port = port;
+  /** Connections alternate between the ports. */
+  constructor(ports: readonly number[], ca: string) {
+    this.#ports = ports;
     this.#secureContext = createSecureContext({ ca });
   }
 
@@ -196,7 +198,8 @@ export class Client {
   }
 
   async #connect(): Promise<Connection> {
-    const socket = connect(this.#port, '127.0.0.1', { secureContext: this.#secureContext });
+    const port = this.#ports[this.#connectionCount++ % this.#ports.length]!;
+    const socket = connect(port, '127.0.0.1', { secureContext: this.#secureContext });
     const connection = new Connection(socket);
     this.#all.add(connection);
     socket.once('close', () => this.#all.delete(connection));

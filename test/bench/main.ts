@@ -98,7 +98,7 @@ function selectTargets({ servers, against = [], variant = [], profile }: Options
 
 /** Alternates between the targets, so that a change in the machine's speed affects all of them. */
 async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<void> {
-  const { name, flags = [], targets: kinds = ['frontdesk', 'real'] } = benchCase;
+  const { name, targets: kinds = ['frontdesk', 'real'] } = benchCase;
   const order = targets.filter(
     ({ kind, isCurrentBuild, directory }) =>
       kinds.includes(kind) &&
@@ -107,7 +107,7 @@ async function runCase(benchCase: Case, rounds: number, scale: Scale): Promise<v
   );
   const prepared = new Map<Target, { server: Server; run: () => Promise<Measurement[]> }>();
   const prepare = async (target: Target): Promise<void> => {
-    const server = await Server.start(target, name, flags);
+    const server = await Server.start(target, benchCase);
     prepared.set(target, { server, run: await benchCase.prepare(server, scale) });
   };
   if (!benchCase.needsNewServer) await Promise.all(order.map(prepare));

@@ -8,6 +8,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createCa, createServerCertificate } from '../../apiserver/pki/certificates.js';
 import { freePorts } from '../support/free-ports.js';
+import type { Case } from './case.js';
 import { Client, tokens } from './client.js';
 
 /** One column of the report. */
@@ -20,8 +21,8 @@ export interface Target {
   readonly directory?: string;
   /** Where to write the CPU profiles of measured intervals. */
   readonly profileDirectory?: string | undefined;
-  /** Starts the processes. The last one must be the API server. */
-  launch(server: Server, flags: readonly string[]): Promise<void> | void;
+  /** Starts one API server. `flags` has --etcd-servers if it must use a real etcd. */
+  launch(server: Server, flags: readonly string[]): void;
 }
 
 export interface Usage {
@@ -72,22 +73,22 @@ export class Server {
   readonly #serverProcesses: ChildProcess[] = [];
   readonly #clientProcesses: ChildProcess[] = [];
 
-  private constructor(target: Target, port: number, caseName: string) {
+  private constructor(target: Target, ports: readonly number[], caseName: string) {
     this.target = target;
-    this.port = port;
-    this.client = new Client(port, ca.certificate);
+    this.port = ports[0]!;
+    this.client = new Client(ports, ca.certificate);
     this.#caseName = caseName;
     running.add(this);
   }
 
   /** Starts a server with an empty data directory and waits until it is ready. */
-  static async start(target: Target, caseName: string, flags: readonly string[]): Promise<Server> {
-    const server = new Server(target, (await freePorts(1))[0]!, caseName);
+  static async start(target: Target, { name, flags = [], serversOnEtcd }: Case): Promise<Server> {
+    const ports = await freePorts(serversOnEtcd ?? 1);
+    const server = new Server(target, ports, name);
     const { admin, user } = tokens;
     const users = `${admin},${admin},1,system:masters\n${user},${user},2\n`;
     const commonFlags = [
       '--bind-address=127.0.0.1',
-      `--secure-port=${server.port}`,
       `--tls-cert-file=${server.writeFile('serving.crt', serving.certificate)}`,
       `--tls-private-key-file=${server.writeFile('serving.key', serving.key)}`,
       `--token-auth-file=${server.writeFile('tokens.csv', users)}`,
@@ -95,8 +96,14 @@ export class Server {
       '--disable-admission-plugins=ServiceAccount',
     ];
     const startedMs = performance.now();
-    await target.launch(server, [...commonFlags, ...flags]);
-    await retry(() => server.client.getText('/readyz'));
+    if (target.kind === 'real' || serversOnEtcd !== undefined)
+      commonFlags.push(`--etcd-servers=${await server.#startEtcd()}`);
+    for (const port of ports) {
+      target.launch(server, [...commonFlags, `--secure-port=${port}`, ...flags]);
+      const probe = new Client([port], ca.certificate);
+      await retry(() => probe.getText('/readyz'));
+      probe.close();
+    }
     server.startMs = performance.now() - startedMs;
     await retry(() => server.client.getText('/api/v1/namespaces/default'));
     return server;
@@ -174,6 +181,20 @@ export class Server {
     this.client.close();
     for (const child of [...this.#clientProcesses, ...this.#serverProcesses]) child.kill('SIGKILL');
     fs.rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  /** Returns the client URL. */
+  async #startEtcd(): Promise<string> {
+    const [clientUrl, peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+    this.spawnServer('etcd', [
+      '--data-dir=etcd-data',
+      `--listen-client-urls=${clientUrl}`,
+      `--advertise-client-urls=${clientUrl}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster=default=${peerUrl}`,
+    ]);
+    return clientUrl!;
   }
 
   async #callProfiler(command: 'start' | 'stop'): Promise<void> {

@@ -1,11 +1,10 @@
 // The servers that the benchmark compares.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildEarlier } from '../support/earlier-build.js';
-import { freePorts } from '../support/free-ports.js';
 import type { Target } from './server.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -27,10 +26,16 @@ interface BuildOptions {
   readonly profileDirectory?: string | undefined;
 }
 
+/** Each API server on a shared etcd needs a data directory of its own. */
+const commandFor = (flags: readonly string[]): string[] =>
+  flags.some((flag) => flag.startsWith('--etcd-servers='))
+    ? ['apiserver', `--data-dir=data-${randomUUID()}`]
+    : ['serve', '--data-dir=data'];
+
 function frontdeskAt(directory: string, version: string, options: BuildOptions): Target {
   const { name, profileDirectory, flags: ownFlags = [] } = options;
   const nodeFlags = profileDirectory === undefined ? [] : ['--import', sibling('profiler.js')];
-  const serve = [...nodeFlags, join(directory, mainModule), 'serve', '--data-dir=data'];
+  const program = [...nodeFlags, join(directory, mainModule)];
   return {
     name,
     kind: 'frontdesk',
@@ -38,7 +43,12 @@ function frontdeskAt(directory: string, version: string, options: BuildOptions):
     directory,
     profileDirectory,
     launch(server, flags) {
-      server.spawnServer(process.execPath, [...serve, ...flags, ...ownFlags]);
+      server.spawnServer(process.execPath, [
+        ...program,
+        ...commandFor(flags),
+        ...flags,
+        ...ownFlags,
+      ]);
     },
   };
 }
@@ -59,7 +69,7 @@ export function standaloneExecutable(): Target {
     kind: 'frontdesk',
     version: 'the standalone executable',
     launch(server, flags) {
-      server.spawnServer(program, ['serve', '--data-dir=data', ...flags]);
+      server.spawnServer(program, [...commandFor(flags), ...flags]);
     },
   };
 }
@@ -108,19 +118,9 @@ export function realServer(): Target | undefined {
     name: 'kube-apiserver',
     kind: 'real',
     version: `kube-apiserver ${versionOf(apiserver)} with etcd ${versionOf(etcd)}`,
-    async launch(server, flags) {
-      const [clientUrl, peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
-      server.spawnServer(etcd, [
-        '--data-dir=data',
-        `--listen-client-urls=${clientUrl}`,
-        `--advertise-client-urls=${clientUrl}`,
-        `--listen-peer-urls=${peerUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-        `--initial-cluster=default=${peerUrl}`,
-      ]);
+    launch(server, flags) {
       const keyPath = server.writeFile('service-account.key', signingKey);
       server.spawnServer(apiserver, [
-        `--etcd-servers=${clientUrl}`,
         '--authorization-mode=RBAC',
         '--advertise-address=127.0.0.1',
         // The reconciler rejects a loopback address.

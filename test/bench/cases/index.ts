@@ -5,7 +5,7 @@ import { controllers } from './controllers.js';
 import { cold, crdMemory, memory, start } from './new-server.js';
 import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
-import { requestCases } from './requests.js';
+import { etcdCases, requestCases } from './requests.js';
 import { largeSimulation, simulation, simulationScaling } from './simulation.js';
 import { testController } from './test-controller.js';
 
@@ -14,6 +14,7 @@ export const cases: readonly Case[] = [
   tryObjects,
   tryPhases,
   ...requestCases,
+  ...etcdCases,
   list,
   watch,
   controllers,

@@ -1,5 +1,5 @@
 // The CPU time of single requests on a warm server.
-import { loadCase, type Case, type Scale } from '../case.js';
+import { loadCase, type Case, type LoadOptions, type Scale } from '../case.js';
 import type { Request } from '../client.js';
 import {
   buildDeployment,
@@ -30,35 +30,59 @@ function applyDeployment(index: number, replicas: number): Request {
   };
 }
 
-export const requestCases: readonly Case[] = [
-  loadCase({ name: 'create-pod', label: 'Create a Pod', targets, request: createPod }),
-  loadCase({
-    name: 'patch-status',
-    label: "Patch a Pod's status",
-    targets,
-    count: 3500,
-    setUp: createPods,
-    request: (index, scale) => ({
-      method: 'PATCH',
-      path: `${podPath(index, scale)}/status`,
-      contentType: 'application/strategic-merge-patch+json',
-      body: `{"status":{"message":"m${index}"}}`,
-    }),
+const podCreation: LoadOptions = { name: 'create-pod', label: 'Create a Pod', request: createPod };
+const statusPatch: LoadOptions = {
+  name: 'patch-status',
+  label: "Patch a Pod's status",
+  count: 3500,
+  setUp: createPods,
+  request: (index, scale) => ({
+    method: 'PATCH',
+    path: `${podPath(index, scale)}/status`,
+    contentType: 'application/strategic-merge-patch+json',
+    body: `{"status":{"message":"m${index}"}}`,
   }),
+};
+const podRead: LoadOptions = {
+  name: 'get-pod',
+  label: 'Get a Pod',
+  count: 10_000,
+  setUp: createPods,
+  request: (index, scale) => ({ method: 'GET', path: podPath(index, scale) }),
+};
+
+const onEtcd = (load: LoadOptions): LoadOptions => ({
+  ...load,
+  name: `etcd-${load.name}`,
+  label: `${load.label}, on etcd`,
+  programs: ['etcd'],
+  serversOnEtcd: 1,
+});
+
+export const etcdCases: readonly Case[] = [
+  loadCase(onEtcd(podCreation)),
+  loadCase(onEtcd(statusPatch)),
+  loadCase(onEtcd(podRead)),
+  loadCase({
+    ...onEtcd(podCreation),
+    name: 'etcd-two-servers',
+    label: 'Create a Pod, with two API servers on etcd',
+    serversOnEtcd: 2,
+    // A server loads the watch cache of a kind on first use, and ignores its events until then.
+    setUp: ({ client }) => client.sendAll(32, () => ({ method: 'GET', path: paths.pods })),
+  }),
+];
+
+export const requestCases: readonly Case[] = [
+  loadCase({ ...podCreation, targets }),
+  loadCase({ ...statusPatch, targets }),
   loadCase({
     name: 'create-configmap',
     label: 'Create a ConfigMap',
     targets,
     request: createConfigMap,
   }),
-  loadCase({
-    name: 'get-pod',
-    label: 'Get a Pod',
-    targets,
-    count: 10_000,
-    setUp: createPods,
-    request: (index, scale) => ({ method: 'GET', path: podPath(index, scale) }),
-  }),
+  loadCase({ ...podRead, targets }),
   loadCase({
     name: 'custom-resource',
     label: 'Create a custom resource',

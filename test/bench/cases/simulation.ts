@@ -96,7 +96,7 @@ export const simulationScaling: Case = {
         return measureRollout(own, replicas);
       };
       const [smallCount, largeCount] = [scale(1000), scale(10_000)];
-      const other = await Server.start(server.target, 'simulation-scaling', scalingFlags);
+      const other = await Server.start(server.target, simulationScaling);
       const small = await measure(other, smallCount).finally(() => other.stop());
       const large = await measure(server, largeCount);
       const label = `Simulation, ${format(largeCount)} to ${format(smallCount)} Pods`;
