@@ -30,6 +30,8 @@ export interface EtcdClientOptions {
   readonly requestTimeoutMs?: number;
   /** How long a request keeps retrying while no endpoint is reachable. Default 2.5 s. */
   readonly unreachableTimeoutMs?: number;
+  /** Called with the two URLs when the client has moved to another member, and that one responds. */
+  readonly onEndpointChange?: (from: string, to: string) => void;
 }
 
 const retryMs = 200;
@@ -45,18 +47,18 @@ export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueS
   const endpoints = new Endpoints(
     options.endpoints.map((url) => new Endpoint(url, options.tls, clock)),
   );
-  const closed = new AbortController();
-  const token = options.user && new AuthTokenCache(endpoints, options.user, clock, closed.signal);
+  const token = options.user && new AuthTokenCache(endpoints, options.user, clock);
   const limits = {
     requestTimeoutMs: options.requestTimeoutMs ?? 10_000,
     unreachableTimeoutMs: options.unreachableTimeoutMs ?? 2_500,
   };
-  const client = new RetryingClient(endpoints, token, clock, limits, closed);
+  const client = new RetryingClient(endpoints, token, clock, limits);
   const store = new EtcdStore(client, clock, options.prefix);
   const start = clock.monotonic();
   for (;;) {
     try {
       await store.status();
+      store.startFailover(options.onEndpointChange);
       return store;
     } catch (error) {
       const isTimedOut = clock.monotonic() - start >= (options.connectTimeoutMs ?? 10_000);

@@ -22,8 +22,12 @@ const connectTimeoutMs = 2_000;
 
 export class Endpoint {
   readonly url: string;
-  readonly client: Client;
+  /** The unary calls in flight. `reset` and `close` cancel them. */
+  readonly calls = new Set<{ cancel(): void }>();
   readonly #clock: Clock;
+  readonly #createClient: () => Client;
+  #client: Client;
+  #isClosed = false;
 
   /** Throws a TypeError if the URL is invalid. */
   constructor(url: string, tls: EtcdClientTls | undefined, clock: Clock) {
@@ -32,7 +36,7 @@ export class Endpoint {
     const { target, isSecure } = parseEndpoint(url, tls !== undefined);
     const address = ipAddressOf(target);
     const security = isSecure ? tlsCredentials(tls, address) : credentials.createInsecure();
-    this.client = new Client(target, security, {
+    const options = {
       // grpc-js always sends an SNI name, and Node.js 26 rejects an IP address as one.
       ...(address !== undefined && { 'grpc.ssl_target_name_override': 'etcd.invalid' }),
       'grpc.keepalive_time_ms': keepaliveMs,
@@ -49,15 +53,22 @@ export class Endpoint {
       'grpc.enable_http_proxy': 0,
       'grpc.enable_channelz': 0,
       'grpc-node.flow_control_window': 4 * 2 ** 20,
-    });
+    };
+    this.#createClient = () => new Client(target, security, options);
+    this.#client = this.#createClient();
   }
 
-  /** Resolves to true once connecting has succeeded or failed, and to false after a timeout. */
+  get client(): Client {
+    return this.#client;
+  }
+
+  /** Resolves to true once connecting has succeeded or failed, and to false after a timeout or a reset. */
   async settled(): Promise<boolean> {
     const channel = this.client.getChannel();
     const deadline = this.#clock.now() + connectTimeoutMs;
     for (;;) {
       const state = channel.getConnectivityState(true);
+      if (state === connectivityState.SHUTDOWN) return false;
       if (state !== connectivityState.CONNECTING && state !== connectivityState.IDLE) return true;
       const hasStateChanged = await new Promise<boolean>((resolve) => {
         channel.watchConnectivityState(state, deadline, (error) => {
@@ -68,8 +79,21 @@ export class Endpoint {
     }
   }
 
+  /** Gives up a connection that hangs, with its calls. The next call opens a new one. */
+  reset(): void {
+    if (this.#isClosed) return;
+    this.#disconnect();
+    this.#client = this.#createClient();
+  }
+
   close(): void {
-    this.client.close();
+    this.#isClosed = true;
+    this.#disconnect();
+  }
+
+  #disconnect(): void {
+    for (const call of this.calls) call.cancel();
+    this.#client.close();
   }
 }
 

@@ -1,5 +1,6 @@
 // Tracks which of a cluster's endpoints is in use. A failure of the current endpoint advances to
-// the next. A late failure from a previous endpoint is ignored.
+// the next. A late failure from a previous endpoint is ignored. failover.ts handles an endpoint that
+// does not respond at all.
 import type { Endpoint } from './endpoint.js';
 
 export class Endpoints {
@@ -20,6 +21,10 @@ export class Endpoints {
 
   markFailed(failed: Endpoint): void {
     if (this.current === failed) this.#index = (this.#index + 1) % this.all.length;
+  }
+
+  use(endpoint: Endpoint): void {
+    this.#index = this.all.indexOf(endpoint);
   }
 
   close(): void {

@@ -24,6 +24,7 @@ import type { UnaryResult } from './unary-call.js';
 import type { RetryingClient } from './retrying-client.js';
 import { CompactRevisionFinder } from './compact-revision.js';
 import type { Endpoint } from './endpoint.js';
+import { monitorEndpoints } from './failover.js';
 import { rangeRequest, txnRequest } from './requests.js';
 import { Watches } from './watches.js';
 
@@ -55,6 +56,18 @@ export class EtcdStore implements KeyValueStore {
     this.#client = client;
     this.#watches = new Watches(client, clock, prefix);
     this.#probeKey = prefix === undefined ? firstKey : Buffer.from(prefix);
+  }
+
+  /** From now on, keeps the calls and the watches on a member that works. */
+  startFailover(onEndpointChange?: (from: string, to: string) => void): void {
+    const { endpoints } = this.#client;
+    if (endpoints.all.length === 1) return;
+    let previous = endpoints.current;
+    void monitorEndpoints(this.#client, this.#probeKey, (endpoint) => {
+      this.#watches.moveTo(endpoint);
+      if (endpoint !== previous) onEndpointChange?.(previous.url, endpoint.url);
+      previous = endpoint;
+    });
   }
 
   async range(query: RangeQuery): Promise<RangeResult> {

@@ -31,23 +31,20 @@ export class RetryingClient {
   readonly token: AuthTokenCache | undefined;
   readonly #clock: Clock;
   readonly #limits: CallLimits;
-  readonly #closed: AbortController;
+  readonly #closed = new AbortController();
   readonly #noMetadata = new Metadata();
 
-  /** `close` aborts the `closed` controller. */
   constructor(
     endpoints: Endpoints,
     token: AuthTokenCache | undefined,
     clock: Clock,
     limits: CallLimits,
-    closed: AbortController,
   ) {
     this.endpoints = endpoints;
     this.token = token;
     this.#clock = clock;
     this.#limits = limits;
-    this.#closed = closed;
-    setMaxListeners(0, this.closed); // Every pending call adds a listener.
+    setMaxListeners(0, this.closed); // Every call that waits for a retry adds a listener.
   }
 
   /** Aborted once `close` was called. */
@@ -75,7 +72,7 @@ export class RetryingClient {
       const { failure } = result;
       if (this.closed.aborted) throw new StoreError('stopped', { cause: failure.error });
       if (await this.#resetRejectedToken(failure, attempt)) continue;
-      if (failure.isTransient) this.endpoints.markFailed(endpoint);
+      if (isMemberFailure(failure)) this.endpoints.markFailed(endpoint);
       if (!failure.isTransient || (failure.mayHaveRun && effect === 'writes')) {
         throw finalError(failure, effect);
       }
@@ -139,7 +136,7 @@ export class RetryingClient {
       return { failure: { error: error as StoreError, mayHaveRun: false, isTransient: false } };
     }
     const deadline = this.#clock.now() + Math.max(1, deadlineMs);
-    return callUnary(endpoint, method, bytes, { metadata, deadline, signal: this.closed });
+    return callUnary(endpoint, method, bytes, { metadata, deadline });
   }
 
   async #resetRejectedToken({ error }: Failure, attempt: number): Promise<boolean> {
@@ -150,6 +147,13 @@ export class RetryingClient {
     return true;
   }
 }
+
+/**
+ * A timeout or a change of leader does not count, because the member that hangs may be the leader,
+ * and the next endpoint may be that member.
+ */
+const isMemberFailure = ({ isTransient, error: { code } }: Failure): boolean =>
+  isTransient && code !== 'timeout' && code !== 'leader-changed';
 
 /** The KeyValueStore contract reports a write with an unknown outcome as `timeout`. */
 function finalError({ error, mayHaveRun }: Failure, effect: CallEffect): StoreError {

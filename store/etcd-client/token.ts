@@ -18,19 +18,12 @@ export class AuthTokenCache {
   readonly #endpoints: Endpoints;
   readonly #user: EtcdUser;
   readonly #clock: Clock;
-  readonly #signal: AbortSignal;
   #value: Promise<string> | undefined;
 
-  constructor(
-    endpoints: Endpoints,
-    user: EtcdUser,
-    clock: Clock,
-    signal: AbortSignal = new AbortController().signal,
-  ) {
+  constructor(endpoints: Endpoints, user: EtcdUser, clock: Clock) {
     this.#endpoints = endpoints;
     this.#user = user;
     this.#clock = clock;
-    this.#signal = signal;
   }
 
   /** @throws StoreError such as `auth-failed`, `auth-not-enabled` or `stopped`. */
@@ -53,7 +46,7 @@ export class AuthTokenCache {
     const endpoint = this.#endpoints.current;
     const bytes = authenticate.request.encode(this.#user);
     const deadline = this.#clock.now() + authenticateTimeoutMs;
-    const options = { metadata: new Metadata(), deadline, signal: this.#signal };
+    const options = { metadata: new Metadata(), deadline };
     const result = await callUnary(endpoint, authenticate, bytes, options);
     if ('response' in result) return result.response.token;
     if (result.failure.isTransient) this.#endpoints.markFailed(endpoint);

@@ -16,8 +16,6 @@ export interface UnaryCallOptions {
   readonly metadata: Metadata;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
-  /** Cancels the call. */
-  readonly signal: AbortSignal;
 }
 
 export function callUnary<Request, Response>(
@@ -26,19 +24,17 @@ export function callUnary<Request, Response>(
   bytes: Buffer,
   options: UnaryCallOptions,
 ): Promise<UnaryResult<Response>> {
-  const { signal } = options;
   return new Promise((resolve) => {
-    const cancel = (): void => call?.cancel();
     const settle = (error: CallStatus | null, response?: Response): void => {
-      signal.removeEventListener('abort', cancel);
+      if (call !== undefined) endpoint.calls.delete(call);
       if (error === null && response !== undefined) resolve({ response });
       else resolve({ failure: classifyFailure(error ?? noResponse) });
     };
     let call: { cancel(): void } | undefined;
     try {
       const make = method.requestStream ? startStream : startUnary;
-      signal.addEventListener('abort', cancel);
       call = make(endpoint, method, bytes, options, settle);
+      endpoint.calls.add(call);
     } catch {
       // grpc-js throws when the client was closed.
       settle(notSent);

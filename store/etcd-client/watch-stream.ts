@@ -120,6 +120,14 @@ export class WatchStream {
     this.#call?.cancel();
   }
 
+  /** Closes the stream and returns its watches, which can then resume on another. */
+  detachAll(): RemoteWatch[] {
+    this.close();
+    const watches = this.#watches();
+    for (const watch of watches) watch.detached();
+    return watches;
+  }
+
   async #open(): Promise<void> {
     const failure = await this.#checkVersion();
     if (this.#isClosed) return;
@@ -244,9 +252,6 @@ export class WatchStream {
 
   #fail(failure: Failure): void {
     if (this.#isClosed) return;
-    this.close();
-    const watches = this.#watches();
-    for (const watch of watches) watch.detached();
-    this.#owner.failed(this, failure, watches);
+    this.#owner.failed(this, failure, this.detachAll());
   }
 }

@@ -14,6 +14,7 @@ import {
 } from '../kv.js';
 import { revisionOf } from './responses.js';
 import type { RetryingClient } from './retrying-client.js';
+import type { Endpoint } from './endpoint.js';
 import type { Failure } from './error-mapping.js';
 import { RemoteWatch, type WatchOwner } from './remote-watch.js';
 import { isTokenRejected, WatchStream, type StreamOwner } from './watch-stream.js';
@@ -152,6 +153,18 @@ export class Watches implements WatchOwner, StreamOwner {
       this.#unassigned.add(watch);
     }
     if (watches.length > 0) this.#retrySoon();
+  }
+
+  /**
+   * Resumes the watches of other endpoints on the current one. Only that one is probed, so a stream
+   * to another member could hang unnoticed.
+   */
+  moveTo(current: Endpoint): void {
+    for (const stream of [...this.#streams]) {
+      if (stream.endpoint === current) continue;
+      this.#streams.delete(stream);
+      for (const watch of stream.detachAll()) this.#assignToStream(watch);
+    }
   }
 
   close(): void {

@@ -13,6 +13,8 @@ import { all, bytes, codeOf, collect, put, range, text } from '../contracts/oper
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/etcd-process.js';
 import { makeEtcdTls } from '../support/etcd-tls.js';
+import { FaultyPort } from '../support/faulty-port.js';
+import { until } from '../support/until.js';
 
 describeWithEtcd('the etcd client with a real etcd', () => {
   const cleanups: (() => Promise<unknown>)[] = [];
@@ -112,6 +114,47 @@ describeWithEtcd('the etcd client with a real etcd', () => {
     const now = (await store.range(range('load/'))).kvs.map((kv) => text(kv.key));
     expect(load.acknowledged.filter((key) => !now.includes(key))).toEqual([]);
   }, 60_000);
+
+  it.each(['is stopped', 'is cut off from the client', 'cannot be reached by its peers'])(
+    'moves calls and watches to another member if the current one %s',
+    async (fault) => {
+      const openProxy = async (port: number): Promise<FaultyPort> => {
+        const proxy = await FaultyPort.open(port);
+        cleanups.push(async () => proxy.close());
+        return proxy;
+      };
+      const peerProxies: FaultyPort[] = [];
+      const advertisePeer = async (port: number): Promise<string> => {
+        peerProxies.push(await openProxy(port));
+        return peerProxies.at(-1)!.url;
+      };
+      const members = (await startEtcdCluster(3, { advertisePeer })).map(stopAfterTest);
+      const clientProxy = await openProxy(Number(new URL(members[0]!.endpoint).port));
+      const moves: string[] = [];
+      const store = await connect([], {
+        endpoints: [clientProxy.url, ...members.slice(1).map(({ endpoint }) => endpoint)],
+        // No deadline of a call can end the fault within this test.
+        requestTimeoutMs: 120_000,
+        onEndpointChange: (from) => moves.push(from),
+      });
+      const watch = watchAll(store);
+      await put(store, 'before');
+
+      if (fault === 'is stopped') await members[0]!.pause();
+      else if (fault === 'is cut off from the client') clientProxy.fault = 'partitioned';
+      else peerProxies.at(-3)!.fault = 'partitioned';
+      const read = store.range({ key: bytes('before') });
+      await until(() => moves.length > 0);
+
+      expect(moves[0]).toBe(clientProxy.url);
+      expect((await read).count).toBe(1);
+      await load(store);
+      const last = await put(store, 'end');
+      expect(await watch.until(last)).toEqual(Array.from({ length: last - 1 }, (_, i) => i + 2));
+    },
+    // gRPC's keepalive would close the connection after 40 s.
+    35_000,
+  );
 
   it('reports the loss of quorum and recovers when members return', async () => {
     const members = (await startEtcdCluster(3)).map(stopAfterTest);

@@ -33,6 +33,8 @@ export interface EtcdOptions {
    * defaults. Default: true.
    */
   readonly isQuick?: boolean;
+  /** Returns the URL at which the other members reach a member's peer port, such as a proxy's. */
+  readonly advertisePeer?: (port: number) => Promise<string>;
 }
 
 /**
@@ -193,15 +195,18 @@ async function createMemberConfigs(
 ): Promise<readonly MemberConfig[]> {
   const ports = await freePorts(2 * size);
   const scheme = options.tls ? 'https' : 'http';
-  const members = Array.from({ length: size }, (_, i) => ({
-    name: `m${i + 1}`,
-    endpoint: `${scheme}://127.0.0.1:${ports[2 * i] ?? 0}`,
-    peerUrl: `http://127.0.0.1:${ports[2 * i + 1] ?? 0}`,
-  }));
+  const members = [];
+  for (let i = 0; i < size; i++) {
+    const [clientPort = 0, peerPort = 0] = ports.slice(2 * i);
+    const listenUrl = `http://127.0.0.1:${peerPort}`;
+    const peerUrl = (await options.advertisePeer?.(peerPort)) ?? listenUrl;
+    const endpoint = `${scheme}://127.0.0.1:${clientPort}`;
+    members.push({ name: `m${i + 1}`, endpoint, listenUrl, peerUrl });
+  }
   const cluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   const timing = options.isQuick === false ? [] : size === 1 ? quickFlags : clusterFlags;
   return Promise.all(
-    members.map(async ({ name, endpoint, peerUrl }) => ({
+    members.map(async ({ name, endpoint, listenUrl, peerUrl }) => ({
       program: options.program ?? ['etcd'],
       name,
       endpoint,
@@ -209,7 +214,7 @@ async function createMemberConfigs(
       ownsDataDir: options.dataDir === undefined,
       tls: options.tls,
       flags: [
-        `--listen-peer-urls=${peerUrl}`,
+        `--listen-peer-urls=${listenUrl}`,
         `--initial-advertise-peer-urls=${peerUrl}`,
         `--initial-cluster=${cluster}`,
         ...timing,

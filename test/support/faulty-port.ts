@@ -1,9 +1,10 @@
 // A TCP proxy that injects network faults without closing connections. `silent` drops all data, and
-// a connection that has lost data stays silent afterwards. `garbled` drops every other byte.
+// a connection that has lost data stays silent afterwards. `partitioned` also hides that
+// the client has closed a connection. `garbled` drops every other byte.
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-export type NetworkFault = 'silent' | 'garbled';
+export type NetworkFault = 'silent' | 'partitioned' | 'garbled';
 
 export class FaultyPort {
   fault: NetworkFault | undefined;
@@ -43,7 +44,7 @@ export class FaultyPort {
     const state = { isDead: false };
     near.once('close', () => {
       this.ended++;
-      far.destroy();
+      if (this.fault !== 'partitioned') far.destroy();
     });
     far.once('close', () => {
       if (!state.isDead && this.fault !== 'silent') near.destroy();
@@ -55,7 +56,7 @@ export class FaultyPort {
       this.#sockets.add(from);
       from.on('error', () => undefined);
       from.on('data', (bytes) => {
-        state.isDead ||= this.fault === 'silent';
+        state.isDead ||= this.fault === 'silent' || this.fault === 'partitioned';
         if (!state.isDead) to.write(this.fault ? bytes.filter((_, i) => i % 2 === 0) : bytes);
       });
     }
