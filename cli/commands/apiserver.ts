@@ -1,13 +1,29 @@
 // `frontdesk apiserver` runs the API server against an external etcd. It is `serve` with a
-// mandatory --etcd-servers, so that a missing flag cannot start a built-in store by accident.
+// mandatory --etcd-servers, so that a missing flag cannot start a built-in store by accident, and
+// with an identity Lease.
+import { hostname } from 'node:os';
+import { apiServer } from '../../apiserver/apimachinery/user-info.js';
 import { parseFlags, UsageError } from '../../cluster/flags/config.js';
-import { serve } from './serve.js';
+import { keepIdentityLease } from '../../cluster/server/identity-lease.js';
+import { systemClock } from '../../runtime/clock.js';
+import { logLine } from '../output/stderr-log.js';
+import { run } from './serve.js';
 
 export async function apiserver(argv: readonly string[]): Promise<number> {
-  if (parseFlags(argv, process.env).etcd === undefined) {
+  const config = parseFlags(argv, process.env);
+  if (config.etcd === undefined) {
     throw new UsageError(
       'apiserver needs --etcd-servers; use serve to run with the built-in store',
     );
   }
-  return serve(argv);
+  return run(config, (server, signal) =>
+    keepIdentityLease({
+      client: server.client(apiServer),
+      hostname: hostname(),
+      url: server.url,
+      clock: systemClock,
+      log: logLine,
+      signal,
+    }),
+  );
 }

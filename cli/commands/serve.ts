@@ -29,7 +29,11 @@ const spanFlushTimeoutMs = 1000;
 export const serve = (argv: readonly string[]): Promise<number> =>
   run(parseFlags(argv, process.env));
 
-export async function run(config: Config & ProcessConfig): Promise<number> {
+/** `beforeReady` runs on the started server, before the readiness line is printed. */
+export async function run(
+  config: Config & ProcessConfig,
+  beforeReady?: (server: RunningServer, stopping: AbortSignal) => Promise<void>,
+): Promise<number> {
   exitOnUncaughtError(
     (error, origin) => exitWithError('unexpected failure', { origin }, error),
     (warning) => {
@@ -70,6 +74,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   // A running server would keep the process alive after the error is printed.
   const stopAndRethrow = async (error: unknown): Promise<never> => {
     shutdown.abort();
+    await server.drain();
     await stopWithTimeout(() => server.stop());
     throw error;
   };
@@ -77,6 +82,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     config.console && (await server.openConsole(config.console).catch(stopAndRethrow));
   if (process.connected) connectToParent(server.link);
   const spans = tracing && (await startSpanExport(server, tracing).catch(stopAndRethrow));
+  await beforeReady?.(server, shutdown.signal).catch(stopAndRethrow);
   process.stdout.write(readyText[config.readyFormat](server, consoleServer?.newLink()));
   markStartupComplete();
   await Promise.race([
@@ -86,6 +92,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     }),
     server.failed.catch((error: unknown) => exitWithError('the store failed', {}, error)),
   ]);
+  await server.drain();
   await stopWithTimeout(async () => {
     await server.stop();
     // An unresponsive trace collector must not delay shutdown.

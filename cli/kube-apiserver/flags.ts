@@ -37,9 +37,23 @@ const sharedFlags: FlagTable = Object.fromEntries(
  */
 const defaultControllers = 'compactor,event-cleaner,flowschema-status-controller';
 
+/** Earlier releases accepted any value for some flags, so an invalid one means `fallback`. */
+const lenient = <T>(flag: Flag<T>, fallback: T): Flag<T> => ({
+  ...flag,
+  parse: (text) => {
+    try {
+      return flag.parse(text);
+    } catch {
+      return fallback;
+    }
+  },
+});
+
 export const kubeApiserverFlags: FlagTable = {
   ...unsupportedFlags,
   ...sharedFlags,
+  'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
+  'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
   controllers: { ...flags.controllers, default: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
 };

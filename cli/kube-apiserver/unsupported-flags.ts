@@ -11,7 +11,7 @@ const ignoredSwitches = `
   log-text-split-stream enable-aggregator-routing enable-logs-handler`;
 
 const ignoredValueFlags = `
-  advertise-address external-hostname goaway-chance livez-grace-period shutdown-delay-duration
+  external-hostname goaway-chance livez-grace-period
   shutdown-watch-termination-grace-period storage-initialization-timeout delete-collection-workers
   lease-reuse-duration-seconds storage-backend storage-media-type watch-cache-sizes audit-log-batch-buffer-size
   audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst audit-log-batch-throttle-qps

@@ -32,7 +32,11 @@ export { UsageError } from '../../runtime/flag-parser.js';
 
 export interface Config {
   readonly bindAddress: string;
+  /** If undefined, the bind address is advertised. */
+  readonly advertiseAddress: string | undefined;
   readonly port: number;
+  /** How long the server keeps serving, while it is not ready, before it stops. */
+  readonly shutdownDelayMs: number;
   /** If undefined, the server has no data directory and persists nothing. */
   readonly dataDir: string | undefined;
   readonly inMemory: boolean;
@@ -205,7 +209,9 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
   }
   return {
     bindAddress: requireFlag(values, 'bind-address'),
+    advertiseAddress: advertiseAddress(values),
     port: requireFlag(values, 'secure-port'),
+    shutdownDelayMs: requireFlag(values, 'shutdown-delay-duration'),
     dataDir,
     inMemory: requireFlag(values, 'in-memory'),
     kubeconfigPath: values.kubeconfig ?? (dataDir && join(dataDir, 'kubeconfig')),
@@ -256,6 +262,11 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
 }
 
 type Values = FlagValues<typeof flags>;
+
+/** As in kube-apiserver, a wildcard address means the default. */
+function advertiseAddress({ 'advertise-address': address }: Values): string | undefined {
+  return address === '0.0.0.0' || address === '::' ? undefined : address;
+}
 
 const simulationConfig = (values: Values): SimulationConfig => ({
   nodeCount: requireFlag(values, 'simulated-nodes'),

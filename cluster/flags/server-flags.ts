@@ -40,6 +40,18 @@ export const flags = {
     help: 'Port to serve HTTPS on. 0 selects a free port.',
     parse: integerIn(0, 65535),
   },
+  'advertise-address': {
+    value: 'IP',
+    default: undefined,
+    help: 'IP address at which Pods reach this server. It becomes the endpoint of the kubernetes Service and a name in the generated certificate. Default: --bind-address, or 127.0.0.1 if that is 0.0.0.0.',
+    parse: ipAddress,
+  },
+  'shutdown-delay-duration': {
+    value: 'DURATION',
+    default: '0s',
+    help: 'How long to keep serving after SIGTERM while /readyz fails, so that a load balancer can remove the server. Requests in flight then have until --request-timeout to finish.',
+    parse: durationIn(0, dayMs),
+  },
   'data-dir': {
     value: 'DIR',
     default: './frontdesk-data',

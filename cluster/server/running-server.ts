@@ -1,6 +1,7 @@
 // The handle that `startServer` returns, through which the CLI and the library use a server.
 import type { MemberLink } from '../../console/member-link.js';
 import type { RecorderSource } from '../../console/recorder.js';
+import { sleep } from '../../runtime/clock.js';
 import type { Trace } from '../../store/index.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
@@ -64,7 +65,12 @@ export interface RunningServer extends TestSupport, ConsoleHost {
    * /path`.
    */
   requestsSince(sinceMs: number): readonly string[];
-  /** Stops accepting connections, ends watches and closes the store, within a second. */
+  /**
+   * Keeps serving for --shutdown-delay-duration while /readyz fails, and then lets the requests in
+   * flight finish. Without that flag it does nothing.
+   */
+  drain(): Promise<void>;
+  /** Drains, and then closes the port, the watches and the store within a second. */
   stop(): Promise<void>;
 }
 
@@ -89,6 +95,8 @@ export function createRunningServer(
     testSupport,
     served.testHooks,
   );
+  let draining: Promise<void> | undefined;
+  const drain = () => (draining ??= drainServer(config, context, served));
   return {
     ...testSupport,
     ...consoleHost,
@@ -108,10 +116,26 @@ export function createRunningServer(
     recorderSource,
     link,
     requestsSince: (sinceMs) => served.metrics.recent.namesSince(sinceMs),
+    drain,
     stop: async () => {
       served.state.isStopping = true;
+      if (config.shutdownDelayMs > 0) await drain();
       testSupport.testControls?.stop();
       await context.lifetime.end();
     },
   };
+}
+
+async function drainServer(
+  { shutdownDelayMs, requestTimeoutMs }: Config,
+  { clock, log, resign }: ServerContext,
+  { state, listener }: ServedApi,
+): Promise<void> {
+  if (shutdownDelayMs === 0) return;
+  log('shutdown delay started', { delayMs: String(shutdownDelayMs) });
+  state.isStopping = true;
+  listener.disableKeepAlive();
+  // The next leader points the `kubernetes` Service at itself while this server still responds.
+  await Promise.all([resign?.(), sleep(clock, shutdownDelayMs)]);
+  await listener.close(requestTimeoutMs);
 }

@@ -176,7 +176,12 @@ const openPki = (config: Config): Promise<RenewablePki> =>
   RenewablePki.open({
     directory: config.dataDir && join(config.dataDir, 'pki'),
     persists: !config.inMemory,
-    hosts: servingSans(config.bindAddress, config.serviceIpRanges),
+    hosts: [
+      ...new Set([
+        ...servingSans(config.bindAddress, config.serviceIpRanges),
+        ...(config.advertiseAddress === undefined ? [] : [config.advertiseAddress]),
+      ]),
+    ],
   });
 
 /** Existing keys decide the layout. `--storage-layout` applies to a new store. */

@@ -2,7 +2,7 @@
 // to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
 // that it rarely overlaps with its successor. Its writes require that it still holds the key.
 import assert from 'node:assert/strict';
-import { encodeUtf8 } from '../../runtime/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../../runtime/utf8.js';
 import { sleep, type Clock } from '../../runtime/clock.js';
 import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
 import type { Fence } from '../../apiserver/storage/fence.js';
@@ -17,6 +17,8 @@ export interface LeaseOptions {
   readonly identity: string;
   /** Stops campaigning. Call `resign` after aborting it. */
   readonly signal: AbortSignal;
+  /** Called with the identity of each leader, including this server, after the first one seen. */
+  readonly onNewLeader?: (identity: string) => void;
 }
 
 export interface LeaseLeadership extends Leadership {
@@ -51,6 +53,7 @@ class LeaseElector implements LeaseLeadership {
   readonly #listeners = new Set<() => void>();
   #lease: bigint | undefined;
   #isLeader = false;
+  #lastSeenLeader: string | undefined;
   /** On the monotonic clock. */
   #deadlineMs = 0;
   #cancelDeadline = (): void => undefined;
@@ -128,7 +131,8 @@ class LeaseElector implements LeaseLeadership {
   async #campaign(): Promise<void> {
     const { store, identity, clock, signal } = this.#options;
     const { kvs, revision } = await store.range({ key: this.#key });
-    if (kvs.length > 0) {
+    if (kvs[0] !== undefined) {
+      this.#observeLeader(decodeUtf8(kvs[0].value));
       this.#settle();
       await this.#waitForVacancy(revision);
       return;
@@ -147,6 +151,7 @@ class LeaseElector implements LeaseLeadership {
       return;
     }
     this.#extendDeadline(grantedAt + renewDeadlineMs);
+    this.#observeLeader(identity);
     this.#setLeader(true);
     this.#settle();
     await this.#lead(id, won.revision);
@@ -197,6 +202,12 @@ class LeaseElector implements LeaseLeadership {
       // The watch failed, for example after compaction. The caller checks the key again.
       if (!(error instanceof StoreError)) throw error;
     }
+  }
+
+  #observeLeader(identity: string): void {
+    const previous = this.#lastSeenLeader ?? identity;
+    this.#lastSeenLeader = identity;
+    if (identity !== previous) this.#options.onNewLeader?.(identity);
   }
 
   #extendDeadline(untilMs: number): void {

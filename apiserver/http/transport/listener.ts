@@ -69,7 +69,8 @@ export class Listener {
   readonly #streams = new WeakSet<HttpResponse>();
   #http2: Http2Connections | undefined;
   #handshakes: HandshakeQueue | undefined;
-  #isClosing = false;
+  #allowsKeepAlive = true;
+  #closing: Promise<void> | undefined;
   #onIdle: (() => void) | undefined;
 
   private constructor(
@@ -122,7 +123,7 @@ export class Listener {
     const onHttp1Request = (request: IncomingMessage, response: ServerResponse): void => {
       // A client that disconnects mid-request is not a server error.
       response.on('error', () => response.destroy());
-      if (listener.#isClosing) response.setHeader('Connection', 'close');
+      if (!listener.#allowsKeepAlive) response.setHeader('Connection', 'close');
       skipEmptyBody(request);
       begin(request, response);
     };
@@ -160,12 +161,24 @@ export class Listener {
   }
 
   /**
+   * Closes each HTTP/1 connection after its next response. A client that is still using a connection
+   * when it is closed as idle would lose a request. HTTP/2 has GOAWAY for that.
+   */
+  disableKeepAlive(): void {
+    this.#allowsKeepAlive = false;
+  }
+
+  /**
    * Ends open streams, gives in-flight requests a grace period, and then closes all connections.
    * The server is closed last, because Node.js destroys connections whose response has ended but is
    * not yet flushed.
    */
-  async close(): Promise<void> {
-    this.#isClosing = true;
+  close(graceMs = closeGraceMs): Promise<void> {
+    return (this.#closing ??= this.#close(graceMs));
+  }
+
+  async #close(graceMs: number): Promise<void> {
+    this.disableKeepAlive();
     this.#server.on('connection', (socket: Socket) => socket.destroy());
     this.#handshakes?.close();
     this.#http2?.sendGoAway();
@@ -173,7 +186,7 @@ export class Listener {
     await setImmediate();
     for (const response of this.#responses.items())
       if (response.headersSent && this.#streams.has(response)) response.end();
-    await this.#responsesDone();
+    await this.#responsesDone(graceMs);
     await new Promise<void>((resolve) => {
       let cancel = (): void => undefined;
       this.#server.close(() => {
@@ -193,10 +206,10 @@ export class Listener {
     });
   }
 
-  #responsesDone(): Promise<void> {
+  #responsesDone(graceMs: number): Promise<void> {
     if (this.#responses.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
-      let cancel = this.#clock.after(closeGraceMs, () => {
+      let cancel = this.#clock.after(graceMs, () => {
         if (this.#responses.items().some(({ headersSent }) => headersSent))
           cancel = this.#clock.after(sendingGraceMs, resolve);
         else resolve();
@@ -238,6 +251,8 @@ export class Listener {
       if (reply.type === 'stream' || isOpenEnded) this.#streams.add(response);
       else if (reply.type !== 'upgrade') this.#setWriteDeadline(context);
       await writeReply(context, reply, { maxWatchQueueBytes, maxUnreadMs: this.#writeTimeoutMs });
+      // A watch that has started during the grace period would otherwise use all of it.
+      if (this.#closing !== undefined && reply.type === 'stream') response.end();
     } catch (error) {
       if (response.destroyed) return;
       failures('response failed', error, context);

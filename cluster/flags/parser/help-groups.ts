@@ -12,6 +12,7 @@ export const flagGroups: readonly FlagGroup[] = [
     names: [
       'secure-port',
       'bind-address',
+      'advertise-address',
       'data-dir',
       'in-memory',
       'kubeconfig',
@@ -20,6 +21,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'ready-format',
       'exit-with-parent',
       'exit-with-stdin',
+      'shutdown-delay-duration',
       'config-file',
       'version',
       'wal-dir',

@@ -5,6 +5,7 @@ import { encodeUtf8 } from '../../../runtime/utf8.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../../apiserver/http/endpoints/healthz.js';
+import type { WatchCacheManager } from '../../../apiserver/storage/cache/watch-cache-manager.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
@@ -28,8 +29,14 @@ export class ServerState {
  */
 const startupWaitMs = 500;
 
+interface HealthCheckDeps {
+  readonly store: KeyValueStore;
+  readonly clock: Clock;
+  readonly caches: Pick<WatchCacheManager, 'storeRevision' | 'reached'>;
+}
+
 export function healthChecks(
-  { store, clock }: { readonly store: KeyValueStore; readonly clock: Clock },
+  { store, clock, caches }: HealthCheckDeps,
   { etcd, keyRoot }: Pick<Config, 'etcd' | 'keyRoot'>,
   state: ServerState,
 ): HealthChecks {
@@ -61,14 +68,15 @@ export function healthChecks(
   }
   // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
   const key = encodeUtf8(`${keyRoot}/health`);
-  const readWithin = (timeoutMs: number) => () =>
-    withTimeout(store.range({ key }), timeoutMs, clock);
+  const readKey = () => withTimeout(store.range({ key }), etcd.healthTimeoutMs, clock);
+  // A GET or LIST also needs the watch cache to reach etcd's revision.
+  const catchUp = async () => caches.reached(await caches.storeRevision());
   return {
     livez: [ping],
     healthz: [started],
     readyz: [
-      { name: 'etcd', check: readWithin(etcd.healthTimeoutMs) },
-      { name: 'etcd-readiness', check: readWithin(etcd.readyTimeoutMs) },
+      { name: 'etcd', check: readKey },
+      { name: 'etcd-readiness', check: () => withTimeout(catchUp(), etcd.readyTimeoutMs, clock) },
       ...lifecycleChecks,
     ],
   };

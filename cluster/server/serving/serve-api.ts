@@ -21,7 +21,7 @@ import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
 export interface ServedApi {
   readonly listener: Listener;
   readonly url: string;
-  /** The IP address at which clients reach the server. */
+  /** The IP address at which other members of the cluster reach the server. */
   readonly ip: string;
   readonly port: number;
   readonly metrics: RequestMetrics;
@@ -50,10 +50,12 @@ export async function serveApi(
   const { clock, credentials, lifetime } = context;
   const state = new ServerState();
   const metrics = new RequestMetrics();
-  const ip = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
+  const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
+  const ip = config.advertiseAddress ?? localIp;
   // The handler is built before the listener, whose port is known only once it is bound.
   const bound: { listener?: Listener } = {};
-  const address = (): string => `${ip.includes(':') ? `[${ip}]` : ip}:${bound.listener?.port ?? 0}`;
+  const addressOf = (host: string): string =>
+    `${host.includes(':') ? `[${host}]` : host}:${bound.listener?.port ?? 0}`;
   const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
     context.log(message, { method, path, auditId }, error);
   };
@@ -67,9 +69,12 @@ export async function serveApi(
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
     proxy: proxyDeps(config, context, pki),
-    health: withFailureLog(healthChecks(context, config, state), context.log),
+    health: withFailureLog(
+      healthChecks({ ...context, caches: deps.caches }, config, state),
+      context.log,
+    ),
     failures: logFailure,
-    address,
+    address: () => addressOf(ip),
     testHooks: {},
   };
   const handler = createHandler(handlerDeps, createHistoricalApis(context, access, handlerDeps));
@@ -90,7 +95,7 @@ export async function serveApi(
   return {
     listener,
     testHooks,
-    url: `https://${address()}`,
+    url: `https://${addressOf(localIp)}`,
     ip,
     port: listener.port,
     metrics,

@@ -31,6 +31,9 @@ export async function openEtcdStore(
     prefix: `${keyRoot}/`,
     clock,
     ...(signal && { signal }),
+    onEndpointChange: (from: string, to: string) => {
+      log('etcd endpoint changed', { from, to });
+    },
   };
   const endpoints = etcd.endpoints.join(',');
   const store = await connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
@@ -43,20 +46,31 @@ export async function openEtcdStore(
       throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
     });
   const campaigning = new AbortController();
+  const identity = `${hostname()}_${randomUUID()}`;
   const leadership = startLeaseElection({
     store,
     clock,
     key: `${keyRoot}/.leaders/controllers`,
-    identity: `${hostname()}_${randomUUID()}`,
+    identity,
     signal: campaigning.signal,
+    onNewLeader: (leader) => {
+      log('controller leader changed', { leader, self: identity });
+    },
   });
   await leadership.settled;
-  // Closing the store first gives up the lease, so that another server can take over at once.
-  const close = store.close.bind(store);
-  store.close = async () => {
+  leadership.onChange(() => {
+    if (!leadership.isLeader && !campaigning.signal.aborted)
+      log('controller leadership ended', { self: identity });
+  });
+  const resign = async (): Promise<void> => {
     campaigning.abort();
     // Do not wait long for an unresponsive etcd, because the lease expires on its own.
     await Promise.race([leadership.resign(), sleep(clock, resignTimeoutMs)]);
+  };
+  // Closing the store first gives up the lease, so that another server can take over at once.
+  const close = store.close.bind(store);
+  store.close = async () => {
+    await resign();
     await close();
   };
   return {
@@ -64,6 +78,7 @@ export async function openEtcdStore(
     node: undefined,
     inMemory: undefined,
     leadership,
+    resign,
     // An etcd outage is not fatal. The server waits for it to recover.
     failed: new Promise<never>(() => undefined),
     removed: new Promise<void>(() => undefined),

@@ -19,6 +19,8 @@ export interface OpenStore {
   readonly inMemory: Member | undefined;
   /** This server's leadership among the servers that share the store. */
   readonly leadership: Leadership;
+  /** Hands the controllers to another server for good. Only an external etcd needs this step. */
+  readonly resign?: () => Promise<void>;
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /** Resolves when this member was removed from its cluster. */

@@ -30,3 +30,13 @@ it('--proxy-client-cert-file turns on aggregation', () => {
     '--proxy-client-cert-file requires --enable-aggregation',
   );
 });
+
+it.each([
+  ['127.0.0.1', '5s', { advertiseAddress: '127.0.0.1', shutdownDelayMs: 5000 }],
+  ['0.0.0.0', '0', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
+  ['localhost', '-1s', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
+  ['', '', { advertiseAddress: undefined, shutdownDelayMs: 0 }],
+])('accepts --advertise-address=%s and --shutdown-delay-duration=%s', (address, delay, config) => {
+  const flags = [`--advertise-address=${address}`, `--shutdown-delay-duration=${delay}`];
+  expect(readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags])).toMatchObject(config);
+});

@@ -1,5 +1,6 @@
 // Starts a server with flags that are otherwise tested only through their components, and observes
 // their effect from outside.
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -168,6 +169,39 @@ it('--etcd-readycheck-timeout limits the readiness check of an unresponsive etcd
   expect((await server.api.get('/readyz/etcd-readiness')).code).toBe(500);
   await until(() => log.includes('timed out'));
   expect(log).toContain('timed out after 123 ms');
+});
+
+it('--advertise-address is the endpoint of the kubernetes Service and a name of the certificate', async () => {
+  const { api, server } = await start(['--advertise-address=192.0.2.7']);
+  const { json } = await api.get('/api/v1/namespaces/default/endpoints/kubernetes');
+  expect(json.subsets[0].addresses).toEqual([{ ip: '192.0.2.7' }]);
+  const socket = await api.socket();
+  expect(socket.getPeerCertificate().subjectaltname).toContain('IP Address:192.0.2.7');
+  socket.destroy();
+  expect(new URL(server.url).hostname).toBe('127.0.0.1');
+});
+
+it('--shutdown-delay-duration keeps serving while /readyz fails, and lets requests finish', async () => {
+  const { api, server } = await start(['--shutdown-delay-duration=2s'], { log: () => undefined });
+  const watch = await api.open('GET', `${pods}?watch=1`);
+  const body = JSON.stringify(configMap('slow'));
+  const slow = await api.socket();
+  slow.write(`POST ${configmaps} HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n`);
+  slow.write(`Content-Length: ${body.length}\r\n\r\n`);
+
+  const stopped = server.stop();
+  const [ready, live, list] = await Promise.all(
+    ['/readyz', '/livez', pods].map((path) => api.get(path)),
+  );
+  expect([ready.code, live.code, list.code]).toEqual([500, 200, 200]);
+  expect(list.headers.connection).toBe('close');
+
+  // Watches end after the delay. The request outlasts the grace period of a stop without a delay.
+  await once(watch.resume(), 'end');
+  await once(AbortSignal.timeout(500), 'abort');
+  slow.write(body);
+  expect(String((await once(slow, 'data'))[0])).toMatch(/^HTTP\/1.1 201 /);
+  await stopped;
 });
 
 it('--oidc-username-prefix and --oidc-signing-algs apply to OIDC tokens', async () => {

@@ -4,6 +4,9 @@ import {
   ServerState,
   withFailureLog,
 } from '../../../../cluster/server/serving/health-checks.js';
+import { WatchCacheManager } from '../../../../apiserver/storage/cache/watch-cache-manager.js';
+import { KeyLayout } from '../../../../apiserver/storage/keys.js';
+import { put } from '../../../contracts/operations.js';
 import { openInMemoryStore } from '../../../support/in-memory-store.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
@@ -20,6 +23,27 @@ it('/healthz waits up to 500 ms for a starting server to become ready', async ()
   const later = started?.check();
   state.becomeReady();
   await expect(later).resolves.toBeUndefined();
+});
+
+it('/readyz fails while etcd responds but the watch cache does not follow it', async () => {
+  const clock = new SteppedClock(0);
+  const store = openInMemoryStore(clock);
+  const caches = new WatchCacheManager(store, new KeyLayout(), clock);
+  const etcd = { healthTimeoutMs: 2000, readyTimeoutMs: 2000 };
+  const config = { etcd, keyRoot: '/registry' };
+  const { readyz } = healthChecks({ store, clock, caches }, config, new ServerState());
+  const { check } = readyz.find(({ name }) => name === 'etcd-readiness');
+  await put(store, '/registry/pods/default/a');
+
+  const stalled = expect(check()).rejects.toThrow('timed out after 2000 ms');
+  await clock.settle(0);
+  await clock.settle(2000);
+  await stalled;
+
+  const stop = new AbortController();
+  await caches.start(stop.signal);
+  await expect(check()).resolves.toBeUndefined();
+  stop.abort();
 });
 
 it('logs the reason once each time that a check starts to fail', async () => {
