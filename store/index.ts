@@ -19,6 +19,7 @@ export { BootstrapError } from './member/bootstrap.js';
 export type { ClusterEvent, ClusterIdentity } from './member/cluster-events.js';
 export type { Member } from './member/member.js';
 export type { MemberOptions } from './member/options.js';
+export type { MemberStorage } from './member/member-storage.js';
 export * from './lazy-imports.js';
 export type { Transport } from './consensus/transport.js';
 export { WalCorruptionError } from './consensus/wal/frame.js';

@@ -42,6 +42,19 @@ export function openFile(path: string, file = fs.openSync(path, 'r')): ByteSourc
   };
 }
 
+/** @param path The name to use in error messages. */
+export function openBytes(path: string, bytes: Uint8Array): ByteSource {
+  return {
+    path,
+    sizeBytes: bytes.length,
+    read(offset, length) {
+      checkRange(path, bytes.length, offset, length);
+      return Buffer.from(bytes.subarray(offset, offset + length));
+    },
+    close: () => undefined,
+  };
+}
+
 export function truncateSource(source: ByteSource, sizeBytes: number): ByteSource {
   return {
     path: source.path,

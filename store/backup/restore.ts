@@ -5,13 +5,14 @@
 import { join } from 'node:path';
 import type { MemberInfo } from '../member-api.js';
 import { computeClusterId, computeMemberId } from '../consensus/identity.js';
+import type { Backend } from '../backend/backend.js';
 import { openLmdbBackend } from '../backend/lmdb-backend.js';
-import { nodeDisk } from '../consensus/wal/disk.js';
+import { nodeDisk, type WalDisk } from '../consensus/wal/disk.js';
 import { Wal } from '../consensus/wal/wal.js';
 import type { LogIdentity } from '../consensus/wal/record.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { openBbolt } from './bbolt-reader.js';
-import { openFile } from './byte-source.js';
+import { openFile, type ByteSource } from './byte-source.js';
 import { BackupRejectedError } from './errors.js';
 import { withoutDigest, checkDigest } from './digest.js';
 import {
@@ -51,34 +52,57 @@ const bootstrapPosition = { index: 1, term: 1 } as const;
  * @throws BackupRejectedError, BackupDamagedError, a data directory lock error or an I/O error.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
-  const { file, dataDir, name, skipHashCheck, bumpRevision } = options;
-  const members = buildInitialMembers(options);
-  const localMember = members.find((member) => member.name === name);
-  if (!localMember)
-    throw new BackupRejectedError(`there is no member ${name} in the initial cluster`);
-  const identity = {
-    memberId: localMember.id,
-    clusterId: computeClusterId(members.map(({ id }) => id)),
-  };
+  const { file, dataDir, skipHashCheck } = options;
+  const plan = planRestore(options);
   const source = openFile(file);
   try {
     if (!skipHashCheck) await checkDigest(source);
     const imported = await createDirectoryAtomically(dataDir, (dir) =>
-      populateMemberDir(join(dir, 'member'), {
-        source: withoutDigest(source),
-        identity,
-        hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
-        importOptions: { ...bootstrapPosition, members, keepsRemovedMembers: false, bumpRevision },
-      }),
+      populateMemberDir(join(dir, 'member'), { ...plan, source: withoutDigest(source) }),
     );
-    return { ...imported, ...identity, members };
+    return { ...imported, ...plan.identity, members: plan.importOptions.members };
   } finally {
     source.close();
   }
 }
 
+type NewMember = Pick<RestoreOptions, 'name' | 'initialCluster' | 'clusterToken' | 'bumpRevision'>;
+
+/** The empty backend and WAL directory that a restore fills. */
+export interface RestoreTarget {
+  readonly openBackend: () => Promise<Backend>;
+  readonly openWalDisk: () => WalDisk;
+}
+
+/** Like `restoreBackup`, without a file system. After a failure, the target must be discarded. */
+export async function restoreInto(
+  target: RestoreTarget,
+  source: ByteSource,
+  member: NewMember,
+): Promise<ImportBucketsResult> {
+  const plan = planRestore(member);
+  await checkDigest(source);
+  return populate(target, { ...plan, source: withoutDigest(source) });
+}
+
+function planRestore(options: NewMember): Omit<MemberDirOptions, 'source'> {
+  const { name, bumpRevision } = options;
+  const members = buildInitialMembers(options);
+  const localMember = members.find((member) => member.name === name);
+  if (!localMember)
+    throw new BackupRejectedError(`there is no member ${name} in the initial cluster`);
+  return {
+    identity: {
+      memberId: localMember.id,
+      clusterId: computeClusterId(members.map(({ id }) => id)),
+    },
+    hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
+    importOptions: { ...bootstrapPosition, members, keepsRemovedMembers: false, bumpRevision },
+  };
+}
+
 export interface MemberDirOptions {
-  readonly source: ReturnType<typeof openFile>;
+  readonly source: ByteSource;
   readonly identity: LogIdentity;
   readonly hardState: HardState;
   readonly importOptions: ImportBucketsOptions;
@@ -88,12 +112,23 @@ export interface MemberDirOptions {
  * Populates `snap/db` and initializes the WAL in `wal/`. The files are fsynced, but the caller must
  * fsync the directories.
  */
-export async function populateMemberDir(
+export function populateMemberDir(
   dir: string,
+  options: MemberDirOptions,
+): Promise<ImportBucketsResult> {
+  const target = {
+    openBackend: () => openLmdbBackend(join(dir, 'snap')),
+    openWalDisk: () => nodeDisk(join(dir, 'wal')),
+  };
+  return populate(target, options);
+}
+
+async function populate(
+  target: RestoreTarget,
   { source, identity, hardState, importOptions }: MemberDirOptions,
 ): Promise<ImportBucketsResult> {
   const file = openBbolt(source);
-  const backend = await openLmdbBackend(join(dir, 'snap'));
+  const backend = await target.openBackend();
   let imported: ImportBucketsResult;
   try {
     imported = await importBuckets(backend, file, source.path, importOptions);
@@ -102,7 +137,7 @@ export async function populateMemberDir(
   }
   const { index, term, members } = importOptions;
   const start = { index, term, membership: membershipOf(members) };
-  const log = new Wal(nodeDisk(join(dir, 'wal')), { identity, start });
+  const log = new Wal(target.openWalDisk(), { identity, start });
   try {
     await log.save({ hardState, entries: [] });
   } finally {
@@ -111,10 +146,7 @@ export async function populateMemberDir(
   return imported;
 }
 
-function buildInitialMembers({
-  initialCluster,
-  clusterToken,
-}: RestoreOptions): readonly MemberInfo[] {
+function buildInitialMembers({ initialCluster, clusterToken }: NewMember): readonly MemberInfo[] {
   const members = initialCluster.map(({ name, peerUrls }) => ({
     id: computeMemberId(peerUrls, clusterToken),
     name,

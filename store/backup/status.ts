@@ -5,8 +5,8 @@ import { keyToString } from '../backend/sorted-map.js';
 import type { BucketEntry } from '../backend/backend.js';
 import { parseRevisionKey } from '../state/mvcc/revision.js';
 import { decodeKeyValue } from '../state/codec.js';
-import { openBbolt, type BboltFile } from './bbolt-reader.js';
-import { openFile } from './byte-source.js';
+import { openBbolt } from './bbolt-reader.js';
+import { openFile, type ByteSource } from './byte-source.js';
 import { BackupDamagedError } from './errors.js';
 import { withoutDigest } from './digest.js';
 import { metaKey } from './buckets.js';
@@ -37,13 +37,15 @@ const entriesPerYield = 10_000;
 export async function readBackupStatus(path: string): Promise<BackupStatus> {
   const source = openFile(path);
   try {
-    return await summarize(openBbolt(withoutDigest(source)), path);
+    return await statusOfSource(source);
   } finally {
     source.close();
   }
 }
 
-async function summarize(file: BboltFile, path: string): Promise<BackupStatus> {
+export async function statusOfSource(source: ByteSource): Promise<BackupStatus> {
+  const file = openBbolt(withoutDigest(source));
+  const { path } = source;
   let hash = 0;
   let revision = 0;
   let entryCount = 0;

@@ -2,11 +2,7 @@
 // until it is ready. As in etcd, a member is ready when it has a leader, has caught up and has
 // published its name.
 import { setMaxListeners } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
-import { nodeDisk } from '../consensus/wal/disk.js';
-import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
 import { openReplica } from '../consensus/open-replica.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.js';
 import { memoryBackendStorage } from '../consensus/backend-storage.js';
@@ -25,6 +21,7 @@ import { ClusterMonitor } from './cluster-monitor.js';
 import type { ClusterEvent } from './cluster-events.js';
 import { MemberCounters } from './counters.js';
 import { Member } from './member.js';
+import { dataDirStorage, type MemberStorage } from './member-storage.js';
 import { observedTransport } from './observed-transport.js';
 import { faultInjectingTransport } from './fault-injecting-transport.js';
 import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
@@ -77,11 +74,12 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     ? observedTransport(baseTransport, () => monitor)
     : baseTransport;
   const plan = toBootstrapPlan(options);
-  const { start, members } = await determineStart(options, plan, transport);
+  const storage = selectStorage(options);
+  const { start, members } = await determineStart(options, storage, plan, transport);
   const counters = new MemberCounters(clock);
   const replica = await openReplica(
     {
-      ...createStorage(options, counters, clock),
+      ...openStorage(options, storage, counters, clock),
       transport,
       clock,
       random,
@@ -134,36 +132,41 @@ function toBootstrapPlan({
   return { name, peerUrls, clusterToken, initialCluster: initialCluster ?? singleMember };
 }
 
+/** Returns undefined if nothing is stored. */
+const selectStorage = ({
+  dataDir,
+  storage,
+  waitsForDisk,
+}: MemberSettings): MemberStorage | undefined =>
+  dataDir === undefined ? storage : dataDirStorage(dataDir, waitsForDisk);
+
 async function determineStart(
-  { dataDir, initialClusterState }: MemberSettings,
+  { initialClusterState }: MemberSettings,
+  storage: MemberStorage | undefined,
   plan: BootstrapPlan,
   transport: Transport,
 ): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
-  if (dataDir !== undefined && hasWal(walDir(dataDir)))
+  if (storage?.listWalFiles().some((name) => name.endsWith('.wal')) === true)
     return { start: resumeFromWal(plan), members: [] };
   return initialClusterState === 'existing'
     ? joinCluster(plan, transport)
     : { start: await bootstrapNewCluster(plan, transport), members: [] };
 }
 
-const walDir = (dataDir: string): string => join(dataDir, 'member', 'wal');
-
-const hasWal = (dir: string): boolean =>
-  existsSync(dir) && readdirSync(dir).some((name) => name.endsWith('.wal'));
-
-function createStorage(
-  { dataDir, faultInjector, waitsForDisk }: MemberSettings,
+function openStorage(
+  { faultInjector, waitsForDisk }: MemberSettings,
+  storage: MemberStorage | undefined,
   counters: MemberCounters,
   clock: Clock,
 ): Pick<ReplicaDeps, 'disk' | 'backendStorage'> {
-  if (dataDir === undefined) return { disk: undefined, backendStorage: memoryBackendStorage() };
+  if (storage === undefined) return { disk: undefined, backendStorage: memoryBackendStorage() };
   return {
-    disk: nodeDisk(walDir(dataDir), async (sync) => {
+    disk: storage.openWalDisk(async (sync) => {
       if (faultInjector && faultInjector.syncDelayMs > 0)
         await sleep(clock, faultInjector.syncDelayMs);
       await counters.sync(waitsForDisk ? sync : () => Promise.resolve());
     }),
-    backendStorage: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
+    backendStorage: storage.backendStorage,
   };
 }
 

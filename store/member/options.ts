@@ -6,10 +6,13 @@ import type { Transport } from '../consensus/transport.js';
 import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
+import type { MemberStorage } from './member-storage.js';
 
 export interface MemberOptions {
-  /** If absent, all data is kept in memory and is lost when the process exits. */
+  /** Without this or `storage`, all data is kept in memory and is lost when the process exits. */
   readonly dataDir?: string;
+  /** Holds the data of a member that has no `dataDir`. */
+  readonly storage?: MemberStorage;
   /** etcd's --name. */
   readonly name?: string;
   /** etcd's --initial-advertise-peer-urls. */

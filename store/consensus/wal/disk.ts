@@ -41,7 +41,7 @@ export interface WalDisk {
 }
 
 /** Wraps each fdatasync, for example to measure its duration. */
-type SyncWrapper = (sync: () => Promise<void>) => Promise<void>;
+export type SyncWrapper = (sync: () => Promise<void>) => Promise<void>;
 
 /**
  * Syncing a write to a hole also syncs the file system's journal, which takes longer than the data.

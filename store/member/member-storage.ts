@@ -1,0 +1,24 @@
+// Where a member keeps its WAL and its backend: in a data directory, unless the caller supplies
+// another place.
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BackendStorage } from '../consensus/backend-storage.js';
+import { lmdbBackendStorage } from '../consensus/lmdb-backend-storage.js';
+import { nodeDisk, type SyncWrapper, type WalDisk } from '../consensus/wal/disk.js';
+
+export interface MemberStorage {
+  /** The file names in the WAL's directory, which may not exist yet. */
+  listWalFiles(): readonly string[];
+  /** The disk must run every `WalFile.sync` through `wrapSync`. */
+  openWalDisk(wrapSync: SyncWrapper): WalDisk;
+  readonly backendStorage: BackendStorage;
+}
+
+export function dataDirStorage(dataDir: string, waitsForDisk: boolean): MemberStorage {
+  const walDir = join(dataDir, 'member', 'wal');
+  return {
+    listWalFiles: () => (existsSync(walDir) ? readdirSync(walDir) : []),
+    openWalDisk: (wrapSync) => nodeDisk(walDir, wrapSync),
+    backendStorage: lmdbBackendStorage(join(dataDir, 'member', 'snap'), { waitsForDisk }),
+  };
+}
