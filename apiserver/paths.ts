@@ -1,10 +1,27 @@
 // Locates the files that ship with the package. The code runs from the bundle and from transpiled
 // modules, which are at different depths, so the package root is found by searching upwards.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 let root: string | undefined;
+let providedFiles: ReadonlyMap<string, string> | undefined;
+
+/** Supplies the package's data files by path, in a host that has no file system. */
+export function providePackageFiles(files: ReadonlyMap<string, string>): void {
+  providedFiles = files;
+}
+
+export const hasPackageFile = (path: string): boolean =>
+  providedFiles?.has(path) ?? existsSync(packagePath(path));
+
+/** Reads a data file of the package, such as `schemas/resources.json`. */
+export function readPackageFile(path: string, encoding: 'utf8' | 'latin1' = 'utf8'): string {
+  if (providedFiles === undefined) return readFileSync(packagePath(path), encoding);
+  const text = providedFiles.get(path);
+  if (text === undefined) throw new Error(`the host does not provide the file ${path}`);
+  return text;
+}
 
 /** Returns the absolute path of a file in the package, such as `schemas/resources.json`. */
 export function packagePath(path: string): string {

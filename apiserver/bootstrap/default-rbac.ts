@@ -1,8 +1,7 @@
 // Builds the default RBAC objects from the compact table in manifests/bootstrap/rbac.json, which
 // documents its own notation. Aggregated ClusterRoles have their rules filled in.
-import { readFileSync } from 'node:fs';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
-import { packagePath } from '../paths.js';
+import { readPackageFile } from '../paths.js';
 
 /** [groups, resources, verbs, names?] or [urls, verbs]. */
 type CompactRule = readonly string[];
@@ -35,9 +34,9 @@ let sharedDefaults: readonly KubeObject[] | undefined;
 export const defaultRbac = (): readonly KubeObject[] => (sharedDefaults ??= readDefaultRbac());
 
 function readDefaultRbac(): KubeObject[] {
-  const file = packagePath('manifests/bootstrap/rbac.json');
+  const file = 'manifests/bootstrap/rbac.json';
   // Safe because the file ships with this package.
-  const table = JSON.parse(readFileSync(file, 'utf8')) as RbacTable;
+  const table = JSON.parse(readPackageFile(file)) as RbacTable;
   const objects: KubeObject[] = [];
   for (const [name, role] of Object.entries(table.clusterRoles)) {
     objects.push(clusterRole(table, name, role));

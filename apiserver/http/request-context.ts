@@ -1,8 +1,6 @@
 // RequestContext holds the state of one request in the filter chain. Filters fill in its fields in
 // order, and nothing is attached to Node's request object. Reply describes a response as data,
 // which `writeReply` then sends.
-import assert from 'node:assert/strict';
-import { TLSSocket } from 'node:tls';
 import type { TokenNotes } from '../auth/authentication/bearer-token.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
@@ -167,13 +165,6 @@ export class RequestContext {
     return this.request.method ?? 'GET';
   }
 
-  /** The connection's socket. The listener serves only TLS. */
-  get socket(): TLSSocket {
-    const { socket } = this.request;
-    assert(socket instanceof TLSSocket);
-    return socket;
-  }
-
   get query(): URLSearchParams {
     this.#query ??= this.search === '' ? emptyQuery : new URLSearchParams(this.search);
     return this.#query;
@@ -215,7 +206,7 @@ export class RequestContext {
   disconnect(): void {
     if (this.request.reset) this.request.reset();
     // Destroy the socket, because the response may be queued behind another on this connection.
-    else this.socket.destroy();
+    else this.request.socket.destroy();
   }
 
   abort(): void {

@@ -1,6 +1,5 @@
 // Builds the descriptors of built-in resources by joining schemas/resources.json with the
 // strategies in built-in-kinds.ts.
-import { readFileSync } from 'node:fs';
 import { qualifiedName } from '../apimachinery/api-error.js';
 import {
   apiVersionOf,
@@ -11,7 +10,7 @@ import {
 import { typeOf } from '../schema/compile-type.js';
 import { kubernetesTypes } from '../schema/type-registry.js';
 import { fillZeros } from '../schema/zero-values.js';
-import { packagePath } from '../paths.js';
+import { readPackageFile } from '../paths.js';
 import { defaultColumns, stringCell } from './columns/cells.js';
 import type { Kind } from './kind.js';
 import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
@@ -37,7 +36,7 @@ export function listBuiltInKinds(): { group: string; kind: string }[] {
 
 // Safe because the file ships with the package and tests check its shape.
 const readResourcesFile = (): ResourceEntry[] =>
-  JSON.parse(readFileSync(packagePath('schemas/resources.json'), 'utf8')) as ResourceEntry[];
+  JSON.parse(readPackageFile('schemas/resources.json')) as ResourceEntry[];
 
 /** Keyed by qualified resource name, such as `pods` or `deployments.apps`. */
 type ResourceEntries = ReadonlyMap<string, readonly ResourceEntry[]>;

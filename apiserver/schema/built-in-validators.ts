@@ -2,7 +2,6 @@
 // loading each type's validator on first use. On a failure, the generated code calls the Walk
 // method named after the keyword. Errors use Kubernetes' messages and field paths.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import {
   tooManyErrors,
@@ -15,7 +14,7 @@ import {
   type FieldError,
 } from '../apimachinery/validation/field-error.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
-import { bundlePath } from '../paths.js';
+import { readPackageFile } from '../paths.js';
 import { typeOf } from './compile-type.js';
 import { repeatedItems } from './unique-items.js';
 import { compareRanks, resolvePointer } from './field-path.js';
@@ -51,7 +50,7 @@ let generatedCode: string | undefined;
 function validatorOf(name: SchemaName): GeneratedValidator {
   const known = validators.get(name);
   if (known !== undefined) return known;
-  generatedCode ??= readFileSync(bundlePath('type-checks.txt'), 'latin1');
+  generatedCode ??= readPackageFile('dist/bundle/type-checks.txt', 'latin1');
   const head = `\n${name}\t`;
   const start = generatedCode.indexOf(head);
   assert(start >= 0, `no check was built for ${name}`);

@@ -1,8 +1,7 @@
 // Kubernetes' descriptions of built-in types and fields, for OpenAPI and `kubectl explain`.
 // scripts/build-field-descriptions.mjs extracts them from dev dependencies. They are loaded on
 // first use; if they were not built, type descriptions say how to build them.
-import { existsSync, readFileSync } from 'node:fs';
-import { bundlePath } from '../paths.js';
+import { hasPackageFile, readPackageFile } from '../paths.js';
 import type { SchemaName } from './type-registry.js';
 
 /** Type and field descriptions, by client library model name (`V1Pod`, `CoreV1Event`). */
@@ -79,8 +78,8 @@ function findModel(
 export const capitalize = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
 function readFieldDescriptions(): FieldDescriptions | undefined {
-  const file = bundlePath('field-texts.json');
-  if (!existsSync(file)) return undefined;
+  const file = 'dist/bundle/field-texts.json';
+  if (!hasPackageFile(file)) return undefined;
   // Safe because the build generates the file.
-  return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldDescriptions }).models;
+  return (JSON.parse(readPackageFile(file)) as { models: FieldDescriptions }).models;
 }

@@ -1,9 +1,8 @@
 // The registry of schemas by definition name. Built-in types are loaded from schemas/ on first use,
 // and CRD types are added and removed at run time. `derived` caches data compiled from them.
-import { readFileSync } from 'node:fs';
 import type { GroupVersionKind } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
-import { packagePath } from '../paths.js';
+import { readPackageFile } from '../paths.js';
 
 /** Key of a definition, e.g. `io.k8s.api.core.v1.Pod`. */
 export type SchemaName = string;
@@ -125,9 +124,9 @@ export class TypeRegistry {
 
 /** The built-in types, shared by all servers in the process and loaded on first use. */
 export const kubernetesTypes = new TypeRegistry(() => {
-  const file = packagePath('schemas/kubernetes-types.json');
+  const file = 'schemas/kubernetes-types.json';
   // Safe because the file ships with the package. schemas/SOURCE.md describes its format.
-  return (JSON.parse(readFileSync(file, 'utf8')) as { definitions: Definitions }).definitions;
+  return (JSON.parse(readPackageFile(file)) as { definitions: Definitions }).definitions;
 });
 
 /** Creates a server's registry, which starts with the built-in types. */

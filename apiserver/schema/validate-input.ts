@@ -2,13 +2,12 @@
 // with the code that ajv generated at build time (scripts/build-validators.mjs). An error names the
 // field and what it accepts, which is the `title` of its schema or follows from the keywords.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 import { InputError, isRecord, isString, show, within } from '../../runtime/fields.js';
 import { parseGoDuration } from '../apimachinery/duration.js';
 import { readDocuments } from '../apimachinery/manifest-reader.js';
 import { parseQuantity } from '../apimachinery/quantity.js';
-import { bundlePath } from '../paths.js';
+import { readPackageFile } from '../paths.js';
 
 /** A schema file, or one of its `definitions`. */
 type SchemaName = `${'scenario' | 'test-rules' | 'pod-behaviors'}${'' | `#${string}`}`;
@@ -50,8 +49,8 @@ const formats: Readonly<Record<string, (text: string) => boolean>> = {
 let validators: Record<string, Validator> | undefined;
 
 function loadValidators(): Record<string, Validator> {
-  const filename = bundlePath('input-checks.txt');
-  const code = readFileSync(filename, 'utf8');
+  const filename = 'dist/bundle/input-checks.txt';
+  const code = readPackageFile(filename);
   const exports = {};
   compileFunction(code, ['exports', 'formats'], { filename }).call(undefined, exports, formats);
   return exports;

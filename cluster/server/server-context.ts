@@ -8,6 +8,7 @@ import type { Timeline } from '../../apiserver/storage/revision-timeline.js';
 import type { Rules } from '../test-controls/rules-file.js';
 import type { InitialObjects } from './initial-objects/initial-objects.js';
 import type { AdmissionSetup } from './admission/enabled-plugins.js';
+import type { ServerHost } from './server-host.js';
 import type { ShutdownStack } from './shutdown-stack.js';
 import type { Log } from './logger.js';
 import type { EncryptionWrapper } from './storage-backend/encryption.js';
@@ -16,6 +17,7 @@ import type { MutableCredentials } from './certs/credential-files.js';
 
 /** The dependencies that the caller injects into a server. */
 export interface ServerDeps {
+  readonly host: ServerHost;
   readonly clock: Clock;
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;

@@ -1,7 +1,6 @@
 // Starts a server. `startServer` reads the configuration files and opens the store, and `serve`
 // builds everything on top of it. Each step registers its cleanup with the ShutdownStack, which runs
 // them in reverse order.
-import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
 import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
 import { Trace } from '../../store/index.js';
@@ -12,24 +11,23 @@ import { coreControllers, startControllers } from '../../controllers/registry.js
 import { serveCrds } from '../../apiserver/crd/crd-serving.js';
 import type { Config } from '../flags/config.js';
 import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.js';
-import { firstAddress, servingSans } from '../../apiserver/pki/serving-sans.js';
+import { firstAddress } from '../../apiserver/pki/serving-sans.js';
 import { detectLayout } from '../../apiserver/storage/detect-layout.js';
 import { Timeline } from '../../apiserver/storage/revision-timeline.js';
 import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import type { Aggregation } from './aggregation.js';
 import { openAccessControl } from './auth/access-control.js';
-import { createObjectFinder, openServiceAccountTokens } from './auth/service-account-keys.js';
+import { createObjectFinder } from './auth/service-account-keys.js';
 import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
-import { openCaBundle, type CaBundle } from './certs/ca-bundle.js';
-import { readCredentials } from './certs/credential-files.js';
+import type { CaBundle } from './certs/ca-bundle.js';
 import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
 import { Kubeconfigs } from './certs/kubeconfigs.js';
-import { RenewablePki, startCertificateRotation } from './certs/rotation.js';
 import { createApi } from './create-api.js';
 import { createControllerApi } from './create-controller-api.js';
 import { selectControllers } from './enabled-controllers.js';
 import { createRunningServer, type RunningServer } from './running-server.js';
 import type { ServerContext, ServerDeps } from './server-context.js';
+import { nodeHost } from './server-host.js';
 import { serveEtcdClients } from './serving/etcd-listener.js';
 import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { prepareForTests, readTestRules } from './serving/test-controls.js';
@@ -47,6 +45,7 @@ import type { ApiDeps } from '../../apiserver/api-deps.js';
 export type { RunningServer };
 
 const defaultDeps: ServerDeps = {
+  host: nodeHost,
   clock: systemClock,
   random: Math.random,
   log: () => undefined,
@@ -71,7 +70,7 @@ export async function startServer(
   const serverDeps = { ...defaultDeps, ...overrides };
   const trace = new Trace(serverDeps.clock);
   // An invalid file is reported before the store is opened.
-  const credentials = await readCredentials(config);
+  const credentials = await serverDeps.host.readCredentials(config);
   const admissionSetup = await loadAdmissionSetup(config);
   const { controllers, simulation } = await selectControllers(config, serverDeps);
   const testRules = await readTestRules(config);
@@ -111,12 +110,13 @@ async function serve(
 ): Promise<RunningServer> {
   const {
     lifetime: { signal },
+    host,
     leadership,
     simulation,
   } = context;
 
   // Build the API, and store the objects that the first request needs.
-  const pki = await openPki(config);
+  const pki = await host.openPki(config);
   const { access, bootstrapTokens, startAuthorizers } = await openAccessControl(
     config,
     context,
@@ -135,7 +135,7 @@ async function serve(
   const kubeconfigs = new Kubeconfigs(served.url, caBundle, pki);
   const caConsumers = { listener: served.listener, authenticator: access.authenticator };
   await caBundle.serve(caConsumers, () => saveKubeconfig(kubeconfigPath, kubeconfigs.forAdmin()));
-  startCertificateRotation(config, { ...context, pki, trust: caBundle });
+  host.startCertificateRotation(config, { ...context, pki, trust: caBundle });
 
   // Start the controllers. Readiness waits only for the core controllers.
   const controllerDeps = {
@@ -172,18 +172,6 @@ async function serve(
   });
 }
 
-const openPki = (config: Config): Promise<RenewablePki> =>
-  RenewablePki.open({
-    directory: config.dataDir && join(config.dataDir, 'pki'),
-    persists: !config.inMemory,
-    hosts: [
-      ...new Set([
-        ...servingSans(config.bindAddress, config.serviceIpRanges),
-        ...(config.advertiseAddress === undefined ? [] : [config.advertiseAddress]),
-      ]),
-    ],
-  });
-
 /** Existing keys decide the layout. `--storage-layout` applies to a new store. */
 async function withDetectedLayout(config: Config, context: ServerContext): Promise<Config> {
   if (context.inMemory) return config;
@@ -202,12 +190,12 @@ async function prepareCluster(
   pki: Pki,
   controllers: readonly Controller[],
 ): Promise<CaBundle> {
-  const { clock, lifetime, starting } = context;
+  const { host, clock, lifetime, starting } = context;
   const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
     retryUntilStoreAvailable(step, clock, starting);
   await withRetry(() => deps.caches.start(lifetime.signal));
-  const caBundle = await withRetry(() => openCaBundle(config, context, deps.layout.root, pki));
-  await withRetry(() => openServiceAccountTokens(config, context, deps));
+  const caBundle = await withRetry(() => host.openCaBundle(config, context, deps.layout.root, pki));
+  await withRetry(() => host.openServiceAccountTokens(config, context, deps));
   const enabled = [...coreControllers, ...controllers];
   const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
   await withRetry(() => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]));

@@ -1,7 +1,8 @@
 // Authenticates a request by its client certificate or, failing that, its bearer token. A request
 // with neither is anonymous. An invalid token is rejected and never treated as anonymous. As in
 // kube-apiserver, Authorization schemes other than Bearer are ignored.
-import type { TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { X509Authenticator, type Identity } from './x509.js';
 import type { DistinctHeaders, FrontProxy } from './request-header.js';
 import type { ServiceAccountTokens } from './service-account/token-authenticator.js';
@@ -36,6 +37,7 @@ export interface AuthenticationRequest {
 }
 
 const refused: Identity = { type: 'refused' };
+const anonymous: Identity = { type: 'anonymous' };
 
 /**
  * CSRF protection: treats a certificate-authenticated POST from another origin as anonymous. A
@@ -49,7 +51,7 @@ function ignoreCrossOriginPost(
 ): Identity {
   const site = headers['sec-fetch-site'];
   const isCrossOriginPost = method === 'POST' && (site === 'cross-site' || site === 'same-site');
-  return isCrossOriginPost && certIdentity.type === 'user' ? { type: 'anonymous' } : certIdentity;
+  return isCrossOriginPost && certIdentity.type === 'user' ? anonymous : certIdentity;
 }
 
 export class Authenticator {
@@ -78,8 +80,9 @@ export class Authenticator {
     this.#certificates.trust(userCas, proxyCas);
   }
 
-  identify(socket: TLSSocket, request: AuthenticationRequest): Identity | Promise<Identity> {
-    const certIdentity = this.#certificates.identify(socket, systemTimeMs());
+  identify(socket: Socket, request: AuthenticationRequest): Identity | Promise<Identity> {
+    const certIdentity =
+      socket instanceof TLSSocket ? this.#certificates.identify(socket, systemTimeMs()) : anonymous;
     const identity =
       certIdentity.type === 'proxy'
         ? (this.#identityFromProxyHeaders(request) ??
@@ -92,7 +95,7 @@ export class Authenticator {
 
   /** Ignores the client certificate. Returns undefined if the request has no token. */
   identifyByToken(
-    socket: TLSSocket,
+    socket: Socket,
     { headers }: AuthenticationRequest,
   ): MaybePromise<Identity> | undefined {
     // The token is undefined if there is none, and '' if a WebSocket token is malformed.
@@ -152,7 +155,7 @@ export class Authenticator {
   }
 
   /** Like `review`, but synchronous for a static token. */
-  #identityOfToken(token: string, socket: TLSSocket): MaybePromise<Identity> {
+  #identityOfToken(token: string, socket: Socket): MaybePromise<Identity> {
     const { audiences } = this.#serviceAccounts.rules;
     const found = audiences.length === 0 ? undefined : this.#userOfPlainToken(token);
     return andThen(found, (plainUser): MaybePromise<Identity> => {

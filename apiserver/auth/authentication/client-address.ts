@@ -1,6 +1,6 @@
 // Derives the client's network and connection, which are the keys for fair queuing before
 // authentication.
-import type { TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
 import { networkOf } from '../../../runtime/net/network-of.js';
 
 export interface ClientId {
@@ -9,7 +9,7 @@ export interface ClientId {
   readonly connection: string;
 }
 
-export const getClientAddress = ({ remoteAddress = '', remotePort = 0 }: TLSSocket): ClientId => ({
+export const getClientAddress = ({ remoteAddress = '', remotePort = 0 }: Socket): ClientId => ({
   address: networkOf(remoteAddress),
   connection: `${remoteAddress} ${remotePort}`,
 });

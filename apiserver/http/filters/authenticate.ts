@@ -27,8 +27,9 @@ export const authenticate =
  */
 function identify(
   authenticator: Authenticator,
-  { socket, request, response }: RequestContext,
+  { request, response }: RequestContext,
 ): Identity | Promise<Identity> {
+  const { socket } = request;
   const { origin, host = '' } = request.headers;
   if (response.upgrade === undefined || origin === undefined || origin === `https://${host}`)
     return authenticator.identify(socket, request);

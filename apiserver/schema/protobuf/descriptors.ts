@@ -1,8 +1,7 @@
 // Kubernetes' protobuf descriptors. schemas/protobuf.json maps message -> field -> [number, type,
 // mark]. The marks are `list`, `map` (string keys), `inline` (an embedded Go struct) and `keep` (a
 // pointer or required field, whose zero value is meaningful; other zeros mean unset).
-import { readFileSync } from 'node:fs';
-import { packagePath } from '../../paths.js';
+import { readPackageFile } from '../../paths.js';
 
 export const protobufMediaType = 'application/vnd.kubernetes.protobuf';
 
@@ -55,7 +54,7 @@ const messageAliases: ReadonlyMap<string, string> = new Map([
 export const isMessage = (type: string): boolean => type.includes('.');
 
 function readTable(): Readonly<Record<string, MessageDescriptor>> {
-  const file = packagePath('schemas/protobuf.json');
+  const file = 'schemas/protobuf.json';
   // Safe because the file ships with the package.
-  return JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, MessageDescriptor>>;
+  return JSON.parse(readPackageFile(file)) as Readonly<Record<string, MessageDescriptor>>;
 }

@@ -14,6 +14,7 @@ import type { TlsRules } from '../../../runtime/net/listen.js';
 import { readFlagFile, readFlagFileText } from '../flag-files.js';
 import { checkCertificate } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';
+import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
 
 export interface ListenerTls extends KeyPair {
   /**
@@ -104,3 +105,12 @@ function hostsOf(listenUrls: readonly string[]): string[] {
   const machineNames = /^[A-Za-z0-9.-]+$/.test(machine) ? [machine.toLowerCase()] : [];
   return [...new Set([...listenHosts, 'localhost', '127.0.0.1', '::1', ...machineNames])];
 }
+
+/** Converts the material to the format of the store's listeners. */
+export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({
+  ...tls.rules,
+  cert: Buffer.from(tls.certificate),
+  key: Buffer.from(tls.key),
+  ...(tls.trusted === undefined ? {} : { trustedCa: Buffer.from(tls.trusted) }),
+  clientCertAuth: tls.requiresClientCert,
+});

@@ -58,7 +58,7 @@ export class RenewablePki implements Pki {
 
 export interface RotationDeps extends Omit<CaBundleDeps, 'credentials'> {
   readonly credentials: MutableCredentials;
-  readonly pki: RenewablePki;
+  readonly pki: Pki & Pick<RenewablePki, 'renew'>;
   /** `renewed()` makes the listener, the authenticator and subscribers load the new certificates. */
   readonly trust: Pick<CaBundle, 'renewed'>;
 }

@@ -4,10 +4,9 @@
 import { UsageError, type Config } from '../../flags/config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
 import { startEtcdApi } from '../../../store/index.js';
-import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import type { ServerContext } from '../server-context.js';
-import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';
+import { readListenerTls, tlsMaterial, type ListenerTls } from '../certs/listener-tls.js';
 import { administratorsOnly } from '../certs/peer-verification.js';
 import type { CaBundle } from '../certs/ca-bundle.js';
 
@@ -97,13 +96,4 @@ const tlsFromServerPki = (
   trusted: caCertificates.join(''),
   requiresClientCert: true,
   rules: { checkCertificate: administratorsOnly },
-});
-
-/** Converts the material to the format of the store's listeners. */
-export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({
-  ...tls.rules,
-  cert: Buffer.from(tls.certificate),
-  key: Buffer.from(tls.key),
-  ...(tls.trusted === undefined ? {} : { trustedCa: Buffer.from(tls.trusted) }),
-  clientCertAuth: tls.requiresClientCert,
 });

@@ -1,6 +1,5 @@
 // Builds the HTTP handler and starts the HTTPS listener.
 import { withListenFlags } from '../../../runtime/net/listen-error.js';
-import { Listener } from '../../../apiserver/http/transport/listener.js';
 import type { TestHooks } from '../../../apiserver/http/filter-chain.js';
 import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
 import { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
@@ -12,6 +11,7 @@ import type { ApiDeps } from '../../../apiserver/api-deps.js';
 import { RestHandler } from '../../../apiserver/rest/rest-handler.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
+import type { ApiListener } from '../server-host.js';
 import { openHistoricalApi, HistoricalApiCache } from '../time-travel/historical-api-cache.js';
 import { generatedKubeletClient } from '../certs/client-certificates.js';
 import { createFlowControl } from './flow-control.js';
@@ -19,7 +19,7 @@ import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
 import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
 
 export interface ServedApi {
-  readonly listener: Listener;
+  readonly listener: ApiListener;
   readonly url: string;
   /** The IP address at which other members of the cluster reach the server. */
   readonly ip: string;
@@ -47,13 +47,13 @@ export async function serveApi(
   access: AccessControl,
   pki: Pki,
 ): Promise<ServedApi> {
-  const { clock, credentials, lifetime } = context;
+  const { host, clock, credentials, lifetime } = context;
   const state = new ServerState();
   const metrics = new RequestMetrics();
   const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
   const ip = config.advertiseAddress ?? localIp;
   // The handler is built before the listener, whose port is known only once it is bound.
-  const bound: { listener?: Listener } = {};
+  const bound: { listener?: ApiListener } = {};
   const addressOf = (host: string): string =>
     `${host.includes(':') ? `[${host}]` : host}:${bound.listener?.port ?? 0}`;
   const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
@@ -84,11 +84,11 @@ export async function serveApi(
     serving: credentials.serving ?? pki.serving,
     clientCas: [pki.authority, ...credentials.clientAuthorities, ...credentials.proxyAuthorities],
   };
-  const listener = await Listener.listen(listenOptions, handler, clock, logFailure).catch(
-    (error: unknown) => {
+  const listener = await host
+    .listen(listenOptions, handler, clock, logFailure)
+    .catch((error: unknown) => {
       throw withListenFlags(error, 'secure-port', 'bind-address');
-    },
-  );
+    });
   bound.listener = listener;
   lifetime.defer(() => listener.close());
   const { testHooks } = handlerDeps;

@@ -7,11 +7,10 @@ import { openEtcdStore } from './external-etcd.js';
 import type { OpenStore, OpenStoreDeps } from './types.js';
 import { NoLeaderTimeout } from './no-leader-timeout.js';
 import { ReadRetryStore } from './read-retry-store.js';
-import { openTransport } from './peer-transport.js';
 import { openMember } from '../../../store/index.js';
 
 export async function openStore(config: Config, deps: OpenStoreDeps): Promise<OpenStore> {
-  const { clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
+  const { host, clock, random, signal, log, trace, onClusterEvent, faultInjector } = deps;
   if (config.etcd) return openEtcdStore(config, config.etcd, deps);
   let fail: (error: unknown) => void = () => undefined;
   const failed = new Promise<never>((_resolve, reject) => {
@@ -19,13 +18,15 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   });
   // The caller awaits `failed` later. Until then, a rejection must not count as unhandled.
   failed.catch(() => undefined);
-  const dataDir = config.inMemory ? undefined : config.dataDir;
-  const transport = await openTransport(config.store, dataDir, clock);
+  const { storage } = host;
+  const dataDir = config.inMemory || storage ? undefined : config.dataDir;
+  const transport = await host.openTransport(config.store, dataDir, clock);
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
     clock,
     random,
     trace,
+    ...(storage && { storage }),
     ...(faultInjector && { faultInjector }),
     ...(transport && { transport, onClusterEvent }),
     ...(signal && { signal }),

@@ -5,8 +5,7 @@ import type { MemberConfig } from '../../flags/member-config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
 import { openPeers, type Transport } from '../../../store/index.js';
 import type { Clock } from '../../../runtime/clock.js';
-import { tlsMaterial } from '../serving/etcd-listener.js';
-import { readKeyPair, readListenerTls } from '../certs/listener-tls.js';
+import { readKeyPair, readListenerTls, tlsMaterial } from '../certs/listener-tls.js';
 
 /**
  * Returns undefined if there are no peer URLs.

@@ -1,6 +1,7 @@
 // Types shared by the embedded and external storage backends.
 import type { Leadership } from '../../../controllers/framework/leader-election.js';
 import type { Log } from '../logger.js';
+import type { ServerHost } from '../server-host.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type {
   ClusterEvent,
@@ -39,6 +40,7 @@ export class MemberRemovedError extends Error {
 }
 
 export interface OpenStoreDeps {
+  readonly host: Pick<ServerHost, 'openTransport' | 'storage'>;
   readonly clock: Clock;
   readonly random: () => number;
   /** Cancels the wait for a quorum. */

@@ -15,6 +15,7 @@ import { Trace, type KeyValueStore } from '../../../store/index.js';
 import { loadAdmissionSetup } from '../admission/enabled-plugins.js';
 import { createApi, type AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
+import { nodeHost } from '../server-host.js';
 import { ShutdownStack } from '../shutdown-stack.js';
 import type { Log } from '../logger.js';
 import { openConsole } from '../serving/console.js';
@@ -143,6 +144,7 @@ async function createContext(
     timeline: new Timeline(clock),
     lifetime,
     starting: signal,
+    host: nodeHost,
     encrypted: await openEncryption(config, { clock, log, signal }),
     credentials: await readCredentials(config),
     admissionSetup: await loadAdmissionSetup(config),

@@ -1,0 +1,47 @@
+// What a server takes from the environment that it runs in: its listener, credentials, disk and
+// peer transport. Node.js is the default host, and the playground supplies one for a browser.
+import { join } from 'node:path';
+import { Listener } from '../../apiserver/http/transport/listener.js';
+import { servingSans } from '../../apiserver/pki/serving-sans.js';
+import type { MemberStorage } from '../../store/index.js';
+import type { Config } from '../flags/config.js';
+import { openServiceAccountTokens } from './auth/service-account-keys.js';
+import { openCaBundle } from './certs/ca-bundle.js';
+import { readCredentials } from './certs/credential-files.js';
+import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
+import { openTransport } from './storage-backend/peer-transport.js';
+
+export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'disableKeepAlive' | 'close'>;
+
+export interface ServerHost {
+  /** Starts to pass requests to the handler. */
+  readonly listen: (...args: Parameters<typeof Listener.listen>) => Promise<ApiListener>;
+  readonly openTransport: typeof openTransport;
+  /** Holds the member's WAL and backend in place of the data directory. */
+  readonly storage?: MemberStorage;
+  readonly readCredentials: typeof readCredentials;
+  readonly openPki: (config: Config) => Promise<RotationDeps['pki']>;
+  readonly openCaBundle: typeof openCaBundle;
+  readonly openServiceAccountTokens: typeof openServiceAccountTokens;
+  readonly startCertificateRotation: typeof startCertificateRotation;
+}
+
+export const nodeHost: ServerHost = {
+  listen: (...args) => Listener.listen(...args),
+  openTransport,
+  readCredentials,
+  openPki: (config) =>
+    RenewablePki.open({
+      directory: config.dataDir && join(config.dataDir, 'pki'),
+      persists: !config.inMemory,
+      hosts: [
+        ...new Set([
+          ...servingSans(config.bindAddress, config.serviceIpRanges),
+          ...(config.advertiseAddress === undefined ? [] : [config.advertiseAddress]),
+        ]),
+      ],
+    }),
+  openCaBundle,
+  openServiceAccountTokens,
+  startCertificateRotation,
+};
