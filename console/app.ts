@@ -1,49 +1,16 @@
-// The console's HTTP routes: static files, the event stream, key browsing at a revision, and
-// control commands. They are served on loopback only.
+// The console's Express app: login, static files and the routes of routes.ts. It is served on
+// loopback only.
 import { readFile } from 'node:fs/promises';
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import { stringOrEmpty } from '../apiserver/apimachinery/kube-object.js';
-import { waitForDrain } from '../apiserver/http/response/util.js';
-import { StoreError } from '../store/index.js';
-import type { UserInfo } from '../apiserver/apimachinery/user-info.js';
-import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import { bundlePath } from '../apiserver/paths.js';
-import { ConcurrencyLimiter } from '../runtime/concurrency-limiter.js';
-import type { EventBuffer } from './event-buffer.js';
+import { controlHandler, routes, sendError, type RouteDeps } from './routes.js';
 import type { SessionAuth, Viewer } from './session-auth.js';
-import { EventStream } from './event-stream.js';
-import { ConsoleRequestError } from './control-commands.js';
-import { pageOfRequests } from './request-table.js';
-import { packReport } from './report/packed-report.js';
-import type { Report } from './report/report-types.js';
-import { PerfettoFile } from './perfetto.js';
-import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
-import type { ViewerPermissions } from './viewer-permissions.js';
-import { parseControlCommand, type ControlCommand } from './events.js';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 
-export interface ConsoleAppDeps {
+interface ConsoleAppDeps extends RouteDeps {
   readonly auth: SessionAuth;
-  readonly eventBuffer: EventBuffer;
-  readonly keyBrowser: KeyBrowser;
-  readonly permissions: ViewerPermissions;
-  /**
-   * Builds the first message of an event stream. `user` is undefined for the owner, who opened the
-   * printed link.
-   */
-  readonly hello: (user: UserInfo | undefined) => Promise<object>;
-  /**
-   * Executes a control command and resolves to a confirmation. It is undefined if the console is
-   * read-only.
-   * @throws ConsoleRequestError if the command is rejected.
-   */
-  readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
-  /** Returns the request log, oldest first. It is undefined if there is none. */
-  readonly requests: (() => readonly RequestRecord[]) | undefined;
-  /** Returns the failure page. `isLive` asks for the requests after the failure too. */
-  readonly report: ((isLive: boolean) => Promise<Report>) | undefined;
-  readonly now: () => number;
 }
+
+type ViewerHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
 
 const contentTypeByPath: Readonly<Record<string, string>> = {
   '/': 'text/html; charset=utf-8',
@@ -61,31 +28,6 @@ const securityHeaders = {
   'Cache-Control': 'no-store',
 };
 
-const maxTraceSeconds = 300;
-const maxStreams = 64;
-/**
- * The remaining streams are reserved for the owner, because a user's token can open any number of
- * sessions.
- */
-const maxUserStreams = 48;
-const maxConcurrentReads = 8;
-const writeTimeoutMs = 60_000;
-
-class ConcurrencyLimitError extends Error {}
-
-type RouteHandler = (request: Request, response: Response, viewer: Viewer) => Promise<void> | void;
-
-/** Limits the concurrent requests of a route that reads the store. */
-function limited(handler: RouteHandler): RouteHandler {
-  const limiter = new ConcurrencyLimiter({
-    maxActive: maxConcurrentReads,
-    maxQueued: 0,
-    queueFullError: () =>
-      new ConcurrencyLimitError('too many concurrent requests: try again shortly'),
-  });
-  return (request, response, viewer) => limiter.run(async () => handler(request, response, viewer));
-}
-
 export function createConsoleApp(deps: ConsoleAppDeps): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -97,7 +39,7 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   });
   app.get('/', loginHandler(deps.auth));
   const requireSession =
-    (handler: RouteHandler) =>
+    (handler: ViewerHandler) =>
     (request: Request, response: Response, next: NextFunction): void => {
       const serve = async (): Promise<void> => {
         const viewer = deps.auth.viewerOf(request.headers);
@@ -124,7 +66,10 @@ export function createConsoleApp(deps: ConsoleAppDeps): Express {
   app.use((_request: Request, response: Response) => {
     response.status(404).json({ message: 'page not found' });
   });
-  app.use(errorHandler(deps.keyBrowser));
+  // Express recognizes an error handler by its four parameters.
+  app.use((error: unknown, _request: Request, response: Response, next: NextFunction) => {
+    sendError(error, response, deps.keyBrowser).catch(next);
+  });
   return app;
 }
 
@@ -161,173 +106,3 @@ async function sendFile({ path }: Request, response: Response): Promise<void> {
   const bytes = await readFile(bundlePath(`frontdesk/console/${name}`));
   response.type(contentTypeByPath[path] ?? '').send(bytes);
 }
-
-const parseNonNegativeInt = (value: unknown): number => {
-  const text = typeof value === 'string' ? value : '0';
-  const found = /^\d{1,15}$/.test(text) ? Number(text) : -1;
-  if (found < 0)
-    throw new ConsoleRequestError(`expected a whole number, got ${JSON.stringify(text)}`);
-  return found;
-};
-
-/** Streams the key list with backpressure, because it may have hundreds of thousands of keys. */
-async function sendPages(response: Response, keyPages: AsyncIterable<KeyPage>): Promise<void> {
-  response.setTimeout(writeTimeoutMs, () => response.destroy());
-  let isFirst = true;
-  for await (const { keys, revision, count } of keyPages) {
-    if (response.destroyed) return;
-    // The empty first page lets every real page start with a comma.
-    if (isFirst) response.type('json').write(`{"revision":${revision},"count":${count},"keys":[[]`);
-    isFirst = false;
-    if (!response.write(`,${JSON.stringify(keys)}`)) await waitForDrain(response);
-  }
-  response.end(']}');
-}
-
-/** The log names all users and objects, so a viewer with limited permissions cannot read it. */
-function readRequestLog(
-  { requests, permissions }: ConsoleAppDeps,
-  { user }: Viewer,
-): readonly RequestRecord[] {
-  if (requests === undefined) throw new ConsoleRequestError('this console has no request log');
-  if (permissions.keyFilter(user) !== undefined)
-    throw new ConsoleRequestError('only administrators can read the request log');
-  return requests();
-}
-
-const routes: Readonly<Record<string, (deps: ConsoleAppDeps) => RouteHandler>> = {
-  '/events':
-    ({ eventBuffer, hello, permissions }) =>
-    (_request, response, { user, isStillValid }) => {
-      const max = user === undefined ? maxStreams : maxUserStreams;
-      if (eventBuffer.subscriberCount >= max)
-        throw new ConcurrencyLimitError(`${max} pages are open: close one first`);
-      const mayRead = permissions.keyFilter(user);
-      new EventStream(response, {
-        eventBuffer,
-        hello: () => hello(user),
-        mayRead,
-        isStillValid,
-      }).run();
-    },
-  '/keys': ({ keyBrowser, permissions }) =>
-    limited(async ({ query }, response, { user }) => {
-      const revision = parseNonNegativeInt(query['revision']);
-      await sendPages(response, keyBrowser.keys(revision, permissions.keyFilter(user)));
-    }),
-  '/key': ({ keyBrowser, permissions }) =>
-    limited(async ({ query }, response, { user }) => {
-      const key = stringOrEmpty(query['key']);
-      const isVisible =
-        key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
-      const revealsSecret = query['reveal'] === '1';
-      const revision = parseNonNegativeInt(query['revision']);
-      const found = isVisible ? await keyBrowser.key(key, revision, revealsSecret) : undefined;
-      if (found) response.json(found);
-      else response.status(404).json({ message: `key ${key} not found` });
-    }),
-  '/table': ({ keyBrowser, permissions, now }) =>
-    limited(async ({ query }, response, { user }) => {
-      const prefix = stringOrEmpty(query['folder']);
-      if (!prefix.startsWith(`${keyBrowser.root}/`) || !prefix.endsWith('/'))
-        throw new ConsoleRequestError(`invalid key prefix ${prefix}`);
-      const revision = parseNonNegativeInt(query['revision']);
-      const nowMs = parseNonNegativeInt(query['at']) || now();
-      response.json(
-        await keyBrowser.table({ prefix, revision, nowMs }, permissions.keyFilter(user)),
-      );
-    }),
-  '/report': (deps) =>
-    limited(async ({ query }, response, viewer) => {
-      // The report shows the same requests, so it needs the same permission.
-      readRequestLog(deps, viewer);
-      const report = await deps.report?.(query['live'] === 'true');
-      response.json(report && packReport(report));
-    }),
-  // This route and the next serve scripts. The page reads /report.
-  '/requests':
-    (deps) =>
-    ({ query }, response, viewer) => {
-      const filter = {
-        user: stringOrEmpty(query['user']),
-        resource: stringOrEmpty(query['resource']),
-        status: stringOrEmpty(query['status']),
-        showsBackground: query['showsBackground'] === 'true',
-        beforeId: parseNonNegativeInt(query['beforeId']),
-      };
-      response.json(pageOfRequests(readRequestLog(deps, viewer), filter));
-    },
-  '/request-changes': (deps) =>
-    limited(async ({ query }, response, viewer) => {
-      const id = parseNonNegativeInt(query['id']);
-      const request = readRequestLog(deps, viewer).find((each) => each.id === id);
-      if (request) response.json(await deps.keyBrowser.changesOf(request));
-      else response.status(404).json({ message: `request ${id} is no longer in the log` });
-    }),
-  '/trace':
-    ({ eventBuffer, now }) =>
-    async ({ query }, response, { user }) => {
-      if (user !== undefined)
-        throw new ConsoleRequestError(
-          'downloading a trace requires the console link printed at startup',
-        );
-      const seconds = Math.min(parseNonNegativeInt(query['seconds']) || 5, maxTraceSeconds);
-      const sinceMs = now() - seconds * 1000;
-      const file = new PerfettoFile();
-      response.attachment('frontdesk-trace.json');
-      for (const { events } of eventBuffer.buffered) {
-        response.write(file.add(events.filter(({ at }) => at >= sinceMs)));
-        await yieldToEventLoop();
-      }
-      response.end(file.end(now()));
-    },
-};
-
-const controlHandler =
-  ({ execute }: ConsoleAppDeps): RouteHandler =>
-  async ({ body, path }, response, { user }) => {
-    if (execute === undefined || user !== undefined) {
-      const message =
-        user === undefined
-          ? 'the console is read-only: start the server with --console=control to enable control commands'
-          : 'control commands require the console link printed at startup';
-      response.status(403).json({ message });
-      return;
-    }
-    const command = parseControlCommand(body);
-    if (command === undefined) throw new ConsoleRequestError('invalid control command');
-    const message = await execute(command);
-    // The alias /orders responds without a body.
-    if (path === '/orders') response.status(204).end();
-    else response.json({ message });
-  };
-
-const errorHandler =
-  (keyBrowser: KeyBrowser) =>
-  // Express recognizes an error handler by its four parameters.
-  (error: unknown, _request: Request, response: Response, next: NextFunction): void => {
-    if (response.headersSent) {
-      next(error);
-      return;
-    }
-    const message = error instanceof Error ? error.message : 'internal error';
-    if (isCompacted(error)) {
-      keyBrowser.revisionRange().then(({ oldest }) => {
-        const compactedMessage = `this revision has been compacted: the oldest available revision is ${oldest}`;
-        response.status(410).json({ message: compactedMessage, oldest });
-      }, next);
-      return;
-    }
-    response.status(toStatusCode(error)).json({ message });
-  };
-
-const toStatusCode = (error: unknown): number => {
-  // Express sets `status` on body parsing errors.
-  if (error instanceof Error && 'status' in error && typeof error.status === 'number')
-    return error.status;
-  if (error instanceof ConsoleRequestError) return 400;
-  if (error instanceof ConcurrencyLimitError) return 429;
-  if (!(error instanceof StoreError)) return 500;
-  // Other store errors mean that there is no leader or that the store timed out.
-  return error.code === 'future-revision' ? 400 : 503;
-};

@@ -1,116 +1,36 @@
-// Serves the web console for a cluster whose members may run in several processes. It merges the
-// members' events and watches the store's keys. Recording runs only while a viewer is connected,
-// unless `alwaysRecord` is set.
+// Serves the web console over HTTP on loopback, to viewers who have logged in.
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { basename } from 'node:path';
 import { once } from 'node:events';
-import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { withPipelining } from '../runtime/net/http1-pipelining.js';
-import type { Clock } from '../runtime/clock.js';
-import type { KeyValueStore } from '../store/index.js';
-import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
-import { createConsoleApp, type ConsoleAppDeps } from './app.js';
-import { EventBuffer } from './event-buffer.js';
+import { createConsoleApp } from './app.js';
+import { ConsoleBackend, type ConsoleBackendOptions } from './console-backend.js';
 import { SessionAuth } from './session-auth.js';
-import { EventBatcher } from './event-batcher.js';
-import type { MemberLink, MemberProcesses } from './member-link.js';
-import { ConsoleRequestError, ControlCommands } from './control-commands.js';
-import { KeyBrowser } from './key-browser.js';
-import { ViewerPermissions, type ViewerPermissionsDeps } from './viewer-permissions.js';
-import type { ConsoleEvent, ControlCommand } from './events.js';
+import type { ConsoleEvent } from './events.js';
 import { withListenFlags } from '../runtime/net/listen-error.js';
 import { closeIfReserved } from '../runtime/file-descriptors.js';
-import type { Hello } from './api-types.js';
 
-export interface ConsoleUserAuth extends ViewerPermissionsDeps {
-  readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;
-}
-
-export interface ConsoleOptions {
+export interface ConsoleOptions extends ConsoleBackendOptions {
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  readonly store: KeyValueStore;
-  /** The key prefix of the API's objects. */
-  readonly keyRoot: string;
-  readonly links: readonly MemberLink[];
-  readonly clock: Clock;
-  /**
-   * Authenticates and authorizes viewers who log in with a bearer token. If undefined, only the
-   * printed link grants access.
-   */
-  readonly users?: ConsoleUserAuth | undefined;
-  /** Allows pausing writes and injecting faults. */
-  readonly mayControl: boolean;
-  readonly processes?: MemberProcesses | undefined;
-  /** False if the store is an external etcd or a backup, whose Raft log cannot be observed. */
-  readonly hasLog?: boolean | undefined;
-  /** True if the members have simulated controllers, which a command can start and stop. */
-  readonly hasSimulation?: boolean | undefined;
-  /** Records from startup, even while no viewer is connected. */
-  readonly alwaysRecord: boolean;
-  /** The path of the administrator's kubeconfig, which the UI displays. */
-  readonly kubeconfigPath?: string | undefined;
-  /** Returns the request log, oldest first. Without it, the UI has no request table. */
-  readonly requests?: (() => readonly RequestRecord[]) | undefined;
-  /** Returns the content of the request table. It is defined together with `requests`. */
-  readonly report?: ConsoleAppDeps['report'];
-  /** The first view. The default is the timeline. With `keys`, all keys are listed with sizes. */
-  readonly opensOn?: 'requests' | 'keys' | undefined;
-  /** The URL of the etcd API, which the UI displays. */
-  readonly etcdEndpoint?: string | undefined;
-  /** Returns the user who wrote a recent revision, also from before the recording started. */
-  readonly authorOf?: ((revision: number) => string | undefined) | undefined;
 }
 
-/**
- * The number of past revisions to replay when recording starts, so that recent changes appear on
- * the timeline.
- */
-const pastRevisions = 1000;
-const maxDiscardedChanges = 2;
-const retryDelayMs = 500;
 const maxConnections = 512;
 
 export class ConsoleServer {
-  readonly #options: ConsoleOptions;
-  readonly #eventBuffer = new EventBuffer();
-  readonly #keyBrowser: KeyBrowser;
-  readonly #commands: ControlCommands;
+  readonly #backend: ConsoleBackend;
   readonly #auth: SessionAuth;
   readonly #server: Server;
-  readonly #startedAt: number;
-  #recording: AbortController | undefined;
 
   private constructor(options: ConsoleOptions) {
-    const { store, keyRoot, users, clock } = options;
-    this.#options = options;
-    this.#startedAt = clock.now();
-    this.#keyBrowser = new KeyBrowser(store, keyRoot, options.opensOn === 'keys');
-    this.#commands = new ControlCommands(
-      options.links,
-      options.processes,
-      (event) => {
-        this.#eventBuffer.publish([event]);
-      },
-      () => clock.now(),
-    );
+    const { users } = options;
+    this.#backend = new ConsoleBackend(options, () => this.newLink());
     this.#auth = new SessionAuth(
       () => randomBytes(24).toString('hex'),
       async (token) => users?.userOfToken(token),
     );
-    const app = createConsoleApp({
-      auth: this.#auth,
-      eventBuffer: this.#eventBuffer,
-      keyBrowser: this.#keyBrowser,
-      permissions: new ViewerPermissions(users, () => clock.monotonic()),
-      hello: (user) => this.#hello(user),
-      execute: options.mayControl ? (command) => this.#execute(command) : undefined,
-      requests: options.requests,
-      report: options.report,
-      now: () => clock.now(),
-    });
+    const app = createConsoleApp({ ...this.#backend.routeDeps, auth: this.#auth });
     // Safe because an Express app is a request listener.
     this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
     this.#server.maxConnections = maxConnections;
@@ -127,7 +47,7 @@ export class ConsoleServer {
     );
     // Safe because a server that listens on TCP has an AddressInfo.
     server.#auth.setPort((server.#server.address() as AddressInfo).port);
-    if (options.alwaysRecord) server.#startRecording();
+    server.#backend.start();
     return server;
   }
 
@@ -146,159 +66,13 @@ export class ConsoleServer {
    * supervisor.
    */
   publish(event: ConsoleEvent): void {
-    this.#commands.handleEvent(event);
-    this.#eventBuffer.publish([event]);
+    this.#backend.publish(event);
   }
 
   async close(): Promise<void> {
-    this.#recording?.abort();
+    this.#backend.stop();
     const closed = once(this.#server.close(), 'close');
     this.#server.closeAllConnections();
     await closed;
-  }
-
-  async #hello(user: UserInfo | undefined): Promise<Hello> {
-    this.#startRecording();
-    const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
-    const { requests, opensOn, hasLog } = this.#options;
-    const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
-    return {
-      members: links.map(({ name }) => name),
-      mayControl: mayControl && user === undefined,
-      canKill: processes !== undefined,
-      armed: this.#commands.armed,
-      root: keyRoot,
-      oldestRevision: range.oldest,
-      revision: range.revision,
-      now: this.#options.clock.now(),
-      startedAt: this.#startedAt,
-      hasRequests: requests !== undefined && (user?.groups.includes(mastersGroup) ?? true),
-      opensOn,
-      hasLog,
-      ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint }),
-    };
-  }
-
-  async #execute(command: ControlCommand): Promise<string> {
-    if (command.type === 'link') return this.newLink();
-    if (command.type === 'compact') return this.#compact(command.revision);
-    if (command.type === 'restore') return this.#restore(command.file);
-    const { hasSimulation, processes } = this.#options;
-    if (command.type === 'controllers' && hasSimulation !== true)
-      throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
-    if (command.type === 'lag' && processes === undefined)
-      throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
-    return this.#commands.execute(command);
-  }
-
-  async #compact(requested: number): Promise<string> {
-    const { store, links } = this.#options;
-    const revision = requested === 0 ? (await store.status()).revision : requested;
-    await store.compact(revision);
-    // The watch caches would otherwise keep serving the compacted revisions.
-    for (const link of links) link.sendCommand({ type: 'compacted', revision });
-    return `Compacted the history before revision ${revision}.`;
-  }
-
-  /**
-   * Restores a snapshot and discards earlier events, because revisions and log indexes do not
-   * continue across a restore.
-   */
-  async #restore(file: string): Promise<string> {
-    const recorded = this.#eventBuffer.buffered.flatMap(({ events }) => events);
-    const { at, revision, snapshotRevision } = await this.#commands.processes.restore(file);
-    const fileName = basename(file);
-    const discarded = recorded
-      .filter((event) => event.type === 'changed')
-      .filter((event) => event.revision > snapshotRevision)
-      .flatMap((event) =>
-        event.changes.map(({ key, type }) => ({ key, type, revision: event.revision })),
-      )
-      .filter(({ key }) => !/\/(?:master)?leases\/|\/events\//.test(key))
-      .slice(0, maxDiscardedChanges);
-    this.#eventBuffer.discardBefore(at);
-    this.publish({
-      type: 'restored',
-      at: this.#options.clock.now(),
-      member: '',
-      fileName,
-      snapshotRevision,
-      discarded,
-      revision,
-    });
-    return `Restored ${fileName}, saved at revision ${snapshotRevision}. The store continues at revision ${revision}.`;
-  }
-
-  /** Starts recording, unless it is already running. */
-  #startRecording(): void {
-    if (this.#recording !== undefined) return;
-    const recording = new AbortController();
-    this.#recording = recording;
-    this.#eventBuffer.publish(this.#commands.unhealthyStates);
-    const stops = this.#options.links.map((link) =>
-      link.subscribe((events) => {
-        for (const event of events) this.#commands.handleEvent(event);
-        this.#eventBuffer.publish(events);
-      }),
-    );
-    recording.signal.addEventListener('abort', () => {
-      for (const stop of stops) stop();
-    });
-    void this.#watchKeys(recording.signal);
-    if (!this.#options.alwaysRecord) this.#stopWhenIdle(recording);
-  }
-
-  #stopWhenIdle(recording: AbortController): void {
-    const { clock } = this.#options;
-    const checkIntervalMs = 10_000;
-    const check = (): void => {
-      if (recording.signal.aborted) return;
-      const hasViewers = this.#eventBuffer.subscriberCount > 0;
-      if (!hasViewers) this.#commands.disarmAll();
-      // Keep recording while a write is paused. Otherwise its release would be missed, and
-      // deadlines would stay suspended on all members.
-      if (hasViewers || this.#commands.hasPausedWrite) {
-        clock.after(checkIntervalMs, check);
-        return;
-      }
-      this.#recording = undefined;
-      recording.abort();
-      this.#eventBuffer.clear();
-    };
-    clock.after(checkIntervalMs, check);
-  }
-
-  /**
-   * Watches the keys and retries after every interruption, because members are expected to fail
-   * here.
-   */
-  async #watchKeys(signal: AbortSignal): Promise<void> {
-    const { clock, authorOf } = this.#options;
-    const batcher = new EventBatcher(clock, (events) => {
-      this.#eventBuffer.publish(events);
-    });
-    let next: number | undefined;
-    while (!signal.aborted) {
-      try {
-        const { oldest, revision } = await this.#keyBrowser.revisionRange();
-        const first = this.#options.alwaysRecord ? oldest : revision - pastRevisions;
-        next = Math.max(next ?? first, oldest, 1);
-        await this.#keyBrowser.watch(
-          next,
-          (event) => {
-            next = event.revision + 1;
-            const user = authorOf?.(event.revision);
-            batcher.add(user === undefined ? event : { ...event, user });
-          },
-          signal,
-          () => clock.now(),
-        );
-      } catch {
-        // There is no leader, or the revision was compacted. The next attempt handles both.
-      }
-      await new Promise<void>((resolve) => {
-        clock.after(retryDelayMs, resolve);
-      });
-    }
   }
 }

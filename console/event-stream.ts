@@ -1,7 +1,7 @@
 // The server-sent event stream to one browser, with backpressure. If the browser falls too far
 // behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
 // drained. A slow browser never blocks others, and queued batches are shared between streams.
-import type { ServerResponse } from 'node:http';
+import type { Writable } from 'node:stream';
 import { waitForDrain } from '../apiserver/http/response/util.js';
 import { yieldToEventLoop } from '../runtime/scheduler/yield.js';
 import type { EventBatch, EventBuffer } from './event-buffer.js';
@@ -12,6 +12,10 @@ import type { Viewer } from './session-auth.js';
 const maxQueuedCharacters = 8 * 1024 * 1024;
 const charactersPerYield = 256 * 1024;
 
+export interface EventStreamResponse extends Writable {
+  writeHead(code: number, headers: Record<string, string>): unknown;
+}
+
 interface EventStreamDeps extends Pick<Viewer, 'isStillValid'> {
   readonly eventBuffer: EventBuffer;
   readonly hello: () => Promise<object>;
@@ -19,7 +23,7 @@ interface EventStreamDeps extends Pick<Viewer, 'isStillValid'> {
 }
 
 export class EventStream {
-  readonly #response: ServerResponse;
+  readonly #response: EventStreamResponse;
   readonly #deps: EventStreamDeps;
   #queue: EventBatch[] = [];
   #queuedCharacters = 0;
@@ -27,7 +31,7 @@ export class EventStream {
   #needsRestart = true;
   #isWriting = false;
 
-  constructor(response: ServerResponse, deps: EventStreamDeps) {
+  constructor(response: EventStreamResponse, deps: EventStreamDeps) {
     this.#response = response;
     this.#deps = deps;
   }

@@ -2,7 +2,7 @@
 // A Secret's value is returned only on explicit request, one key at a time.
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
-import { StoreError, type KeyValue, type KeyValueStore, type WatchEvent } from '../store/index.js';
+import { StoreError, type KeyValue, type WatchEvent } from '../store/index.js';
 import type { Column } from '../apiserver/kinds/resource.js';
 import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
 import { keyHistory } from './key-history.js';
@@ -13,6 +13,7 @@ import {
   parseStoredObject,
   rangeOf,
   yieldBeforeParsing,
+  type ConsoleStore,
 } from './stored-value.js';
 import type { EventOfType, KeyChange } from './events.js';
 import { summarizeObject } from './value-summary.js';
@@ -52,14 +53,14 @@ const mayReadAll: (key: string) => boolean = () => true;
 
 export class KeyBrowser {
   readonly root: string;
-  readonly #store: KeyValueStore;
+  readonly #store: ConsoleStore;
   readonly #listsAllSizes: boolean;
 
   /**
    * @param root The key prefix, such as `/registry`.
    * @param listsAllSizes Lists the size of every key, which means reading the whole store.
    */
-  constructor(store: KeyValueStore, root: string, listsAllSizes = false) {
+  constructor(store: ConsoleStore, root: string, listsAllSizes = false) {
     this.#listsAllSizes = listsAllSizes;
     this.#store = store;
     this.root = root;

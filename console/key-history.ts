@@ -1,12 +1,12 @@
 // Computes the recent history of one key as field-level diffs. Memory use is bounded, regardless of
 // the length of the history and the size of the values.
-import type { KeyValueStore } from '../store/index.js';
 import { diffObjects, withoutManagedFields } from './request-details.js';
 import {
   isSmallEnoughToParse,
   parseStoredObject,
   readHistory,
   yieldBeforeParsing,
+  type ConsoleStore,
 } from './stored-value.js';
 import type { FieldChange } from './events.js';
 import type { HistoryEntry } from './api-types.js';
@@ -28,7 +28,7 @@ const unknownValue: Uint8Array = new Uint8Array(0);
  * Large values reduce the number.
  */
 export async function keyHistory(
-  store: KeyValueStore,
+  store: ConsoleStore,
   key: Uint8Array,
   oldest: number,
   last: number,

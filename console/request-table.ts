@@ -1,9 +1,9 @@
 // Serves /requests and /request-changes: pages of the request log, and the change that one made.
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
-import type { KeyValueStore, WatchEvent } from '../store/index.js';
+import type { WatchEvent } from '../store/index.js';
 import { keyHistory } from './key-history.js';
 import type { FieldChange } from './events.js';
-import { rangeOf, readHistory, typeOfChange } from './stored-value.js';
+import { rangeOf, readHistory, typeOfChange, type ConsoleStore } from './stored-value.js';
 
 /** An empty filter matches all requests. */
 interface RequestFilter {
@@ -80,7 +80,7 @@ export function pageOfRequests(log: readonly RequestRecord[], filter: RequestFil
 
 /** @throws StoreError 'compacted' if the change is no longer in the history. */
 export async function changesOfRequest(
-  store: KeyValueStore,
+  store: ConsoleStore,
   root: string,
   request: RequestRecord,
 ): Promise<readonly RequestChange[]> {
@@ -103,7 +103,7 @@ export async function changesOfRequest(
 
 /** Returns the events of the last revision, up to the request's, that changed its object. */
 async function eventsOfRequest(
-  store: KeyValueStore,
+  store: ConsoleStore,
   root: string,
   { verb, subresource, resource, namespace, name, revision: last = 0 }: RequestRecord,
   oldest: number,

@@ -7,6 +7,9 @@ import { isJsonObject, type JsonObject } from '../apiserver/apimachinery/kube-ob
 import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
 import { prefixEnd, type KeyValueStore, type WatchEvent } from '../store/index.js';
 
+/** The operations of the store that the console uses. */
+export type ConsoleStore = Pick<KeyValueStore, 'range' | 'watch' | 'status' | 'compact'>;
+
 /** Larger values are not parsed, because that would block the event loop. */
 const maxParsedBytes = 256 * 1024;
 const maxDisplayedBytes = 64 * 1024;
@@ -58,7 +61,7 @@ export function rangeOf(prefix: string): { key: Uint8Array; end: Uint8Array } {
 
 /** Yields the events of each revision from `first` to `last`. */
 export async function* readHistory(
-  store: KeyValueStore,
+  store: ConsoleStore,
   keys: { key: Uint8Array; end?: Uint8Array; prevKv?: true },
   first: number,
   last: number,

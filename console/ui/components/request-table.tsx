@@ -4,6 +4,7 @@ import { unpackReport, type PackedReport } from '../../report/packed-report.js';
 import { ReportView } from '../report/report-view.js';
 import { Switch } from '../report/run-table.js';
 import type { AppState } from '../state/app-state.js';
+import { server } from '../state/server-connection.js';
 
 const refreshMs = 1000;
 
@@ -58,7 +59,7 @@ function useFetched<T>(url: string, refreshMs?: number): Fetched<T> {
     let timer: number | undefined;
     const load = async (): Promise<void> => {
       try {
-        const response = await fetch(url, { signal: stop.signal });
+        const response = await server.fetch(url, { signal: stop.signal });
         // Safe because the server shares these types, and its errors have a message.
         const body = (await response.json()) as T & { message?: string };
         setFetched(response.ok ? { value: body } : { error: body.message });

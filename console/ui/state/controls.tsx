@@ -2,6 +2,7 @@
 // faults. The server's error messages are displayed unchanged.
 import { signal } from '@preact/signals';
 import type { Breakpoint, ControlCommand } from '../../events.js';
+import { server } from './server-connection.js';
 
 export class Controls {
   readonly errorMessage = signal('');
@@ -20,7 +21,7 @@ export class Controls {
   async send(command: ControlCommand): Promise<void> {
     const headers = { 'Content-Type': 'application/json' };
     const init = { method: 'POST', headers, body: JSON.stringify(command) };
-    const response = await fetch('commands', init).catch(() => undefined);
+    const response = await server.fetch('commands', init).catch(() => undefined);
     if (response?.ok === true) this.errorMessage.value = '';
     else if (response === undefined) this.errorMessage.value = 'The server is not responding.';
     // Safe because the server's errors have a human-readable `message`.

@@ -5,16 +5,24 @@ import { restoreFromUrl } from './url-sync.js';
 import type { AppState } from './app-state.js';
 import type { LessonsState } from './lessons.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
+import { server } from './server-connection.js';
 
-/** Returns a function that disconnects. */
-export function connectEventSource(app: AppState, lessons: LessonsState): () => void {
-  const source = new EventSource('events');
+/**
+ * Returns a function that disconnects.
+ * @param readLink Returns the permalink of the view to restore.
+ */
+export function connectEventSource(
+  app: AppState,
+  lessons: LessonsState,
+  readLink: () => string,
+): () => void {
+  const source = server.openEvents();
   let link = '';
   source.addEventListener('hello', (event: MessageEvent<string>) => {
     // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
     // The URL follows the view, so the link is saved now and restored after the replay.
-    link = location.hash.slice(1);
+    link = readLink();
     app.begin(hello);
     lessons.begin(hello);
     app.isConnected.value = true;
@@ -41,6 +49,6 @@ export function connectEventSource(app: AppState, lessons: LessonsState): () => 
 }
 
 async function loadKeys(app: AppState): Promise<void> {
-  const response = await fetch('keys');
+  const response = await server.fetch('keys');
   if (response.ok) app.addListedKeys((await response.json()) as ListedKeys);
 }

@@ -4,6 +4,7 @@ import { signal, useSignalEffect } from '@preact/signals';
 import type { AppState } from './app-state.js';
 import type { KeyResponse, TableResponse } from '../../api-types.js';
 import type { SelectedItem } from '../captions/selection.js';
+import { server } from './server-connection.js';
 
 interface FetchedDetails {
   /** The key or key prefix. */
@@ -41,7 +42,7 @@ export async function fetchSelection(app: AppState, revealsSecret = false): Prom
   const search = new URLSearchParams({ ...query, ...(revealsSecret && { reveal: '1' }) });
   const url = `${'key' in query ? 'key' : 'table'}?${search.toString()}`;
   latestUrl = url;
-  const response = await fetch(url).catch(() => undefined);
+  const response = await server.fetch(url).catch(() => undefined);
   // Safe because the server shares these types.
   const body = (await response?.json()) as (FetchedDetails['body'] & FetchError) | undefined;
   // Ignore a stale response. The viewer can step through changes faster than responses arrive.

@@ -1,0 +1,158 @@
+// Starts the UI. It renders the caption, the timeline or request flow view, and the playback bar.
+import { effect } from '@preact/signals';
+import { PlaybackBar } from './components/playback-bar.js';
+import { AppState } from './state/app-state.js';
+import { LessonsState } from './state/lessons.js';
+import { connectEventSource } from './state/event-source.js';
+import { installKeyboardHandlers, installPointerHandlers } from './components/input-handlers.js';
+import { RequestFlow } from './components/request-flow/request-flow.js';
+import { Timeline } from './components/timeline/timeline.js';
+import { FaultControls } from './components/fault-buttons.js';
+import { ControllerView } from './components/controller-view.js';
+import { RequestTable } from './components/request-table.js';
+import { RaftView } from './components/raft/raft-view.js';
+import { ViewTabs } from './components/view-tabs.js';
+import { Legend } from './components/legend.js';
+import { CaptionArea } from './components/caption.js';
+import { createTimelineContext } from './components/context.js';
+import { inPixels } from './components/shapes.js';
+
+export interface ConsoleState {
+  readonly app: AppState;
+  readonly lessons: LessonsState;
+}
+
+export function Page({ app, lessons }: ConsoleState) {
+  const { width, height, scale } = app.layout.value;
+  const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
+  return (
+    <main style={style}>
+      <CurrentView app={app} lessons={lessons} />
+      <CaptionArea app={app} />
+      <KeyFilter app={app} />
+      <ErrorBanner app={app} />
+      <Legend app={app} />
+      <ViewTabs app={app} />
+      <PlaybackBar app={app} lessons={lessons} />
+    </main>
+  );
+}
+
+function CurrentView({ app, lessons }: ConsoleState) {
+  const view = app.isFlowView.value ? undefined : app.view.value;
+  const lesson = lessons.current.value?.progress.lesson;
+  if (view === 'raft')
+    return <RaftView app={app} latencies={lesson?.showsLatency && lessons.measured.value} />;
+  if (view === 'controllers')
+    return <ControllerView app={app} showsCache={lesson?.showsCache === true} />;
+  if (view === 'requests') return <RequestTable app={app} />;
+  return (
+    <>
+      {app.isFlowView.value ? <RequestFlow app={app} /> : <Timeline app={app} />}
+      <FaultControls {...createTimelineContext(app)} />
+    </>
+  );
+}
+
+/** Shows the server's last error message, or a notice that the connection was lost. */
+function ErrorBanner({ app }: { readonly app: AppState }) {
+  const isLost = app.hello.value !== undefined && !app.isConnected.value;
+  const text = isLost
+    ? 'Disconnected from the server. The page shows the last known state and will try to reconnect.'
+    : app.controls.errorMessage.value;
+  if (text === '') return null;
+  return (
+    <p id="error-banner" role="alert">
+      {text}
+    </p>
+  );
+}
+
+/** The key filter input, which the slash key opens. Matching keys become timeline rows. */
+function KeyFilter({ app }: { readonly app: AppState }) {
+  const { pad, rulerY, fontSize, left } = app.layout.value;
+  const filter = app.keyFilter.value;
+  if (filter === undefined) return null;
+  const style = inPixels({
+    left: pad,
+    top: rulerY - 14,
+    width: Math.max(200, left - pad - 90),
+    fontSize,
+  });
+  const prefix = filter.endsWith('/') ? filter.replace(/^(?!\/)/, '/registry/') : undefined;
+  return (
+    <>
+      <input
+        id="filter"
+        type="search"
+        aria-label="Filter the keys"
+        placeholder="/registry/ …"
+        style={style}
+        value={filter}
+        ref={(input) => {
+          input?.focus();
+        }}
+        onInput={({ currentTarget }) => {
+          app.openKeyBrowser(currentTarget.value);
+        }}
+      />
+      {prefix !== undefined && (
+        <button
+          id="as-table"
+          type="button"
+          style={inPixels({ left: left - 78, top: rulerY - 11, fontSize: fontSize - 1 })}
+          onClick={app.selector({ type: 'table', prefix })}
+        >
+          As a table
+        </button>
+      )}
+    </>
+  );
+}
+
+interface StartOptions {
+  /** Returns the permalink of the view to restore after each connection. */
+  readonly readLink: () => string;
+  readonly onFrame?: (at: number) => void;
+}
+
+/** The caller renders `Page` and the lesson drawer, and keeps `app.window` at the page's size. */
+export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState {
+  const app = new AppState();
+  const lessons = new LessonsState();
+  app.isDark.value = matchMedia('(prefers-color-scheme: dark)').matches;
+  effect(() => {
+    document.documentElement.dataset['theme'] = app.isDark.value ? 'dark' : 'light';
+  });
+  installKeyboardHandlers(app, lessons);
+  installPointerHandlers(app);
+  effect(() => {
+    const lesson = lessons.current.value?.progress.lesson;
+    app.focus.value = lesson?.focus;
+    app.hidesLog.value = lesson !== undefined && lesson.needs === undefined;
+    app.chartSince.value = lessons.current.value?.beganAt ?? 0;
+    app.controls.introduced.value = lessons.introduced.value;
+  });
+  effect(() => {
+    const focus = app.focus.value;
+    // The Raft view does not fit on a phone.
+    const hasView = focus === 'controllers' || (focus === 'raft' && !app.layout.peek().isNarrow);
+    app.view.value = hasView ? focus : 'timeline';
+  });
+  // A new lesson does not wait for the rest of the previous one to be played.
+  app.chartSince.subscribe(app.goLive);
+  const frame = (at: number): void => {
+    app.onAnimationFrame(at);
+    lessons.revealUpTo(app.frame.value.realTime);
+    onFrame?.(at);
+    requestAnimationFrame(frame);
+  };
+  requestAnimationFrame(frame);
+  // The server replays its buffered events on each connection, so the timeline is rebuilt.
+  // Reading `showsBackground` subscribes to it, so that a change of that switch reconnects.
+  effect(() => {
+    app.showsBackground.valueOf();
+    return connectEventSource(app, lessons, readLink);
+  });
+  return { app, lessons };
+}
