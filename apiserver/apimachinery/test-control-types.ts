@@ -28,6 +28,8 @@ export interface RequestRecord {
   readonly reason?: string;
   /** The message of a rejection, shortened to 500 characters. */
   readonly message?: string;
+  /** The permission that the user lacked, such as `create deployments.apps`. */
+  readonly deniedPermission?: string;
   /** The revision of the object or list in the response, or at which an object was deleted. */
   readonly revision?: number;
   readonly durationMs: number;

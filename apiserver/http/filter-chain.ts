@@ -135,7 +135,7 @@ function startTracing(context: RequestContext, trace: Trace): boolean {
   if (trace.mark?.('received', received) !== true) return false;
   context.onReply((reply) => {
     const { code } = reply;
-    const message = reply.type === 'bytes' ? reply.errorMessage : undefined;
+    const message = reply.type === 'bytes' ? reply.error?.message : undefined;
     trace.mark?.('responded', { id, code, ...(message !== undefined && { message }) });
   });
   context.onFinish(() => {

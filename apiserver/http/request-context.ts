@@ -13,15 +13,15 @@ import type { ListPage } from '../storage/cache/watch-cache-types.js';
 import type { ListLayout } from './response/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-headers.js';
 import type { RequestInfo } from './filters/request-info.js';
+import type { ApiError } from '../apimachinery/api-error.js';
 
 export type Headers = Readonly<Record<string, string>>;
 
 export type Reply =
   | {
       readonly type: 'bytes';
-      /** The message of an error response, for traces. */
-      readonly errorMessage?: string;
-      readonly errorReason?: string;
+      /** The cause of an error response, for traces and the request log. */
+      readonly error?: ApiError;
       readonly code: number;
       readonly contentType: string;
       readonly body: Uint8Array;

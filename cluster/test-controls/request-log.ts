@@ -24,6 +24,7 @@ import type {
   RequestQuery,
   RequestRecord,
 } from '../../apiserver/apimachinery/test-control-types.js';
+import { deniedPermissionOf } from '../../apiserver/auth/authorization/denial.js';
 
 const maxFinished = 10_000;
 const maxMessageLength = 500;
@@ -286,7 +287,9 @@ export function recordBody(record: MutableRecord, body: Json): void {
 
 function noteReply(record: MutableRecord, reply: Reply): void {
   record.code = reply.code;
-  if (reply.type !== 'bytes' || reply.errorMessage === undefined) return;
-  record.reason = reply.errorReason ?? '';
-  record.message = reply.errorMessage.slice(0, maxMessageLength);
+  if (reply.type !== 'bytes' || reply.error === undefined) return;
+  record.reason = reply.error.reason;
+  record.message = reply.error.message.slice(0, maxMessageLength);
+  const permission = deniedPermissionOf(reply.error);
+  if (permission !== undefined) record.deniedPermission = permission.slice(0, maxMessageLength);
 }

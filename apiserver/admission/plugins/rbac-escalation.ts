@@ -16,14 +16,15 @@ import {
   type RbacAuthorizer,
 } from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { getRoleRef } from '../../auth/authorization/rbac/rbac-index.js';
-import { getObjects } from '../../apimachinery/field-accessors.js';
-import { notFound } from '../../apimachinery/api-error.js';
+import { getObjects, getString } from '../../apimachinery/field-accessors.js';
+import { notFound, type ApiError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { isMaster, mastersGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import { runIncrementally } from '../../../runtime/scheduler/yield.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { admissionForbidden } from '../plugin-helpers.js';
+import { markDenied } from '../../auth/authorization/denial.js';
 
 type Check = (request: AdmissionRequest, object: KubeObject, deps: EscalationDeps) => Promise<void>;
 
@@ -81,11 +82,8 @@ async function checkRole(
     for (const user of await getGrantors(request, deps)) {
       const { rules } = await deps.rbac.effectiveRules(user, '');
       const missing = await runIncrementally(missingRules(user, rules, fullAuthority));
-      if (missing.length > 0)
-        throw admissionForbidden(
-          request,
-          'must have cluster-admin privileges to use the aggregationRule',
-        );
+      const message = 'must have cluster-admin privileges to use the aggregationRule';
+      if (missing.length > 0) throw markEscalation(admissionForbidden(request, message), request);
     }
   }
 }
@@ -156,10 +154,20 @@ async function confirmUserHoldsRules(
       ? ''
       : `; resolution errors: [${formatMissingRoles(unresolvedRoles, () => request.resource.plural)}]`;
   const truncationNote = hasMore ? '; the user holds more rules than are compared' : '';
-  throw admissionForbidden(
+  const error = admissionForbidden(
     request,
     `${subject} is attempting to grant RBAC permissions not currently held:\n${missing.join('\n')}${errors}${truncationNote}`,
   );
+  throw markEscalation(error, request);
+}
+
+/** Names the verb that would have allowed the request. */
+function markEscalation(error: ApiError, { resource, object }: AdmissionRequest): ApiError {
+  const target = { group: rbacGroup, plural: resource.plural, subresource: '' };
+  const boundKind = getString(object, 'roleRef', 'kind');
+  if (boundKind === '') return markDenied(error, 'escalate', target);
+  const plural = boundKind === 'Role' ? 'roles' : 'clusterroles';
+  return markDenied(error, 'bind', { ...target, plural });
 }
 
 /** An aggregationRule without selectors is invalid, which validation reports later. */

@@ -3,6 +3,7 @@
 import { ApiError, forbidden } from '../../apimachinery/api-error.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { LazySelectors } from './request-selectors.js';
+import { markDenied } from './denial.js';
 
 /**
  * The request to authorize: a resource request, or a non-resource path if `resource` is undefined.
@@ -127,15 +128,16 @@ export function authorizationError(
   const suffix = reason === '' ? '' : `: ${reason}`;
   if (resource === undefined) {
     const message = `forbidden: User ${JSON.stringify(user.name)} cannot ${verb} path ${JSON.stringify(path)}${suffix}`;
-    return new ApiError(403, 'Forbidden', message, { details: {} });
+    return markDenied(new ApiError(403, 'Forbidden', message, { details: {} }), verb, path);
   }
   const { group, plural, subresource, namespace, name } = resource;
   const kind = subresource === '' ? plural : `${plural}/${subresource}`;
   const scope =
     namespace === '' ? 'at the cluster scope' : `in the namespace ${JSON.stringify(namespace)}`;
-  return forbidden(
+  const denial = forbidden(
     { group, plural },
     name,
     `User ${JSON.stringify(user.name)} cannot ${verb} resource ${JSON.stringify(kind)} in API group ${JSON.stringify(group)} ${scope}${suffix}`,
   );
+  return markDenied(denial, verb, resource);
 }

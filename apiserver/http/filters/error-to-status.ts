@@ -50,11 +50,11 @@ export function statusReply(context: RequestContext, error: ApiError): Reply {
     ...(error.code === 403 && !context.isAuthorized && { 'X-Content-Type-Options': 'nosniff' }),
   };
   const format = negotiateStatus(context.request.headers.accept);
-  const { code, message: errorMessage, reason: errorReason } = error;
+  const { code } = error;
   if (format === 'protobuf')
-    return { ...protobufStatusReply(code, error.toStatus()), headers, errorMessage, errorReason };
+    return { ...protobufStatusReply(code, error.toStatus()), headers, error };
   const json = encodeJsonBody(error.toStatus(), prefersPretty(context));
   const body = format === 'yaml' ? jsonToYaml(json) : json;
   const contentType = format === 'yaml' ? 'application/yaml' : 'application/json';
-  return { type: 'bytes', code, contentType, body, headers, errorMessage, errorReason };
+  return { type: 'bytes', code, contentType, body, headers, error };
 }

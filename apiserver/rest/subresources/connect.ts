@@ -24,6 +24,7 @@ import {
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
 import { timeError } from '../../apimachinery/time.js';
+import { markDenied } from '../../auth/authorization/denial.js';
 
 const loadTargets = loadOnDemand(() => import('./proxy-targets.js'));
 
@@ -87,7 +88,7 @@ async function requireCreatePermission(deps: RestDeps, request: RestRequest): Pr
   const decision = await withImpersonatorCheck(deps.authorizer).authorize(action);
   if (decision.allowed) return;
   throw decision.error === undefined
-    ? forbidden(resource, name, decision.reason)
+    ? markDenied(forbidden(resource, name, decision.reason), action.verb, attributes)
     : authorizationError(action, decision);
 }
 

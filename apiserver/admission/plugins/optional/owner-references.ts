@@ -9,6 +9,7 @@ import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube
 import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
 import { admissionForbidden } from '../../plugin-helpers.js';
 import { yieldBeforeItem } from '../../../../runtime/scheduler/yield.js';
+import { markDenied } from '../../../auth/authorization/denial.js';
 
 type Owners = readonly OwnerReference[];
 type AccessCheck = ResourceAttributes & { readonly verb: 'delete' | 'update' };
@@ -31,7 +32,7 @@ export const ownerReferences = (
       const { user } = request;
       const { allowed, reason } = await authorizer.authorize({ user, verb, resource, path: '' });
       // kube-apiserver's message ends with the authorizer's error, which Go prints as `<nil>`.
-      if (!allowed) throw admissionForbidden(request, `${message}: ${reason}, <nil>`);
+      if (!allowed) throw markDenied(admissionForbidden(request, `${message}: ${reason}, <nil>`), verb, resource);
     };
     if (operation === 'UPDATE')
       await requirePermission(

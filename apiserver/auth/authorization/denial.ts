@@ -1,0 +1,28 @@
+// Remembers which permission a rejected request lacked. It can differ from the request's own verb
+// and resource: an apply of a missing object needs `create`, for example.
+import type { ApiError } from '../../apimachinery/api-error.js';
+
+interface Target {
+  readonly group: string;
+  readonly plural: string;
+  readonly subresource: string;
+}
+
+/** This is not a field of ApiError, because clients see the same class. */
+const permissions = new WeakMap<ApiError, string>();
+
+/** Returns kubectl's notation, such as `update deployments.apps/scale` or `get /metrics`. */
+export function formatPermission(verb: string, target: Target | string): string {
+  if (typeof target === 'string') return `${verb} ${target}`;
+  const { group, plural, subresource } = target;
+  return `${verb} ${plural}${group && `.${group}`}${subresource && `/${subresource}`}`;
+}
+
+/** @param target A resource, or a path that is not one. */
+export function markDenied(error: ApiError, verb: string, target: Target | string): ApiError {
+  permissions.set(error, formatPermission(verb, target));
+  return error;
+}
+
+/** Returns undefined for any other error, such as the 403 of an exceeded quota. */
+export const deniedPermissionOf = (error: ApiError): string | undefined => permissions.get(error);
