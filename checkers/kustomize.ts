@@ -25,6 +25,13 @@ export function findKustomization(path: string): string | undefined {
   return fileNames.some((name) => existsSync(join(directory, name))) ? directory : undefined;
 }
 
+/** Returns the file of the kustomization that `path` names. */
+export function findKustomizationFile(path: string): string | undefined {
+  const directory = findKustomization(path);
+  if (directory === undefined) return undefined;
+  return fileNames.map((name) => join(directory, name)).find((file) => existsSync(file));
+}
+
 /**
  * Returns the objects in the order in which to apply them.
  * @throws UsageError if there is no kustomization, no program to render it, or an error in it.

@@ -171,10 +171,39 @@ const extendedUsages: Readonly<Record<string, string>> = {
 };
 
 /** Signs a certificate for a CSR and returns it in PEM. The result is never a CA. */
-export function signCsr(ca: KeyPair, caName: string, template: CertificateTemplate): string {
+export const signCsr = (ca: KeyPair, caName: string, template: CertificateTemplate): string =>
+  signTemplate(ca, caName, template, { isCa: false });
+
+export interface PublicKeyRequest extends Omit<CertificateTemplate, 'subject' | 'subjectAltNames'> {
+  readonly subject: Subject;
+  /** DNS names and IP addresses. */
+  readonly hosts: readonly string[];
+  readonly isCa: boolean;
+}
+
+/** Signs a certificate for a key of any type, and returns it in PEM. */
+export function signPublicKey(ca: KeyPair, caName: string, request: PublicKeyRequest): string {
+  const { subject, hosts, isCa } = request;
+  const subjectAltNames = hosts.length === 0 ? undefined : sequence(...hosts.map(generalName));
+  const template = { ...request, subject: distinguishedName(subject), subjectAltNames };
+  return signTemplate(ca, caName, template, { isCa });
+}
+
+export const isSupportedUsage = (usage: string): boolean =>
+  Object.hasOwn(keyUsages, usage) || Object.hasOwn(extendedUsages, usage);
+
+const keyCertSignBit = 5;
+
+function signTemplate(
+  ca: KeyPair,
+  caName: string,
+  template: CertificateTemplate,
+  { isCa }: { readonly isCa: boolean },
+): string {
   const signer = getSigner(ca);
   const { subject, publicKey, subjectAltNames, usages, validity } = template;
   const usageBits = usages.flatMap((usage) => keyUsages[usage] ?? []);
+  if (isCa) usageBits.push(keyCertSignBit);
   const extendedUsageOids = usages.flatMap((usage) => extendedUsages[usage] ?? []);
   // In a BIT STRING, bit 0 is the most significant, and DER omits the zeros after the last set bit.
   const mask = usageBits.reduce((byte, bit) => byte | (0b1000_0000 >> bit), 0);
@@ -186,7 +215,7 @@ export function signCsr(ca: KeyPair, caName: string, template: CertificateTempla
     issuer: { commonName: caName },
     signingKey: signer.key,
     extensions: [
-      extension(oids.constraints, sequence(), true),
+      extension(oids.constraints, isCa ? sequence(booleanTrue) : sequence(), true),
       ...(mask === 0
         ? []
         : [extension(oids.keyUsage, bitString(Uint8Array.of(mask), 7 - highestBit), true)]),

@@ -19,7 +19,12 @@ function keyOf(settings: Inputs): string {
   const { command, podBehaviorFile = '' } = settings;
   const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
   const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
-  const files = [...paths, ...words].map((path) =>
+  const volumeFiles = Object.values(settings.pod?.volumeContents ?? {}).flatMap((directory) =>
+    fs
+      .readdirSync(directory, { recursive: true, encoding: 'utf8' })
+      .map((it) => join(directory, it)),
+  );
+  const files = [...paths, ...volumeFiles, ...words].map((path) =>
     orElse([], () => {
       const stats = fs.statSync(path);
       return stats.isFile() ? [stats.size, stats.mtimeMs] : [];

@@ -5,7 +5,7 @@ import type { Baseline } from './baseline.js';
 import { findMasked } from './compare.js';
 import { additionalFaultTypes, type FaultType } from './fault-types.js';
 import type { PlannedRun } from './plan.js';
-import { describeStep, type Step } from './scenario.js';
+import { describeStep, type Scenario } from './scenario.js';
 import type { SweepRun } from './types.js';
 import { findWrites } from './write-points.js';
 
@@ -14,7 +14,7 @@ const unique = (items: readonly string[]): string[] => [...new Set(items)];
 /** @param faults The selected faults, or undefined for a replay. */
 export function describeCoverage(
   baseline: Baseline,
-  steps: readonly Step[],
+  { steps, unlistedFiles = [] }: Scenario,
   runs: ReadonlyMap<PlannedRun, SweepRun>,
   faults: readonly FaultType[] | undefined,
 ): Coverage {
@@ -32,6 +32,9 @@ export function describeCoverage(
   return {
     checked: [...tested].map(([subject, types]) => `${subject}: ${unique(types).join(', ')}`),
     notChecked: [
+      ...(unlistedFiles.length === 0
+        ? []
+        : [`${unlistedFiles.join(', ')}, which the samples' kustomization does not list`]),
       ...(omitted.length === 0 ? [] : [`${omitted.join(', ')}, which --faults all adds`]),
       ...[...inapplicable].map(
         ([reason, types]) =>

@@ -54,6 +54,8 @@ export interface ResolvedOptions {
   readonly kustomize: string | undefined;
   /** A string selects one of several Deployments. */
   readonly asPod: boolean | string;
+  /** Each is `VOLUME=DIRECTORY`. */
+  readonly fillVolume: readonly string[];
   readonly webhooks: boolean;
   readonly scenario: string | undefined;
   readonly namespace: string;
@@ -83,6 +85,7 @@ const optionTypes: Readonly<Record<OptionName, OptionType>> = {
   filename: stringOrStrings,
   kustomize: aString,
   asPod: aSwitch,
+  fillVolume: stringOrStrings,
   webhooks: aSwitch,
   sample: stringOrStrings,
   scenario: aString,
@@ -149,6 +152,7 @@ export function resolveOptions(
     sample: parsePaths('sample'),
     kustomize: parse('kustomize', nonEmpty),
     asPod: parse('asPod', parsePodSelection) ?? false,
+    fillVolume: parseEach('fillVolume', nonEmpty),
     webhooks: parse('webhooks', boolean) ?? false,
     scenario: parse('scenario', nonEmpty),
     namespace: parse('namespace', nonEmpty) ?? 'default',

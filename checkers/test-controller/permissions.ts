@@ -6,6 +6,9 @@ import type { RequestRecord } from '../../apiserver/apimachinery/test-control-ty
 import { matchesPattern } from '../../runtime/wildcard.js';
 import { resourceNameOf } from './request-records.js';
 import type { ServiceAccountRef } from './settings.js';
+import { deniedPermissionOf, formatPermission } from '../../apiserver/auth/authorization/denial.js';
+import type { Recorder } from '../recorder.js';
+import type { Note } from '../report.js';
 
 interface Binding {
   readonly subjects?: readonly { kind: string; name: string; namespace?: string }[];
@@ -29,17 +32,62 @@ const formatResource = (resource: string, group: string): string =>
 const resourceOf = ({ resource, subresource }: RequestRecord): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
 
-/** Returns the permission that RBAC denied, such as `create deployments.apps`. */
-export function deniedPermissionOf(record: RequestRecord): string | undefined {
-  const { code, message = '', verb, group, path } = record;
-  // Admission also responds with 403, for example to enforce a quota.
-  const denial = /forbidden: User "|attempting to grant RBAC|set blockOwnerDeletion/;
-  if (code !== 403 || !denial.test(message)) return undefined;
-  return `${verb} ${formatResource(resourceOf(record), group) || path}`;
+export type Denial =
+  | { readonly type: 'none' }
+  | { readonly type: 'finding'; readonly permission: string }
+  | { readonly type: 'note'; readonly note: Note };
+
+/**
+ * Decides whether a request shows that the controller lacks a permission.
+ * @param optionalPermissions The permissions that the user expects to be denied.
+ */
+export function judgeDenial(
+  record: RequestRecord,
+  recorder: Recorder,
+  optionalPermissions: readonly string[],
+): Denial {
+  const { deniedPermission: permission, verb, group, resource, subresource, path } = record;
+  if (permission === undefined) return { type: 'none' };
+  // The user may name the request, such as a patch, in place of the `create` that it needed.
+  const target = resource === '' ? path : { group, plural: resource, subresource };
+  const names = [permission, formatPermission(verb, target)];
+  if (names.some((name) => optionalPermissions.includes(name))) return { type: 'none' };
+  if (!wouldRestoreDeletedObject(record, recorder)) return { type: 'finding', permission };
+  const message = `RBAC denied "${permission}" to a ${verb} of ${record.kind} ${record.name} after its deletion; assuming that the controller must not create it again`;
+  return { type: 'note', note: { assumption: 'object-stays-deleted', message } };
+}
+
+/**
+ * An apply or an update of a missing object needs `create`. If the controller first lacks that after
+ * another user has deleted the object, the write has only lost a race with the deletion.
+ */
+function wouldRestoreDeletedObject(record: RequestRecord, recorder: Recorder): boolean {
+  const isImplicitCreate =
+    ['patch', 'update'].includes(record.verb) && record.deniedPermission?.startsWith('create ');
+  if (isImplicitCreate !== true) return false;
+  const requests = recorder.requests.filter(
+    ({ resource, namespace = '', name }) =>
+      resource.group === record.group &&
+      resource.plural === record.resource &&
+      namespace === record.namespace &&
+      name === record.name,
+  );
+  const firstDenied = requests.find(
+    ({ error }) => error !== undefined && deniedPermissionOf(error) === record.deniedPermission,
+  );
+  if (firstDenied === undefined) return false;
+  return requests.some(
+    ({ verb, user, error, startedAtMs }) =>
+      verb === 'delete' &&
+      user !== record.user &&
+      error === undefined &&
+      startedAtMs < firstDenied.endedAtMs,
+  );
 }
 
 export class PermissionUse {
   #grants: Grant[] = [];
+  /** One request for each verb and path. */
   readonly #used = new Map<string, RequestRecord>();
 
   /** Reads the roles that are bound to the ServiceAccount itself, and not to one of its groups. */
@@ -66,7 +114,7 @@ export class PermissionUse {
 
   /** @param streamedResources The resources that the controller reads with streaming lists. */
   recordUse(record: RequestRecord, streamedResources: readonly string[] = []): void {
-    if (deniedPermissionOf(record) !== undefined) return;
+    if (record.deniedPermission !== undefined) return;
     // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
     const needsCreate = record.code === 201 || record.subresource === 'exec';
     // A client falls back to a list if a server cannot stream it.

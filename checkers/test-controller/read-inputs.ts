@@ -4,6 +4,7 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
 import type { ResolvedOptions } from './options.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
+import { findSampleConflicts, readSample } from './samples.js';
 import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './scenario.js';
 import { defaultTimeoutMs, type Inputs } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
@@ -27,16 +28,21 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
       `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
       'sample',
     );
-  let scenario = await (path === undefined ? scenarioFromSamples : loadScenario)(source);
+  const samplePaths = sample === undefined ? [] : splitPaths(sample);
+  const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
+  let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
   if (options.webhooks)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
   if (sample !== undefined && needsRecreation(options, scenario.steps.length))
     scenario = withRecreation(scenario);
+  if (options.fillVolume.length > 0 && options.asPod === false)
+    throw new UsageError(`${nameOf('fillVolume')} needs ${nameOf('asPod')}`, 'fillVolume');
   const upgradeFrom = readUpgradeCommand(options);
   const { manifests, pod, notes } = await loadSetup({
     files: options.filename === undefined ? [] : splitPaths(options.filename),
     kustomization: options.kustomize,
     asPod: options.asPod,
+    fillVolume: options.fillVolume,
     hasWebhooks: scenario.webhooks !== undefined,
     namespace,
     command,
@@ -59,7 +65,11 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     upgradeFrom,
     setup: manifests,
     pod,
-    setupNotes: notes,
+    setupNotes: [
+      ...notes,
+      ...samples.flatMap((each) => each.notes),
+      ...findSampleConflicts(samples, manifests, namespace),
+    ],
     scenario,
     namespace,
     serviceAccount:

@@ -17,6 +17,7 @@ import { validateInput } from '../../apiserver/schema/validate-input.js';
 import { InputError, isString } from '../../runtime/fields.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
+import type { Sample } from './samples.js';
 
 export type Action =
   | { readonly type: 'start' }
@@ -56,6 +57,8 @@ export interface Scenario {
   readonly optionalPermissions: readonly string[];
   readonly webhooks: { readonly port?: number | undefined } | undefined;
   readonly exec: readonly ExecRule[];
+  /** The files among the samples that no step applies. */
+  readonly unlistedFiles?: readonly string[];
 }
 
 export const stepUser = 'frontdesk-scenario';
@@ -81,19 +84,19 @@ const defaults: Omit<Scenario, 'steps'> = {
 export const splitPaths = (value: string): string[] =>
   existsSync(value) ? [value] : value.split(',');
 
-export async function scenarioFromSamples(samples: string): Promise<Scenario> {
+export function scenarioFromSamples(samples: readonly Sample[]): Scenario {
   const steps = [startStep()];
   const all: SourceManifest[] = [];
   const add = (title: string, action: Action): void => {
     steps.push({ number: steps.length, title, action, conditions: [] });
   };
-  for (const path of splitPaths(samples)) {
-    const manifests = checkManifests(await loadSources([path]), path);
+  for (const { path, ...sample } of samples) {
+    const manifests = checkManifests(sample.manifests, path);
     all.push(...manifests);
     add(`apply ${path}`, { type: 'apply', manifests });
   }
   add('delete the samples', { type: 'delete', manifests: all });
-  return { ...defaults, steps };
+  return { ...defaults, steps, unlistedFiles: samples.flatMap((it) => it.unlistedFiles) };
 }
 
 /** Appends a step that creates the last version of each object that the last step deletes. */

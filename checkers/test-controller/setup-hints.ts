@@ -34,6 +34,8 @@ export function findSetupHints(
   const mentions = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
   if (mentions(/no matches for kind|if kind is a CRD, it should be installed/))
     return ['The controller watches a kind that the cluster lacks. Add its CRD with -f.'];
+  if (pod !== undefined && pod.hints.length > 0 && mentions(/no such file|ENOENT|FileNotFound/i))
+    return [...pod.hints];
   if (pod?.sandbox.isAvailable === true) {
     const isOffline = mentions(
       /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i,

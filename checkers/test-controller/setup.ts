@@ -11,6 +11,7 @@ import { findProgram } from '../command.js';
 import { findKustomization, renderKustomization } from '../kustomize.js';
 import type { Note } from '../report.js';
 import { findUnknownKinds, standInCrd } from '../unknown-kinds.js';
+import { isEmulatedKind } from './pod/certificates.js';
 import { planPod, type PodPlan } from './pod/plan.js';
 import { probeSandbox } from './pod/sandbox.js';
 import { clientConfigsOf, serviceOf } from './webhooks.js';
@@ -20,6 +21,7 @@ export interface SetupOptions {
   readonly kustomization: string | undefined;
   /** `true`, `DEPLOYMENT` or `NAMESPACE/DEPLOYMENT`, if the command stands in for a container. */
   readonly asPod: string | boolean | undefined;
+  readonly fillVolume?: readonly string[];
   /** Whether all webhooks go to the command, although it does not stand in for a container. */
   readonly hasWebhooks: boolean;
   readonly namespace: string;
@@ -39,7 +41,7 @@ export const inNamespace = (object: KubeObject, namespace: string): KubeObject =
 
 /** @throws UsageError if a manifest cannot be read, or `asPod` does not lead to one Deployment. */
 export async function loadSetup(options: SetupOptions): Promise<Setup> {
-  const { files, kustomization, asPod = false, namespace, command, signal } = options;
+  const { files, kustomization, asPod = false, fillVolume, namespace, command, signal } = options;
   const rendered =
     kustomization === undefined ? [] : await renderKustomization(kustomization, signal);
   // kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones.
@@ -51,14 +53,15 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
   const pod =
     asPod === false
       ? undefined
-      : planPod(asPod, objects, { sandbox: await probeSandbox(), command });
+      : planPod(asPod, objects, { sandbox: await probeSandbox(), command, fillVolume });
   const isProject = kustomization !== undefined || pod !== undefined;
   const unknownKinds = isProject ? findUnknownKinds(objects) : [];
   const standIns = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
+  const assumedKinds = unknownKinds.filter((it) => pod === undefined || !isEmulatedKind(it));
   const notes = [
     ...(pod?.notes ?? []),
     ...files.filter((path) => findKustomization(path) !== undefined).map(unrenderedNote),
-    ...unknownKinds.map(({ kind, group }) => ({
+    ...assumedKinds.map(({ kind, group }) => ({
       assumption: 'unknown-kind',
       message: `no manifest defines ${kind}.${group}; assuming that the cluster has its CRD, and that its objects are valid`,
     })),

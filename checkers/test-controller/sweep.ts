@@ -20,7 +20,7 @@ import { collectEvidence } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
 import { OptionError } from './options.js';
-import { deniedPermissionOf, PermissionUse } from './permissions.js';
+import { judgeDenial, PermissionUse } from './permissions.js';
 import { interleave, isSelected, planRuns, type PlannedRun } from './plan.js';
 import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
 import { OverloadError, Run, seconds } from './run.js';
@@ -150,7 +150,7 @@ export class Sweep {
       warnings: results.warnings,
       notes: results.notes,
       coverage: baseline
-        ? describeCoverage(baseline, scenario.steps, runs, selected)
+        ? describeCoverage(baseline, scenario, runs, selected)
         : { checked: [], notChecked: [] },
       unusedPermissions: isComplete ? this.#permissions.unused() : undefined,
       runs: [...runs.values()],
@@ -286,9 +286,11 @@ export class Sweep {
     const { streamedResources, usesPreviousVersion, upgradeId } = run;
     for (const record of usesPreviousVersion ? [] : run.allRequests(upgradeId)) {
       this.#permissions.recordUse(record, streamedResources);
-      const permission = deniedPermissionOf(record);
-      if (permission === undefined || this.#deniedPermissions.has(permission)) continue;
-      if (this.#settings.scenario.optionalPermissions.includes(permission)) continue;
+      const { recorder } = run.environment.cluster;
+      const denial = judgeDenial(record, recorder, this.#settings.scenario.optionalPermissions);
+      if (denial.type === 'note') this.#results.addNote(denial.note);
+      if (denial.type !== 'finding' || this.#deniedPermissions.has(denial.permission)) continue;
+      const { permission } = denial;
       this.#deniedPermissions.add(permission);
       this.#keepCluster(run, planned);
       this.#results.addProblem(planned, {

@@ -15,6 +15,8 @@ export interface TestControllerOptions extends FailOptions {
   readonly kustomize?: string | undefined;
   /** Runs the command in place of a Deployment's container. With several, give `NAMESPACE/NAME`. */
   readonly asPod?: boolean | string | undefined;
+  /** With `asPod`, the files that an empty volume starts with, each as `VOLUME=DIRECTORY`. */
+  readonly fillVolume?: string | readonly string[] | undefined;
   /** Without `asPod`, sends the webhooks of the manifests to the command. */
   readonly webhooks?: boolean | undefined;
   /** Files or directories to apply, one in each step. The last step deletes them all. */

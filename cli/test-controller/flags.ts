@@ -10,7 +10,7 @@ export const testControllerFlags = {
     shorthand: 'f',
     value: 'FILE|DIR',
     default: undefined,
-    help: 'Manifests to install before the controller starts, such as CRDs and RBAC. Repeatable.',
+    help: 'Manifests to install before the controller starts, such as CRDs and RBAC. A directory includes its subdirectories. Repeatable.',
     isRepeated: true,
     parse: String,
   },
@@ -27,6 +27,13 @@ export const testControllerFlags = {
     help: "Run the command in place of the Deployment's container, with its ServiceAccount, arguments, variables, volumes and webhooks. With several Deployments, use --as-pod=NAMESPACE/NAME.",
     parse: String,
   },
+  'fill-volume': {
+    value: 'VOLUME=DIR',
+    default: undefined,
+    help: "With --as-pod, copy a directory's files to an empty volume, in place of an init container. Repeatable.",
+    isRepeated: true,
+    parse: String,
+  },
   webhooks: {
     value: '',
     default: 'false',
@@ -36,7 +43,7 @@ export const testControllerFlags = {
   sample: {
     value: 'FILE|DIR',
     default: undefined,
-    help: 'Manifests to apply as one step. Repeatable. The last step deletes all samples.',
+    help: 'Manifests to apply as one step. A directory with a kustomization is rendered. Repeatable. The last step deletes all samples.',
     isRepeated: true,
     parse: String,
   },

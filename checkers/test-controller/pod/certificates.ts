@@ -1,49 +1,153 @@
-// Does the work of cert-manager for the set-up manifests: each Certificate becomes a Secret, and the
-// CA goes to the webhooks that ask for it (cert-manager.io/docs/concepts/ca-injector).
-import { getString, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { createCa, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+// Does the work of cert-manager for the set-up manifests: each Certificate becomes a Secret
+// (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
+// (https://cert-manager.io/docs/concepts/ca-injector).
+import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
+import {
+  getObject,
+  getOrCreateObject,
+  getString,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  createCa,
+  isSupportedUsage,
+  signPublicKey,
+  type KeyPair,
+} from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
 import { clientConfigsOf } from '../webhooks.js';
 
 const caName = 'frontdesk-cert-manager';
-const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const validDays = 90;
+const defaultUsages = ['digital signature', 'key encipherment'];
+/** These fields of a Certificate change its Secret, and are not implemented. */
+const ignoredFields = [
+  'uris',
+  'emailAddresses',
+  'otherNames',
+  'literalSubject',
+  'keystores',
+  'additionalOutputFormats',
+  'secretTemplate',
+];
 
-/** Returns the Secrets that the objects lack, and sets the CA bundles in the objects themselves. */
+/** One CA takes the place of all issuers. */
+export const isEmulatedKind = ({ group, kind }: { group: string; kind: string }): boolean =>
+  group === 'cert-manager.io' && ['Certificate', 'Issuer', 'ClusterIssuer'].includes(kind);
+
+const isCertificate = ({ apiVersion, kind }: KubeObject): boolean =>
+  kind === 'Certificate' && apiVersion.startsWith('cert-manager.io/');
+
+/**
+ * Returns the Secrets that the objects lack. In the objects themselves, it sets the CA bundles and
+ * fills the Secrets that are only placeholders. A Secret that has a certificate stays as it is.
+ */
 export function issueCertificates(objects: readonly KubeObject[]): KubeObject[] {
-  const hasSecret = (namespace: string | undefined, name: string): boolean =>
-    objects.some(
+  const newSecrets: KubeObject[] = [];
+  let ca: KeyPair | undefined;
+  for (const certificate of objects.filter(isCertificate)) {
+    const { namespace = '' } = certificate.metadata;
+    const name = getString(certificate, 'spec', 'secretName');
+    let secret = objects.find(
       ({ kind, metadata }) =>
         kind === 'Secret' && metadata.namespace === namespace && metadata.name === name,
     );
-  const certificates = objects.filter(
-    (it) =>
-      it.kind === 'Certificate' &&
-      it.apiVersion.startsWith('cert-manager.io/') &&
-      !hasSecret(it.metadata.namespace, getString(it, 'spec', 'secretName')),
+    if (secret !== undefined && hasCertificate(secret)) continue;
+    if (secret === undefined) {
+      const metadata = { namespace, name };
+      secret = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/tls' };
+      newSecrets.push(secret);
+    }
+    ca ??= createCa(caName, validity(Date.now(), validDays));
+    Object.assign(getOrCreateObject(secret, 'stringData'), issue(certificate, ca));
+    for (const object of objects.filter((it) => asksForCa(it, certificate)))
+      for (const config of clientConfigsOf(object))
+        config['caBundle'] = Buffer.from(ca.certificate).toString('base64');
+  }
+  return newSecrets;
+}
+
+const hasCertificate = (secret: KubeObject): boolean =>
+  ['data', 'stringData'].some((field) => getString(secret, field, 'tls.crt') !== '');
+
+function asksForCa(
+  { metadata: { annotations = {} } }: KubeObject,
+  certificate: KubeObject,
+): boolean {
+  const { namespace = '', name = '' } = certificate.metadata;
+  const secretName = getString(certificate, 'spec', 'secretName');
+  return (
+    annotations['cert-manager.io/inject-ca-from'] === `${namespace}/${name}` ||
+    annotations['cert-manager.io/inject-ca-from-secret'] === `${namespace}/${secretName}`
   );
-  if (certificates.length === 0) return [];
-  const period = validity(Date.now(), 90);
-  const ca = createCa(caName, period);
-  return certificates.map((certificate) => {
-    const { namespace = '', name = '' } = certificate.metadata;
-    const secretName = getString(certificate, 'spec', 'secretName');
-    const commonName = getString(certificate, 'spec', 'commonName') || name;
-    const hosts = ['dnsNames', 'ipAddresses'].flatMap((key) =>
-      getStrings(certificate, 'spec', key),
-    );
-    const pair = createServerCertificate(ca, caName, commonName, [...hosts, commonName], period);
-    const asksForCa = ({ metadata: { annotations = {} } }: KubeObject): boolean =>
-      annotations['cert-manager.io/inject-ca-from'] === `${namespace}/${name}` ||
-      annotations['cert-manager.io/inject-ca-from-secret'] === `${namespace}/${secretName}`;
-    for (const config of objects.filter(asksForCa).flatMap(clientConfigsOf))
-      config['caBundle'] = base64(ca.certificate);
-    return {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { namespace, name: secretName },
-      type: 'kubernetes.io/tls',
-      stringData: { 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': ca.certificate },
-    };
+}
+
+/** Returns the data of the Certificate's Secret. */
+function issue(certificate: KubeObject, ca: KeyPair): Record<string, string> {
+  const spec = getObject(certificate, 'spec') ?? {};
+  const commonName = getString(spec, 'commonName') || (certificate.metadata.name ?? '');
+  const usages = getStrings(spec, 'usages');
+  const { publicKey, privateKey } = keyPairOf(certificate);
+  // cert-manager's default encoding, which it calls PKCS1, is the traditional one of each key type.
+  const traditional = { rsa: 'pkcs1', ec: 'sec1' } as const;
+  const { asymmetricKeyType: keyType } = privateKey;
+  const isTraditional =
+    getString(spec, 'privateKey', 'encoding') !== 'PKCS8' &&
+    (keyType === 'rsa' || keyType === 'ec');
+  const key = privateKey.export({
+    format: 'pem',
+    type: isTraditional ? traditional[keyType] : 'pkcs8',
+  });
+  const signed = signPublicKey(ca, caName, {
+    subject: { commonName, organizations: getStrings(spec, 'subject', 'organizations') },
+    hosts: [...getStrings(spec, 'dnsNames'), ...getStrings(spec, 'ipAddresses'), commonName],
+    publicKey: publicKey.export({ format: 'der', type: 'spki' }),
+    usages: usages.length > 0 ? usages : defaultUsages,
+    isCa: spec['isCA'] === true,
+    validity: validity(Date.now(), validDays),
+  });
+  return { 'tls.crt': signed, 'tls.key': key.toString(), 'ca.crt': ca.certificate };
+}
+
+/** All runs share a Certificate's key, because generating an RSA key can take a second. */
+const keyPairs = new Map<string, KeyPairKeyObjectResult>();
+
+function keyPairOf(certificate: KubeObject): KeyPairKeyObjectResult {
+  const options = getObject(certificate, 'spec', 'privateKey') ?? {};
+  const id = JSON.stringify([certificate.metadata.namespace, certificate.metadata.name, options]);
+  const pair = keyPairs.get(id) ?? generateKeyPair(options);
+  keyPairs.set(id, pair);
+  return pair;
+}
+
+/** The first size of each algorithm is its default. */
+const rsaSizes = [2048, 3072, 4096, 8192] as const;
+const ecdsaSizes = [256, 384, 521] as const;
+
+function generateKeyPair(options: JsonObject): KeyPairKeyObjectResult {
+  const chooseSize = (sizes: readonly [number, ...number[]]): number =>
+    sizes.find((size) => size === options['size']) ?? sizes[0];
+  switch (getString(options, 'algorithm')) {
+    case 'ECDSA':
+      return generateKeyPairSync('ec', { namedCurve: `P-${chooseSize(ecdsaSizes)}` });
+    case 'Ed25519':
+      return generateKeyPairSync('ed25519');
+    default:
+      return generateKeyPairSync('rsa', { modulusLength: chooseSize(rsaSizes) });
+  }
+}
+
+/** Returns a line for each Certificate that asks for something that its Secret does not get. */
+export function findCertificateLimits(objects: readonly KubeObject[]): string[] {
+  return objects.filter(isCertificate).flatMap((certificate) => {
+    const spec = getObject(certificate, 'spec') ?? {};
+    const usages = getStrings(spec, 'usages').filter((usage) => !isSupportedUsage(usage));
+    const ignored = [
+      ...ignoredFields.filter((field) => spec[field] !== undefined),
+      ...usages.map((usage) => `the usage "${usage}"`),
+    ];
+    if (ignored.length === 0) return [];
+    return `Certificate ${certificate.metadata.name ?? ''} is issued without ${ignored.join(', ')}`;
   });
 }

@@ -4,7 +4,7 @@ import { parseQuantity } from '../../../apiserver/apimachinery/quantity.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { OptionError } from '../options.js';
 import { expand, readField } from '../../../simulation/behaviors/environment.js';
-import { isReservedVariable, type Container } from './plan.js';
+import { isReservedVariable, isShellScript, type Container } from './pod-spec.js';
 
 /** The values of a Secret or ConfigMap by key, or undefined if it does not exist. */
 export type DataReader = (
@@ -38,44 +38,77 @@ export async function readRequired(
   throw new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
 }
 
+interface ResourceSource {
+  readonly resource: string;
+  readonly divisor?: string | undefined;
+  readonly containerName?: string | undefined;
+}
+
 interface DownwardSource {
   readonly fieldRef?: { readonly fieldPath: string } | undefined;
-  readonly resourceFieldRef?:
-    { readonly resource: string; readonly divisor?: string | undefined } | undefined;
+  readonly resourceFieldRef?: ResourceSource | undefined;
 }
+
+/** See https://kubernetes.io/docs/concepts/workloads/pods/downward-api. */
+export function readDownward(context: PodContext, source: DownwardSource): string {
+  if (source.resourceFieldRef) return readResource(context, source.resourceFieldRef);
+  const { pod } = context;
+  const path = source.fieldRef?.fieldPath ?? '';
+  // The Pod's own address is simulated, so the command could not listen on it.
+  if (path.startsWith('status.')) return '127.0.0.1';
+  if (path === 'metadata.labels') return formatMap(pod.metadata.labels);
+  if (path === 'metadata.annotations') return formatMap(pod.metadata.annotations);
+  return readField(pod, path) ?? '';
+}
+
+const formatMap = (map: object = {}): string =>
+  Object.entries(map)
+    .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
+    .join('\n');
 
 /** A kubelet gives the Node's capacity for a limit that is not set. */
-const defaultLimits: Readonly<Record<string, string>> = { cpu: '4', memory: '16Gi' };
+const defaultLimits: Readonly<Record<string, string>> = {
+  cpu: '4',
+  memory: '16Gi',
+  'ephemeral-storage': '100Gi',
+};
+const nanosPerUnit = 1_000_000_000n;
 
-export function readDownward({ pod, container }: PodContext, source: DownwardSource): string {
-  const path = source.fieldRef?.fieldPath;
-  // The Pod's own address is simulated, so the command could not listen on it.
-  if (path?.startsWith('status.') === true) return '127.0.0.1';
-  if (path === 'metadata.labels' || path === 'metadata.annotations') {
-    const entries = Object.entries(
-      pod.metadata[path.endsWith('labels') ? 'labels' : 'annotations'] ?? {},
-    );
-    return entries.map(([key, value]) => `${key}=${JSON.stringify(value)}`).join('\n');
-  }
-  if (path !== undefined) return readField(pod, path) ?? '';
-  const [list, name = ''] = source.resourceFieldRef?.resource.split('.') ?? [];
-  const { limits, requests } = container.resources ?? {};
+function readResource({ pod, container }: PodContext, source: ResourceSource): string {
+  const { containers = [], initContainers = [] } = pod.spec;
+  const named = [...containers, ...initContainers].find((it) => it.name === source.containerName);
+  const { limits, requests } = (named ?? container).resources ?? {};
+  const [list, name = ''] = source.resource.split('.');
   const amount = list === 'limits' ? (limits?.[name] ?? defaultLimits[name]) : requests?.[name];
-  const nano = parseQuantity(amount)?.nano ?? 0n;
-  const divisor = parseQuantity(source.resourceFieldRef?.divisor)?.nano || 1_000_000_000n;
-  return String((nano + divisor - 1n) / divisor);
+  const nanos = parseQuantity(amount)?.nano ?? 0n;
+  // A divisor of 0 means that none is set.
+  const divisor = parseQuantity(source.divisor)?.nano || nanosPerUnit;
+  const roundedUp = (nanos + divisor - 1n) / divisor;
+  return String(roundedUp);
 }
 
-export async function resolveVariables(context: PodContext): Promise<Map<string, string>> {
+export interface Variables {
+  /** The variables that the manifest gives the command. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Replaces each `$(NAME)` in an argument or a `subPathExpr`. */
+  readonly expand: (text: string) => string;
+}
+
+/** @param serviceVariables The variables that a kubelet adds, which `$(NAME)` can refer to. */
+export async function resolveVariables(
+  context: PodContext,
+  serviceVariables: ReadonlyMap<string, string> = new Map(),
+): Promise<Variables> {
   const { envFrom = [], env = [] } = context.container;
-  const values = new Map([['HOSTNAME', context.pod.metadata.name]]);
-  const lookUp = (name: string): string | undefined => values.get(name);
+  const values = new Map<string, string>();
+  const lookUp = (name: string): string | undefined =>
+    // A manifest cannot replace the address of the API server.
+    isReservedVariable(name)
+      ? (serviceVariables.get(name) ?? values.get(name))
+      : (values.get(name) ?? serviceVariables.get(name));
   for (const { prefix = '', configMapRef, secretRef } of envFrom) {
-    const data = await readRequired(
-      context,
-      secretRef ? 'Secret' : 'ConfigMap',
-      secretRef ?? configMapRef ?? {},
-    );
+    const kind = secretRef ? 'Secret' : 'ConfigMap';
+    const data = await readRequired(context, kind, secretRef ?? configMapRef ?? {});
     for (const [key, value] of data) values.set(prefix + key, value.toString());
   }
   for (const { name, value = '', valueFrom } of env) {
@@ -87,7 +120,12 @@ export async function resolveVariables(context: PodContext): Promise<Map<string,
     } else if (valueFrom !== undefined) values.set(name, readDownward(context, valueFrom));
     else values.set(name, expand(value, lookUp));
   }
-  return new Map([...values].filter(([name]) => !isReservedVariable(name)));
+  const allowed = [...values].filter(([name]) => !isReservedVariable(name));
+  return {
+    // The container runtime sets HOSTNAME after the kubelet has expanded the references.
+    env: { HOSTNAME: context.pod.metadata.name, ...Object.fromEntries(allowed) },
+    expand: (text) => expand(text, lookUp),
+  };
 }
 
 /** After such a program, `command` goes on to name the controller, which the user's command replaces. */
@@ -102,18 +140,21 @@ export function containerArguments(
   { command = [], args = [] }: Pick<Container, 'command' | 'args'>,
   userCommand: readonly string[],
 ): string[] {
-  const all = [...command, ...args];
-  let words = command.length > 0 ? all.slice(1) : all;
-  if (launcher.test(posix.basename(command[0] ?? ''))) {
-    const isScript = /sh$/.test(command[0] ?? '') && /^-\w*c$/.test(all[1] ?? '');
-    // If the launcher is all of `command`, the first words of `args` name the controller.
-    const firstFlag = command.length > 1 ? 0 : args.findIndex((word) => word.startsWith('--'));
-    words = isScript || firstFlag === -1 ? [] : args.slice(firstFlag);
-  }
-  return withoutFlags(words, [
-    ...clusterFlags,
-    ...userCommand.flatMap((word) => flagNameOf(word) ?? []),
-  ]);
+  const overridden = userCommand.flatMap((word) => flagNameOf(word) ?? []);
+  return withoutFlags(controllerArguments(command, args), [...clusterFlags, ...overridden]);
+}
+
+function controllerArguments(command: readonly string[], args: readonly string[]): string[] {
+  const [program, ...rest] = command;
+  if (program === undefined) return [...args];
+  if (!launcher.test(posix.basename(program))) return [...rest, ...args];
+  // The arguments are somewhere in the text of the script.
+  if (isShellScript([...command, ...args])) return [];
+  // In `python3 -m operator`, the rest of `command` names the controller.
+  if (rest.length > 0) return [...args];
+  // If the launcher is all of `command`, the words before the first flag name the controller.
+  const firstFlag = args.findIndex((word) => word.startsWith('--'));
+  return firstFlag === -1 ? [] : args.slice(firstFlag);
 }
 
 /** These would override the kubeconfig, and could lead to a real cluster. */

@@ -1,16 +1,17 @@
 // Decides from the manifests which container the command stands in for, and what it can be given.
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { OptionError } from '../options.js';
 import type { Note } from '../../report.js';
 import { clientConfigsOf } from '../webhooks.js';
-import { findMountObstacle, type Sandbox } from './sandbox.js';
-
-type PodSpec = Pod['spec'];
-export type Container = PodSpec['containers'][number];
+import { findCertificateLimits } from './certificates.js';
+import { findInitHints, findLimits } from './limits.js';
+import { isFromApi, type Container, type PodSpec } from './pod-spec.js';
+import type { Sandbox } from './sandbox.js';
 
 export interface PodPlan {
   readonly namespace: string;
@@ -20,25 +21,30 @@ export interface PodPlan {
   /** The container's port behind each webhook Service that selects the Pod, by `NAMESPACE/NAME`. */
   readonly webhookPorts: Readonly<Record<string, number>>;
   readonly sandbox: Sandbox;
+  /** The directories of `--fill-volume`, by the name of their volume. */
+  readonly volumeContents: Readonly<Record<string, string>>;
+  /** Advice for a controller that does not start. */
+  readonly hints: readonly string[];
   /** What the command does not get, although the container would. */
   readonly notes: readonly Note[];
 }
 
-/** These variables choose the code that runs or the cluster that it reaches, or name host paths. */
-export const isReservedVariable = (name: string): boolean =>
-  /^(?:PATH|HOME|TMPDIR|KUBECONFIG|KUBECACHEDIR|HELM_KUBE.*|NO_PROXY|no_proxy|KUBERNETES_(?:MASTER|SERVICE_(?:HOST|PORT))|(?:DY)?LD_.*|NODE_(?:OPTIONS|PATH)|BASH_ENV|PYTHON(?:PATH|HOME)|(?:JAVA_TOOL|JDK_JAVA)_OPTIONS|RUBYOPT|GO(?:FLAGS|ROOT|PATH|CACHE))$/.test(
-    name,
-  );
+export interface PodOptions {
+  readonly sandbox: Sandbox;
+  readonly command: readonly string[];
+  /** The values of `--fill-volume`, each as `VOLUME=DIRECTORY`. */
+  readonly fillVolume?: readonly string[] | undefined;
+}
 
 /**
  * @param selection `true`, `DEPLOYMENT` or `NAMESPACE/DEPLOYMENT`.
  * @param objects The set-up manifests, each with its namespace.
- * @throws UsageError unless the selection leads to one Deployment.
+ * @throws UsageError unless the selection leads to one Deployment, and each volume can be filled.
  */
 export function planPod(
   selection: string | true,
   objects: readonly KubeObject[],
-  { sandbox, command }: { readonly sandbox: Sandbox; readonly command: readonly string[] },
+  { sandbox, command, fillVolume = [] }: PodOptions,
 ): PodPlan {
   const deployment = selectDeployment(selection, objects);
   const { namespace = '', name = '' } = deployment.metadata;
@@ -50,7 +56,11 @@ export function planPod(
   const preferred = template.metadata?.annotations?.['kubectl.kubernetes.io/default-container'];
   const container = selectContainer(spec, [preferred, 'manager', basename(command[0] ?? '')]);
   const object = { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name };
-  const limits = findLimits(spec, container, sandbox, command);
+  const volumeContents = Object.fromEntries(
+    fillVolume.map((value) => parseFillVolume(value, spec, container)),
+  );
+  const target = { spec, container, filledVolumes: Object.keys(volumeContents) };
+  const limits = [...findLimits(target, sandbox, command), ...findCertificateLimits(objects)];
   return {
     namespace,
     deployment: name,
@@ -58,6 +68,8 @@ export function planPod(
     serviceAccount: spec.serviceAccountName || spec.serviceAccount || 'default',
     webhookPorts: findWebhookPorts(objects, namespace, template.metadata?.labels ?? {}, container),
     sandbox,
+    volumeContents,
+    hints: findInitHints(target),
     notes: limits.map((message) => ({ assumption: 'not-as-in-pod', object, message })),
   };
 }
@@ -90,6 +102,7 @@ function selectContainer(
   return [...preferred, ...others, ...containers][0] as Container;
 }
 
+/** Follows each webhook through its Service's port to the container's. */
 function findWebhookPorts(
   objects: readonly KubeObject[],
   namespace: string,
@@ -119,37 +132,22 @@ function findWebhookPorts(
   return Object.fromEntries(objects.flatMap(clientConfigsOf).flatMap(portBehind));
 }
 
-/** The kinds of volume whose contents the command gets. */
-const providedVolumes = ['secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'];
-
-function findLimits(
-  { containers, initContainers = [], volumes = [] }: PodSpec,
-  container: Container,
-  sandbox: Sandbox,
-  command: readonly string[],
-): string[] {
-  const limits = [...initContainers, ...containers]
-    .filter((other) => other !== container)
-    .map(
-      ({ name }) => `container ${name} does not run; the command stands in for ${container.name}`,
+/** Returns the volume's name and the directory. */
+function parseFillVolume(value: string, spec: PodSpec, container: Container): [string, string] {
+  const [, name = '', directory = ''] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
+  const isMounted = (volume: string): boolean =>
+    container.volumeMounts?.some((mount) => mount.name === volume) === true;
+  const choices = (spec.volumes ?? [])
+    .filter((volume) => !isFromApi(volume) && isMounted(volume.name))
+    .map((volume) => volume.name);
+  if (choices.length === 0)
+    throw new OptionError('fillVolume', `container ${container.name} has no volume that starts empty`,
     );
-  for (const { name } of container.env ?? [])
-    if (isReservedVariable(name))
-      limits.push(`the variable ${name} is never taken from a manifest`);
-  if (/sh$/.test(command[0] ?? '') && command[1] === '-c' && !command[2]?.includes('$@'))
-    limits.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
-  if (!sandbox.isAvailable)
-    return [
-      `${sandbox.reason}, so the command has no ServiceAccount token, mounts or private network; it gets a kubeconfig, and no flag for leader election`,
-      ...limits,
-    ];
-  for (const { name, mountPath } of container.volumeMounts ?? []) {
-    const obstacle = findMountObstacle(mountPath, command);
-    const sources = Object.keys(volumes.find((it) => it.name === name) ?? {});
-    const source = sources.find((key) => key !== 'name' && !providedVolumes.includes(key));
-    if (obstacle !== undefined) limits.push(`${mountPath} is not mounted, because ${obstacle}`);
-    else if (source !== undefined)
-      limits.push(`${mountPath} is an empty directory, and not a ${source} volume`);
+  if (!choices.includes(name)) {
+    const expected = choices.map((choice) => `${choice}=DIRECTORY`).join(' or ');
+    throw new OptionError('fillVolume', `expected ${expected}, not ${JSON.stringify(value)}`);
   }
-  return limits;
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new OptionError('fillVolume', `${directory} is not a directory`);
+  return [name, directory];
 }

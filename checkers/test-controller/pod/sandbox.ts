@@ -12,6 +12,7 @@ export type Sandbox =
 export interface Mount {
   readonly source: string;
   readonly target: string;
+  readonly isReadOnly: boolean;
 }
 
 /** The process ID namespace ends all descendants with bubblewrap, which ends with this process. */
@@ -55,12 +56,13 @@ export function findMountObstacle(
   const program = findProgram(command[0] ?? '') ?? process.execPath;
   const paths = (process.env['PATH'] ?? '').split(delimiter).map((path) => resolve(path));
   const used = [process.cwd(), homedir(), program, process.execPath, ...paths].map(resolveLinks);
-  const overlap = used.find(
-    (path) => contains(target, path) || (contains(path, target) && !isSharedRoot(path)),
-  );
+  const isHidden = (path: string): boolean => contains(target, path);
+  const isAddedTo = (path: string): boolean => contains(path, target) && !isSharedRoot(path);
+  const overlap = used.find((path) => isHidden(path) || isAddedTo(path));
   return overlap === undefined ? undefined : `it overlaps ${overlap}, which the command uses`;
 }
 
+/** A volume may be below these even if the command starts there. */
 const isSharedRoot = (path: string): boolean => path === '/' || privateDirectories.includes(path);
 
 export interface SandboxOptions {
@@ -72,32 +74,46 @@ export interface SandboxOptions {
 
 /** Returns the words that precede a command. Nothing is created or changed outside `mounts`. */
 export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
-  const resolved = mounts.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
-  const isMentioned = (path: string): boolean => mentions.some((text) => text.includes(path));
-  const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
-  // A mount point needs a directory of the sandbox's own, in which the host's entries are bound.
-  const rebuild = (directory: string): string[] =>
-    readEntries(directory).flatMap((entry) => {
-      const path = join(directory, entry.name);
-      const isPrivate = privateDirectories.includes(directory) && directory !== process.cwd();
-      if (path === '/proc' || (isPrivate && !isMentioned(path))) return [];
-      if (entry.isSymbolicLink() && directory !== '/tmp')
-        return ['--symlink', readlinkSync(path), path];
-      const mount = resolved.find(({ target }) => target === path);
-      if (privateDirectories.includes(path))
-        return [...(mount ? bind(mount) : ['--dir', path]), ...rebuild(path)];
-      if (mount !== undefined) return [];
-      const hasMounts = resolved.some(({ target }) => contains(path, target));
-      return hasMounts ? ['--dir', path, ...rebuild(path)] : ['--dev-bind-try', path, path];
-    });
+  const resolved = mounts.map((mount) => ({ ...mount, target: resolveLinks(mount.target) }));
+  // rebuildDirectory() has mounted the others, and has put entries of the host in them.
+  const volumes = resolved.filter(({ target }) => !privateDirectories.includes(target));
   return [
     ...isolation,
-    ...rebuild('/'),
+    ...rebuildDirectory('/', { mounts: resolved, mentions }),
     ...['--proc', '/proc'],
     ...hideKubeconfigs(),
-    ...resolved.filter(({ target }) => !privateDirectories.includes(target)).flatMap(bind),
+    ...volumes.flatMap(bind),
+    // This comes last, because a volume can hold the mount point of another.
+    ...volumes.filter(({ isReadOnly }) => isReadOnly).flatMap((it) => ['--remount-ro', it.target]),
     ...['--chdir', process.cwd(), '--'],
   ];
+}
+
+const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
+
+/**
+ * A mount point cannot be created in a directory of the host without changing the host. So each
+ * directory above one is the sandbox's own, and the host's entries are bound in it one by one.
+ */
+function rebuildDirectory(directory: string, options: SandboxOptions): string[] {
+  const { mounts, mentions } = options;
+  const startsEmpty = privateDirectories.includes(directory) && directory !== process.cwd();
+  return readEntries(directory).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (path === '/proc') return [];
+    if (startsEmpty && !mentions.some((text) => text.includes(path))) return [];
+    // The sandbox's /tmp is a directory of the run, in which a link would outlast a restart.
+    if (entry.isSymbolicLink() && directory !== '/tmp')
+      return ['--symlink', readlinkSync(path), path];
+    const mount = mounts.find(({ target }) => target === path);
+    if (privateDirectories.includes(path))
+      return [...(mount ? bind(mount) : ['--dir', path]), ...rebuildDirectory(path, options)];
+    // A volume hides the host's entry.
+    if (mount !== undefined) return [];
+    if (mounts.some(({ target }) => contains(path, target)))
+      return ['--dir', path, ...rebuildDirectory(path, options)];
+    return ['--dev-bind-try', path, path];
+  });
 }
 
 /** The command could not read an unreadable directory either, so it counts as empty. */

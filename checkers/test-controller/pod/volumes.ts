@@ -1,5 +1,8 @@
-// Writes the volumes of a container to a directory of the run, each at its mount path below it.
+// Writes the volumes of a container to the directory of a run.
 import {
+  chmodSync,
+  cpSync,
+  existsSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -11,73 +14,132 @@ import {
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { OptionError } from '../options.js';
 import { readDownward, readRequired, type PodContext } from './container.js';
+import { isFromApi, type Volume } from './pod-spec.js';
+import type { Mount } from './sandbox.js';
 
-type Volume = NonNullable<Pod['spec']['volumes']>[number];
 type Projection = NonNullable<NonNullable<Volume['projected']>['sources']>[number];
-type Files = Map<string, Buffer | string>;
+type VolumeMount = NonNullable<Pod['spec']['containers'][number]['volumeMounts']>[number];
+
+interface File {
+  readonly contents: Buffer | string;
+  readonly mode: number;
+}
+
+/** A file as a volume's source gives it. Without a mode, it gets the volume's. */
+interface Item {
+  readonly path: string;
+  readonly contents: Buffer | string;
+  readonly mode?: number | undefined;
+}
+
+/** The files of a volume, by their relative paths. */
+type Files = Map<string, File>;
 
 export interface VolumeContext extends PodContext {
-  readonly root: string;
+  /** The run's own directory. */
+  readonly directory: string;
+  /** The directories of `--fill-volume`, by the name of their volume. */
+  readonly initialContents: Readonly<Record<string, string>>;
+  readonly expand: (text: string) => string;
   /** Returns a ServiceAccount token, which is the same at each call with that audience. */
   readonly tokenFor: (audience: string | undefined) => Promise<string>;
 }
 
+interface MountedVolume extends Mount {
+  readonly volume: Volume;
+  /** The part of the volume that is mounted. It is empty for the whole volume. */
+  readonly subPath: string;
+}
+
+/** Returns the directory that stands for the container's root. */
+export const rootOf = (directory: string): string => join(directory, 'root');
+
 export class Volumes {
+  /** A directory comes before the paths inside it. */
+  readonly mounts: readonly MountedVolume[];
   readonly #context: VolumeContext;
-  /** The contents that each mount path has, to skip a write that would change nothing. */
+  /** The contents that each mount has, to skip a write that would change nothing. */
   readonly #written = new Map<string, string>();
   #version = 0;
 
+  /** @throws OptionError if a `subPathExpr` leads out of its volume. */
   constructor(context: VolumeContext) {
     this.#context = context;
+    const { volumeMounts = [] } = context.container;
+    this.mounts = volumeMounts
+      .map((mount) => this.#resolve(mount))
+      .sort((a, b) => a.target.length - b.target.length);
   }
 
-  /** Absolute and normalized, with a directory before the paths inside it. */
-  get mountPaths(): string[] {
-    const { volumeMounts = [] } = this.#context.container;
-    return volumeMounts.map(({ mountPath }) => posix.resolve('/', mountPath)).sort();
+  #resolve({ name, mountPath, readOnly, subPathExpr, ...mount }: VolumeMount): MountedVolume {
+    const { pod, directory, expand } = this.#context;
+    const volume = pod.spec.volumes?.find((it) => it.name === name) ?? { name };
+    const target = posix.resolve('/', mountPath);
+    const subPath = subPathExpr ? expand(subPathExpr) : (mount.subPath ?? '');
+    if (subPath.split('/').includes('..'))
+      throw new OptionError('asPod', `the subPathExpr of ${mountPath} must not contain ".."`);
+    // A kubelet always mounts these read-only.
+    if (isFromApi(volume))
+      return { volume, subPath, target, source: join(rootOf(directory), target), isReadOnly: true };
+    // All mounts of a writable volume share one directory.
+    const source = join(directory, 'volumes', name, subPath);
+    return { volume, subPath, target, source, isReadOnly: readOnly === true };
   }
 
-  /** @throws UsageError if a required Secret, ConfigMap or key is missing. */
+  /** @throws OptionError if a required Secret, ConfigMap or key is missing. */
+  async create(): Promise<void> {
+    const { directory, initialContents } = this.#context;
+    for (const [name, source] of Object.entries(initialContents))
+      cpSync(source, join(directory, 'volumes', name), { recursive: true, dereference: true });
+    for (const { volume, source } of this.mounts)
+      if (!isFromApi(volume) && !existsSync(source)) mkdirSync(source, { recursive: true });
+    await this.sync();
+  }
+
+  /** Updates the volumes whose files come from the API. It throws as `create` does. */
   async sync(): Promise<void> {
-    const { pod, container, root } = this.#context;
-    for (const { name, mountPath, subPath = '' } of container.volumeMounts ?? []) {
-      const volume = pod.spec.volumes?.find((it) => it.name === name);
-      const files = await this.#readVolume(volume ?? { name });
-      const target = join(root, posix.resolve('/', mountPath));
+    for (const { volume, subPath, source } of this.mounts) {
+      if (!isFromApi(volume)) continue;
+      const files = await this.#readVolume(volume);
       const contents = JSON.stringify([...files]);
-      if (this.#written.get(target) === contents) continue;
-      this.#written.set(target, contents);
+      if (this.#written.get(source) === contents) continue;
+      this.#written.set(source, contents);
       const file = files.get(subPath);
-      if (file !== undefined) replace(target, { contents: file });
-      else this.#writeDirectory(target, filesBelow(files, subPath));
+      if (file === undefined) this.#writeDirectory(source, filesBelow(files, subPath));
+      else replaceWithFile(source, file);
     }
   }
 
-  async #readVolume({ projected, secret, ...volume }: Volume): Promise<Files> {
-    const source = { ...volume, secret: secret && { ...secret, name: secret.secretName ?? '' } };
-    const parts = (projected?.sources ?? [source]).map((it) => this.#readSource(it));
-    return new Map((await Promise.all(parts)).flatMap((files) => [...files]));
+  async #readVolume({ projected, secret, configMap, downwardAPI }: Volume): Promise<Files> {
+    const { defaultMode = 0o644 } = projected ?? secret ?? configMap ?? downwardAPI ?? {};
+    // Any other volume is read as a projected one with a single source.
+    const sources = projected?.sources ?? [
+      { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName ?? '' } },
+    ];
+    const files: Files = new Map();
+    for (const source of sources)
+      for (const { path, contents, mode = defaultMode } of await this.#readSource(source))
+        files.set(path, { contents, mode });
+    return files;
   }
 
-  async #readSource(source: Projection): Promise<Files> {
+  async #readSource(source: Projection): Promise<Item[]> {
     const { secret, configMap, downwardAPI, serviceAccountToken: token } = source;
     const context = this.#context;
-    if (token) return new Map([[token.path, await context.tokenFor(token.audience)]]);
-    if (downwardAPI)
-      return new Map(downwardAPI.items?.map((item) => [item.path, readDownward(context, item)]));
+    if (token) return [{ path: token.path, contents: await context.tokenFor(token.audience) }];
+    if (downwardAPI?.items)
+      return downwardAPI.items.map((item) => ({ ...item, contents: readDownward(context, item) }));
     const reference = secret ?? configMap;
-    if (reference === undefined) return new Map();
+    if (reference === undefined) return [];
     const keys = reference.items?.map(({ key }) => key);
     const data = await readRequired(context, secret ? 'Secret' : 'ConfigMap', reference, keys);
-    if (reference.items === undefined) return new Map(data);
-    return new Map(
-      reference.items.flatMap(({ key, path }) => {
-        const value = data.get(key);
-        return value === undefined ? [] : [[path, value]];
-      }),
-    );
+    const items = reference.items ?? [...data.keys()].map((key) => ({ key, path: key }));
+    return items.flatMap((item) => {
+      const contents = data.get(item.key);
+      return contents === undefined ? [] : [{ ...item, contents }];
+    });
   }
 
   /**
@@ -87,21 +149,18 @@ export class Volumes {
   #writeDirectory(target: string, files: Files): void {
     mkdirSync(target, { recursive: true });
     const link = join(target, '..data');
-    const previous = lstatSync(link, { throwIfNoEntry: false }) && readlinkSync(link);
+    const previous = lstatSync(link, { throwIfNoEntry: false }) ? readlinkSync(link) : undefined;
     if (files.size === 0 && previous === undefined) return;
     const version = `..${++this.#version}`;
     mkdirSync(join(target, version));
-    for (const [path, contents] of files) {
-      mkdirSync(dirname(join(target, version, path)), { recursive: true });
-      writeFileSync(join(target, version, path), contents);
-    }
-    replace(link, { linkTo: version });
+    for (const [path, file] of files) writeFile(file, join(target, version, path));
+    replaceWithLink(link, version);
     const names = readdirSync(join(target, version));
     const oldNames = previous === undefined ? [] : readdirSync(join(target, previous));
     for (const name of names.filter((it) => !oldNames.includes(it)))
-      replace(join(target, name), { linkTo: `..data/${name}` });
-    const removed = [...oldNames.filter((it) => !names.includes(it)), previous ?? []].flat();
-    for (const name of removed) rmSync(join(target, name), { recursive: true });
+      replaceWithLink(join(target, name), `..data/${name}`);
+    for (const name of oldNames.filter((it) => !names.includes(it))) rmSync(join(target, name));
+    if (previous !== undefined) rmSync(join(target, previous), { recursive: true });
   }
 }
 
@@ -111,10 +170,20 @@ function filesBelow(files: Files, subPath: string): Files {
   return new Map(entries.map(([path, contents]) => [path.slice(prefix.length), contents]));
 }
 
-/** A process that has the old file mounted keeps it, as with `subPath` in a Pod. */
-function replace(path: string, entry: { contents: Buffer | string } | { linkTo: string }): void {
+function writeFile({ contents, mode }: File, path: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  if ('linkTo' in entry) symlinkSync(entry.linkTo, `${path}.new`);
-  else writeFileSync(`${path}.new`, entry.contents);
+  writeFileSync(path, contents);
+  // The command owns the file, whereas in a Pod it may read it through the group of `fsGroup`.
+  chmodSync(path, mode | 0o400);
+}
+
+/** A process that has the old file mounted keeps it, as with `subPath` in a Pod. */
+function replaceWithFile(path: string, file: File): void {
+  writeFile(file, `${path}.new`);
+  renameSync(`${path}.new`, path);
+}
+
+function replaceWithLink(path: string, target: string): void {
+  symlinkSync(target, `${path}.new`);
   renameSync(`${path}.new`, path);
 }

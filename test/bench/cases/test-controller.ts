@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
 import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
+import { readSample } from '../../../checkers/test-controller/samples.js';
 import { scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
 import { Run } from '../../../checkers/test-controller/run.js';
 import { median, type Case } from '../case.js';
@@ -15,7 +16,7 @@ async function measureOverheadMs(directory: string, count: number): Promise<numb
   const settings = {
     command: ['true'],
     setup: await loadSources([join(example, 'config')]),
-    scenario: await scenarioFromSamples(join(example, 'samples/small.yaml')),
+    scenario: scenarioFromSamples([await readSample(join(example, 'samples/small.yaml'))]),
     namespace: 'default',
     serviceAccount: { namespace: 'default', name: 'website-operator' },
     simulatedNodes: 3,

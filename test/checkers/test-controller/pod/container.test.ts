@@ -22,8 +22,7 @@ describe('resolveVariables', () => {
   const pod = { metadata: { name: 'web-1', namespace: 'system' }, spec: {} };
   const readData = async (kind, name) =>
     name === 'present' ? new Map([['KEY', Buffer.from(kind)]]) : undefined;
-  const resolve = async (container) =>
-    Object.fromEntries(await resolveVariables({ pod, container, readData }));
+  const resolve = async (container) => (await resolveVariables({ pod, container, readData })).env;
   const secret = (name, key, optional) => ({ secretKeyRef: { name, key, optional } });
 
   it('resolves each source as a kubelet does, and leaves out reserved names', async () => {

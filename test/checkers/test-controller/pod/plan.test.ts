@@ -44,3 +44,18 @@ it.each(['/tmp', '/tmp/certs', '/etc/operator', '/config.yaml', '/var/run/secret
     expect(findMountObstacle(path, ['node'])).toBeUndefined();
   },
 );
+
+it.each([
+  ['data', 'expected data=DIRECTORY, not "data"'],
+  ['config=.', 'expected data=DIRECTORY, not "config=."'],
+  ['data=/nonexistent', '/nonexistent is not a directory'],
+])('--fill-volume %s is rejected', (value, message) => {
+  const object = deployment('a', 'one');
+  const { spec } = object.spec.template;
+  spec.volumes = [{ name: 'data' }, { name: 'config', configMap: { name: 'config' } }];
+  spec.containers[0].volumeMounts = spec.volumes.map(({ name }) => ({
+    name,
+    mountPath: `/${name}`,
+  }));
+  expect(() => planPod(true, [object], { ...host, fillVolume: [value] })).toThrow(message);
+});

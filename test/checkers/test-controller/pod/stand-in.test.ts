@@ -20,9 +20,9 @@ const sandbox = await probeSandbox();
 const itInSandbox = sandbox.isAvailable || process.env.CI ? it : it.skip;
 const PATH = `${dirname(await findProgram('kubectl'))}:${process.env.PATH}`;
 
-async function open(command) {
+async function open(command, file = `${project}/config/default/operator.yaml`) {
   const { manifests, pod, notes } = await loadSetup({
-    files: [`${project}/config/default/operator.yaml`],
+    files: [file],
     asPod: true,
     namespace: 'default',
     command,
@@ -31,7 +31,7 @@ async function open(command) {
     command,
     setup: manifests,
     pod,
-    serviceAccount: { namespace: 'system', name: 'operator' },
+    serviceAccount: { namespace: pod.namespace, name: pod.serviceAccount },
     scenario: { exec: [], ignore: [], disableControllers: [] },
     namespace: 'default',
     simulatedNodes: 1,
@@ -74,9 +74,53 @@ itInSandbox('the command gets the token, volumes, arguments and webhooks of the 
     'container kube-rbac-proxy does not run; the command stands in for operator',
     'the variable NODE_OPTIONS is never taken from a manifest',
     "/usr/bin is not mounted, because it would hide the system's own files",
-    expect.stringContaining('no manifest defines Certificate.cert-manager.io'),
   ]);
 });
+
+itInSandbox(
+  'the command gets the modes, mounts, variables and certificates of the Pod',
+  async () => {
+    const details = `${project}/../details`;
+    const probe = [process.execPath, `${details}/probe.mjs`];
+    const { environment, notes } = await open(probe, `${details}/deploy.yaml`);
+    const { command, controllerEnv: env, client } = environment;
+    const { stdout, stderr } = await new Command(command, { env, output: { type: 'capture' } })
+      .ended;
+    expect(stderr).toBe('');
+    const { clusterIP } = (await client.get({ apiVersion: 'v1', kind: 'Service', name: 'db' }))
+      .spec;
+    const clientAuth = '1.3.6.1.5.5.7.3.2';
+    expect(JSON.parse(stdout)).toEqual({
+      args: [
+        '--id=$(HOSTNAME)',
+        '--api=127.0.0.1',
+        `--db=${clusterIP}`,
+        '--esc=$(X)',
+        '--home=/data/x',
+      ],
+      env: {
+        SIDE_MEM: String(2 ** 30),
+        EPH: String(100 * 2 ** 30),
+        DB_SERVICE_HOST: clusterIP,
+        DB_PORT_5432_TCP_PORT: '5432',
+      },
+      modes: ['755', '400', '644'],
+      subPathExpr: 'B',
+      writes: ['EROFS', 'EROFS', 'written'],
+      sharedVolume: ['file'],
+      certificates: [
+        { keyType: 'rsa', isCa: false, usages: [clientAuth] },
+        { keyType: 'rsa', isCa: true },
+        { keyType: 'rsa', isCa: false },
+      ],
+    });
+    expect(notes).toEqual([
+      'container side does not run; the command stands in for manager',
+      'the variable HOME is never taken from a manifest',
+      'the command starts in your working directory, and not in /data',
+    ]);
+  },
+);
 
 it('without bubblewrap, arguments name copies of the volumes, and a note says what is missing', async () => {
   process.env.PATH = '/nonexistent';

@@ -1,0 +1,111 @@
+// Reads from the API server what a kubelet would read before it starts the container.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/objects.js';
+import { OptionError } from '../options.js';
+import type { DataReader } from './container.js';
+import type { PodPlan } from './plan.js';
+
+/** @throws OptionError if the Deployment has no Pod. */
+export async function findPod(client: LocalClient, { namespace, deployment }: PodPlan): Promise<Pod> {
+  const list = async <T>(apiVersion: string, kind: string): Promise<readonly T[]> =>
+    (await client.list<T>({ apiVersion, kind, namespace })).items;
+  const replicaSets = await list<Objects['ReplicaSet']>('apps/v1', 'ReplicaSet');
+  const replicaSet = replicaSets.find((it) => controllerOf(it)?.name === deployment);
+  const pod = (await list<Pod>('v1', 'Pod')).find(
+    (it) => replicaSet !== undefined && controllerOf(it)?.uid === replicaSet.metadata.uid,
+  );
+  if (pod !== undefined) return pod;
+  const reason =
+    replicaSet?.status.conditions?.[0]?.message ?? 'it is paused, or a controller is disabled';
+  throw new OptionError('asPod', `Deployment ${namespace}/${deployment} has no Pod: ${reason}`);
+}
+
+export const dataReader =
+  (client: LocalClient, namespace: string): DataReader =>
+  async (kind, name) => {
+    try {
+      const object = await client.get({ apiVersion: 'v1', kind, namespace, name });
+      const decode = (field: string, encoding: BufferEncoding): [string, Buffer][] =>
+        Object.entries(getStringMap(object, field)).map(([key, text]) => [
+          key,
+          Buffer.from(text, encoding),
+        ]);
+      return new Map([
+        ...decode('data', kind === 'Secret' ? 'base64' : 'utf8'),
+        ...decode('binaryData', 'base64'),
+      ]);
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 404) return undefined;
+      throw error;
+    }
+  };
+
+/** The tokens outlast any `advanceTime` step, and are not bound to the Pod, which a step may delete. */
+export function tokenIssuer(client: LocalClient, { namespace, serviceAccount: name }: PodPlan): (audience: string | undefined) => Promise<string> {
+  const tokens = new Map<string | undefined, string>();
+  const account = client.subresource(
+    { apiVersion: 'v1', kind: 'ServiceAccount', namespace, name },
+    'token',
+  );
+  return async (audience) => {
+    const known = tokens.get(audience);
+    if (known !== undefined) return known;
+    const spec = { audiences: audience ? [audience] : [], expirationSeconds: 2 ** 31 - 1 };
+    const request = {
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenRequest',
+      metadata: {},
+      spec,
+    };
+    const token = getString(await account.create(request), 'status', 'token');
+    tokens.set(audience, token);
+    return token;
+  };
+}
+
+/**
+ * Returns the variables of the API server and, if `withLinks` is set, those of the namespace's
+ * Services (https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables).
+ */
+export async function readServiceVariables(
+  client: LocalClient,
+  { namespace }: PodPlan,
+  { apiPort, withLinks }: { readonly apiPort: number; readonly withLinks: boolean },
+): Promise<Map<string, string>> {
+  const type = { apiVersion: 'v1', kind: 'Service', namespace };
+  const services = withLinks ? (await client.list<Objects['Service']>(type)).items : [];
+  return new Map([
+    ...services.flatMap(({ metadata, spec: { clusterIP = 'None', ports = [] } }) =>
+      clusterIP === 'None' || metadata.name === 'kubernetes' ? [] : variablesOfService(metadata.name, clusterIP, ports),
+    ),
+    // The command reaches the API server here, and not at its Service's simulated address.
+    ...variablesOfService('kubernetes', '127.0.0.1', [{ name: 'https', port: apiPort }]),
+  ]);
+}
+
+type ServicePort = NonNullable<Objects['Service']['spec']['ports']>[number];
+
+const toVariableName = (name: string): string => name.toUpperCase().replaceAll('-', '_');
+
+function variablesOfService(
+  name: string,
+  host: string,
+  ports: readonly ServicePort[],
+): [string, string][] {
+  const variables: Record<string, string> = { SERVICE_HOST: host };
+  for (const { name: portName, port, protocol = 'TCP' } of ports) {
+    const url = `${protocol.toLowerCase()}://${host}:${port}`;
+    // These two describe the first port.
+    variables['SERVICE_PORT'] ??= String(port);
+    variables['PORT'] ??= url;
+    if (portName) variables[`SERVICE_PORT_${toVariableName(portName)}`] = String(port);
+    const link = `PORT_${port}_${protocol}`;
+    variables[link] = url;
+    variables[`${link}_PROTO`] = protocol.toLowerCase();
+    variables[`${link}_PORT`] = String(port);
+    variables[`${link}_ADDR`] = host;
+  }
+  return Object.entries(variables).map(([key, value]) => [`${toVariableName(name)}_${key}`, value]);
+}

@@ -1,0 +1,75 @@
+// Lists what the command does not get, although the container would. Each line becomes a note.
+import {
+  isFromApi,
+  isReservedVariable,
+  isShellScript,
+  type Container,
+  type PodSpec,
+} from './pod-spec.js';
+import { findMountObstacle, type Sandbox } from './sandbox.js';
+
+/** The container that the command stands in for. */
+export interface Target {
+  readonly spec: PodSpec;
+  readonly container: Container;
+  /** The names of the volumes of `--fill-volume`. */
+  readonly filledVolumes: readonly string[];
+}
+
+export function findLimits(target: Target, sandbox: Sandbox, command: readonly string[]): string[] {
+  const limits = findProcessLimits(target, command);
+  if (sandbox.isAvailable) return [...limits, ...findMountLimits(target, command)];
+  return [
+    `${sandbox.reason}, so the command has no ServiceAccount token, mounts or private network; it gets a kubeconfig, and no flag for leader election or variables for Services`,
+    ...limits,
+  ];
+}
+
+function findProcessLimits({ spec, container }: Target, command: readonly string[]): string[] {
+  const { containers, initContainers = [] } = spec;
+  const limits: string[] = [];
+  for (const other of [...initContainers, ...containers])
+    if (other !== container)
+      limits.push(
+        `container ${other.name} does not run; the command stands in for ${container.name}`,
+      );
+  for (const { name } of container.env ?? [])
+    if (isReservedVariable(name))
+      limits.push(`the variable ${name} is never taken from a manifest`);
+  if (container.workingDir)
+    limits.push(`the command starts in your working directory, and not in ${container.workingDir}`);
+  for (const hook of ['postStart', 'preStop'] as const)
+    if (container.lifecycle?.[hook]) limits.push(`the ${hook} hook does not run`);
+  if (isShellScript(command) && !command[2]?.includes('$@'))
+    limits.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
+  return limits;
+}
+
+function findMountLimits(target: Target, command: readonly string[]): string[] {
+  const { spec, container, filledVolumes } = target;
+  return (container.volumeMounts ?? []).flatMap(({ name, mountPath }) => {
+    const obstacle = findMountObstacle(mountPath, command);
+    if (obstacle !== undefined) return [`${mountPath} is not mounted, because ${obstacle}`];
+    const volume = spec.volumes?.find((it) => it.name === name) ?? { name };
+    if (isFromApi(volume) || filledVolumes.includes(name)) return [];
+    // A volume has one field beside its name, which gives its type.
+    const type = Object.keys(volume).find((key) => key !== 'name') ?? 'emptyDir';
+    return type === 'emptyDir'
+      ? []
+      : [`${mountPath} is an empty directory, and not a ${type} volume`];
+  });
+}
+
+/** Names the flag for each empty volume that another container of the Pod would have written to. */
+export function findInitHints({ spec, container, filledVolumes }: Target): string[] {
+  const { containers, initContainers = [], volumes = [] } = spec;
+  const others = [...initContainers, ...containers].filter((other) => other !== container);
+  const empty = volumes.filter((it) => !isFromApi(it) && !filledVolumes.includes(it.name));
+  return empty.flatMap(({ name }) => {
+    const mountOf = ({ volumeMounts }: Container) => volumeMounts?.find((it) => it.name === name);
+    const mountPath = mountOf(container)?.mountPath;
+    const writer = others.find((other) => mountOf(other) !== undefined);
+    if (mountPath === undefined || writer === undefined) return [];
+    return `Container ${writer.name} does not run, so ${mountPath} is empty. To supply its files, add --fill-volume ${name}=DIRECTORY.`;
+  });
+}

@@ -1,0 +1,103 @@
+// Reads the objects of one --sample. A directory with a kustomization stands for what
+// `kubectl apply -k` applies, because kubebuilder projects keep alternatives and drafts beside it.
+import { readFile } from 'node:fs/promises';
+import { join, resolve, sep } from 'node:path';
+import {
+  isJsonObject,
+  parseApiVersion,
+  type Json,
+} from '../../apiserver/apimachinery/kube-object.js';
+import { readDocuments, type SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import { findManifestFiles } from '../../cluster/server/initial-objects/glob.js';
+import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { append } from '../append.js';
+import { findKustomizationFile, renderKustomization } from '../kustomize.js';
+import type { Note } from '../report.js';
+
+export interface Sample {
+  readonly path: string;
+  readonly manifests: readonly SourceManifest[];
+  /** The files of the directory that its kustomization does not list. */
+  readonly unlistedFiles: readonly string[];
+  readonly notes: readonly Note[];
+}
+
+export async function readSample(path: string, signal?: AbortSignal): Promise<Sample> {
+  const kustomization = findKustomizationFile(path);
+  if (kustomization === undefined) return readPlainSample(path, []);
+  let reason = 'its kustomization lists no objects';
+  try {
+    const manifests = await renderKustomization(path, signal);
+    if (manifests.length > 0)
+      return { path, manifests, unlistedFiles: await findUnlistedFiles(kustomization), notes: [] };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    reason = error.message;
+  }
+  const message = `${path} was read as plain files, because ${reason}`;
+  return readPlainSample(path, [{ assumption: 'kustomization-not-rendered', message }]);
+}
+
+async function readPlainSample(path: string, notes: readonly Note[]): Promise<Sample> {
+  return { path, manifests: await loadSources([path]), unlistedFiles: [], notes };
+}
+
+/** Any string of a kustomization may be a path: of a resource, a patch or a generator's input. */
+async function findUnlistedFiles(kustomization: string): Promise<string[]> {
+  const directory = join(kustomization, '..');
+  const documents = readDocuments(await readFile(kustomization), kustomization, () => undefined);
+  const listed = documents
+    .flatMap(({ value }) => stringsOf(value))
+    // A generator's file may have the form KEY=PATH.
+    .map((text) => resolve(directory, text.replace(/^[^=]*=/, '')))
+    .filter((path) => path.startsWith(resolve(directory) + sep));
+  const isListed = (file: string): boolean =>
+    listed.some((path) => (resolve(file) + sep).startsWith(path + sep));
+  const files = await findManifestFiles([directory], { recursive: true });
+  return files.filter((file) => resolve(file) !== resolve(kustomization) && !isListed(file));
+}
+
+function stringsOf(value: Json | undefined): string[] {
+  if (Array.isArray(value)) return value.flatMap(stringsOf);
+  if (isJsonObject(value)) return Object.values(value).flatMap(stringsOf);
+  return typeof value === 'string' ? [value] : [];
+}
+
+/** Notes the samples that probably do not test what the user expects. */
+export function findSampleConflicts(
+  samples: readonly Sample[],
+  setup: readonly SourceManifest[],
+  defaultNamespace: string,
+): Note[] {
+  const groupByObject = (manifests: readonly SourceManifest[]): Map<string, SourceManifest[]> => {
+    const groups = new Map<string, SourceManifest[]>();
+    for (const manifest of manifests) {
+      const { apiVersion, kind, metadata } = manifest.object;
+      const namespace = metadata.namespace || defaultNamespace;
+      const key = [parseApiVersion(apiVersion).group, kind, namespace, metadata.name].join('/');
+      append(groups, key, manifest);
+    }
+    return groups;
+  };
+  const installed = groupByObject(setup);
+  const notes: Note[] = [];
+  for (const sample of samples)
+    for (const [key, versions] of groupByObject(sample.manifests)) {
+      const { kind = '', metadata } = versions[0]?.object ?? {};
+      const name = `${kind} ${metadata?.name ?? ''}`;
+      const sources = versions.map(({ source }) => source).join(' and ');
+      if (versions.length > 1)
+        notes.push({
+          assumption: 'sample-defined-twice',
+          message: `${name} is defined by ${sources}, so the controller may or may not see the earlier version; give each file its own --sample`,
+        });
+      const source = installed.get(key)?.[0]?.source;
+      if (source !== undefined)
+        notes.push({
+          assumption: 'sample-already-installed',
+          message: `${name} of ${sample.path} is already installed from ${source}, so its creation is not tested`,
+        });
+    }
+  return notes;
+}

@@ -1,0 +1,50 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { expect, it } from '@jest/globals';
+import {
+  findCertificateLimits,
+  issueCertificates,
+} from '../../../../checkers/test-controller/pod/certificates.js';
+
+const metadata = { namespace: 'system', name: 'tls' };
+const certificate = (spec) => ({
+  apiVersion: 'cert-manager.io/v1',
+  kind: 'Certificate',
+  metadata,
+  spec: { secretName: 'tls', dnsNames: ['web.system.svc'], ...spec },
+});
+
+it.each([
+  [undefined, 'rsa', 'RSA PRIVATE KEY'],
+  [{ algorithm: 'ECDSA', size: 384 }, 'ec', 'EC PRIVATE KEY'],
+  [{ algorithm: 'ECDSA', encoding: 'PKCS8' }, 'ec', 'PRIVATE KEY'],
+  [{ algorithm: 'Ed25519' }, 'ed25519', 'PRIVATE KEY'],
+])('issueCertificates honors the privateKey %j', (privateKey, type, label) => {
+  const [{ stringData }] = issueCertificates([certificate({ privateKey })]);
+  const issued = new X509Certificate(stringData['tls.crt']);
+  expect(issued.publicKey.asymmetricKeyType).toBe(type);
+  expect(stringData['tls.key']).toContain(`-----BEGIN ${label}-----`);
+  expect(issued.checkPrivateKey(createPrivateKey(stringData['tls.key']))).toBe(true);
+  expect(issued.verify(new X509Certificate(stringData['ca.crt']).publicKey)).toBe(true);
+  expect(issued.checkHost('web.system.svc')).toBe('web.system.svc');
+});
+
+it("issueCertificates fills a placeholder, and keeps the user's own certificate", () => {
+  const secret = (text) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata,
+    data: { 'tls.crt': text },
+  });
+  const [placeholder, own] = [secret(''), secret('b3du')];
+  expect(issueCertificates([certificate({}), placeholder])).toEqual([]);
+  expect(placeholder.stringData['tls.crt']).toContain('BEGIN CERTIFICATE');
+  expect(issueCertificates([certificate({}), own])).toEqual([]);
+  expect(own).toEqual(secret('b3du'));
+});
+
+it('findCertificateLimits names the fields and usages that have no effect', () => {
+  const spec = { uris: ['spiffe://a'], usages: ['server auth', 'code signing'] };
+  expect(findCertificateLimits([certificate({}), certificate(spec)])).toEqual([
+    'Certificate tls is issued without uris, the usage "code signing"',
+  ]);
+});
