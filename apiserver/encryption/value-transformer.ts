@@ -1,5 +1,6 @@
 // Encrypts and decrypts stored values. A resource's first key is used for writes, and all of its
 // keys for reads. A value written with another key is stale, so even a no-op update rewrites it.
+import { concatUnpooled } from '../../runtime/unpooled.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { isEncrypted, markStale, markUndecryptable } from '../storage/decryption-state.js';
 import type { Cipher } from './ciphers.js';
@@ -31,7 +32,7 @@ export function encryptValue(
 ): Uint8Array {
   const [writeKey] = keys;
   if (writeKey?.cipher === undefined) return value;
-  return Buffer.concat([writeKey.prefix, writeKey.cipher.encrypt(value, storeKey)]);
+  return concatUnpooled([writeKey.prefix, writeKey.cipher.encrypt(value, storeKey)]);
 }
 
 /**

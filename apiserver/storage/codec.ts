@@ -12,6 +12,7 @@
 //   decode          stored bytes -> object          before an update
 //   print           object       -> served bytes    for a response that was never stored
 import { encodeUtf8, decodeUtf8 } from '../../runtime/utf8.js';
+import { concatUnpooled, encodeUnpooled } from '../../runtime/unpooled.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { parseTrustedJson, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
@@ -79,7 +80,7 @@ export class Codec {
       storedApiVersion,
       undefined,
     );
-    return Buffer.from(serialize(stored));
+    return encodeUnpooled(serialize(stored));
   }
 
   /** `storedBytes` limits the defaults that are added to a custom resource. */
@@ -177,7 +178,7 @@ export class Codec {
     const label = '"resourceVersion":"';
     const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const end = view.indexOf(quote, at + label.length);
-    return Buffer.concat([
+    return concatUnpooled([
       view.subarray(0, at),
       Buffer.from(label + String(revision)),
       view.subarray(end),

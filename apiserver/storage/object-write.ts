@@ -9,6 +9,7 @@
 //
 // Before any of this, each failed precondition can reject the write through its `onFailure`.
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import { encodeUnpooled } from '../../runtime/unpooled.js';
 import {
   requestIdKey,
   type FaultInjector,
@@ -24,7 +25,6 @@ import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.
 import { isStaleEncryption } from './decryption-state.js';
 import type { Fence } from './fence.js';
 import { LockHandle, type KeyLocks } from './key-locks.js';
-import { encodeKey } from './keys.js';
 import { rejectOversizedValue } from './object-size.js';
 import {
   buildTxn,
@@ -198,7 +198,8 @@ export class ObjectWrite {
   async #commit({ mutation, value, preconditions }: Attempt): Promise<TxnResult> {
     const { resource, cache, storageVersion } = this.#deps;
     if (value !== undefined) rejectOversizedValue(resource, mutation.object, value);
-    const key = encodeKey(this.#location.key);
+    // The embedded store retains the key and the value among its recent revisions.
+    const key = encodeUnpooled(this.#location.key);
     const write: Op = value === undefined ? { type: 'delete', key } : { type: 'put', key, value };
     const txn = buildTxn(write, this.#current?.revision ?? 0, preconditions);
     // WatchCache.apply looks the object up while the transaction is applied.

@@ -1,6 +1,7 @@
 // Reads and writes the objects of one resource, like kube-apiserver's storage.Interface. Reads are
 // served from the watch cache. Writes go to the store, with optimistic concurrency.
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import { encodeUnpooled } from '../../runtime/unpooled.js';
 import type { Op } from '../../store/index.js';
 import { alreadyExists, notFound } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -152,7 +153,7 @@ export class ResourceStorage {
 
   /** Returns an operation that stores an object as part of another transaction. It runs no hook. */
   putOp(key: string, object: KubeObject): Op {
-    return { type: 'put', key: encodeKey(key), value: this.codec.encode(object) };
+    return { type: 'put', key: encodeUnpooled(key), value: this.codec.encode(object) };
   }
 
   /** Returns the cluster IPs and node ports that an object holds, with their full store keys. */

@@ -22,6 +22,7 @@ import {
   fullObjectEncoder,
 } from './protobuf-cache.js';
 import { protobufListReply } from './protobuf-list.js';
+import { unpooled } from '../../../runtime/unpooled.js';
 import type { WatchEncoder } from './watch-frames.js';
 
 /** The resource being returned and the negotiated media type. */
@@ -68,7 +69,7 @@ export class ProtobufRenderer {
     const entries = this.#cacheFor(media);
     const cacheKey = media.as === undefined ? 'protobuf' : `protobuf/metadata/${media.version}`;
     const buildFrame = (event: WatchFrameEvent, object: Encoded): Uint8Array => {
-      const frame = protobufWatchFrame(event.type, object);
+      const frame = unpooled(protobufWatchFrame(event.type, object));
       event.frames.set(cacheKey, frame);
       return frame;
     };

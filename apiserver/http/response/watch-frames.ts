@@ -1,6 +1,7 @@
 // Encodes watch events as JSON, one `{"type":...,"object":...}` frame per line. A frame is cached on
 // its event, so that all watchers share it. The protobuf frames are in protobuf-response.ts.
 import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { concatUnpooled } from '../../../runtime/unpooled.js';
 import type { WatchFrameEvent } from '../../storage/cache/watch-cache-types.js';
 
 /**
@@ -25,12 +26,7 @@ const suffix = encodeUtf8('}\n');
 
 /** Wraps a serialized object as `{"type":"ADDED","object":...}` followed by a newline. */
 export function jsonWatchFrame(type: WatchFrameEvent['type'], object: Uint8Array): Uint8Array {
-  const prefix = prefixes[type];
-  const frame = Buffer.allocUnsafe(prefix.length + object.length + suffix.length);
-  frame.set(prefix);
-  frame.set(object, prefix.length);
-  frame.set(suffix, prefix.length + object.length);
-  return frame;
+  return concatUnpooled([prefixes[type], object, suffix]);
 }
 
 /** Returns the event's frame, encoding it only once per format. */

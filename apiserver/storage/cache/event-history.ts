@@ -1,10 +1,12 @@
 // The recent changes of one kind, oldest first, so that a watch can start from a recent revision.
-// It is bounded by count and bytes, and older changes are replayed from the store.
+// It is bounded by count, bytes and age, and older changes are replayed from the store.
 import type { Codec } from '../codec.js';
 import type { StoredEntry } from './entry.js';
 import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
 
 const overheadBytes = 300;
+/** This many changes are kept whatever their age, as in kube-apiserver. */
+const minCount = 100;
 
 /** One change to one object. At least one of `before` and `after` is set. */
 export class Change {
@@ -158,6 +160,12 @@ export class EventHistory {
   dropThrough(revision: number): void {
     while ((this.#changes[this.#head]?.revision ?? Infinity) <= revision) this.#dropOldest();
     this.#startRevision = Math.max(this.#startRevision, revision);
+  }
+
+  /** Like `dropThrough`, but keeps the newest changes, so that a quiet kind loses no history. */
+  trimThrough(revision: number): void {
+    while (this.end - this.first > minCount && (this.at(this.first)?.revision ?? 0) <= revision)
+      this.#dropOldest();
   }
 
   #dropOldest(): void {

@@ -44,6 +44,8 @@ export type KeyObserver = (storagePath: string, objectPath: string) => void;
 const defaultLimits: CacheLimits = { maxHistoryCount: 20_000, maxHistoryBytes: 16 << 20 };
 /** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
 const maxWaitMs = 3_000;
+/** Events leave the history after one to two of these intervals, like the store's own history. */
+const historyTrimIntervalMs = 5 * 60_000;
 const storeWatchRetryMs = 500;
 /** The maximum number of events dispatched in one event-loop iteration. */
 const maxEventsPerIteration = 200;
@@ -76,6 +78,7 @@ export class WatchCacheManager implements CacheSource {
   /** Aborted and replaced when the store turns out to have been restored to an earlier state. */
   #epoch = new AbortController();
   #ended: Promise<void> | undefined;
+  #lastTrim = { atMs: -Infinity, revision: 0 };
 
   constructor(
     store: KeyValueStore,
@@ -254,7 +257,16 @@ export class WatchCacheManager implements CacheSource {
       }
       if (epoch.aborted) return;
       this.#advanceTo(Math.max(this.#revision, revision));
+      this.#trimHistoryIfDue();
     }
+  }
+
+  /** Without this, each kind that is ever written would fill its history over days. */
+  #trimHistoryIfDue(): void {
+    const atMs = this.clock.monotonic();
+    if (atMs - this.#lastTrim.atMs < historyTrimIntervalMs) return;
+    for (const { cache } of this.#byResource.values()) cache.trimHistory(this.#lastTrim.revision);
+    this.#lastTrim = { atMs, revision: this.#revision };
   }
 
   #dispatch(event: WatchEvent): void {

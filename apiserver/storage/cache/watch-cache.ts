@@ -15,6 +15,7 @@ import type { ReadVersion, WatchStart } from './read-version.js';
 import { tooLargeVersion } from './version-errors.js';
 import type { PreparedWatch, Stop } from './watch-cache-types.js';
 import type { WatchFilter, CacheWatcherOptions } from './cache-watcher.js';
+import { unpooled } from '../../../runtime/unpooled.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
@@ -188,7 +189,7 @@ export class WatchCache {
     if (type === 'put') {
       const key = this.kind.prefix + path;
       const isRecent = true;
-      after = new StoredEntry(this.#reader, key, kv.modRevision, kv.value, isRecent);
+      after = new StoredEntry(this.#reader, key, kv.modRevision, unpooled(kv.value), isRecent);
       const { codec } = this.kind;
       // ObjectWrite has registered the object if this server is writing it.
       const written = codec.committing.get(kv.value);
@@ -214,6 +215,11 @@ export class WatchCache {
     const change = new Change(this.kind.codec, { revision: kv.modRevision, path }, before, after);
     this.#watchers.offer(change);
     for (const listener of this.#listeners) listener.changed(change);
+  }
+
+  /** Evicts the events up to `revision`, apart from the newest few. */
+  trimHistory(revision: number): void {
+    this.#watchers.history.trimThrough(revision);
   }
 
   dropHistory(revision: number): void {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { KeyLayout } from '../../../../apiserver/storage/keys.js';
 import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.js';
 import {
@@ -88,6 +88,45 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
         return metadata.name;
       });
     };
+
+    it('retains no shared buffer for the value of an event', async () => {
+      await names();
+      const slab = Buffer.alloc(65_536);
+      const length = slab.write('{"kind":"Service","apiVersion":"v1","metadata":{"name":"a"}}');
+      const key = Buffer.from(caches.layout.key(services, 'default', 'a'));
+      const success = [{ type: 'put', key, value: slab.subarray(0, length) }] as const;
+      await connection.store.txn({ compare: [], success, failure: [] });
+      await caches.for(services).ready({ type: 'fresh' });
+      slab.fill(0);
+      expect(await names()).toEqual(['a']);
+    });
+
+    it('replays events from the store once they are ten minutes old, apart from the last 100', async () => {
+      await names();
+      const start = caches.revision;
+      for (let i = 0; i < 150; i++) await put(`s${i}`);
+      await names();
+      const replays = jest.spyOn(connection.store, 'watch');
+      const watchAfter = async (revision: number): Promise<void> => {
+        const watch = await caches.for(services).prepareWatch({ type: 'after', revision }, {});
+        const stopWatch = watch.start({ send: () => true, end: () => undefined });
+        await new Promise(setImmediate);
+        stopWatch();
+      };
+      const waitFiveMinutes = async (): Promise<void> => {
+        clock.advance(5 * 60_000);
+        await put('tick');
+        await names();
+      };
+
+      await waitFiveMinutes();
+      await watchAfter(start + 1);
+      await waitFiveMinutes();
+      await watchAfter(caches.revision - 100);
+      expect(replays).toHaveBeenCalledTimes(0);
+      await watchAfter(caches.revision - 101);
+      expect(replays).toHaveBeenCalledTimes(1);
+    });
 
     it('keeps the load that started after a reset when the earlier load ends', async () => {
       const { inner } = connection;
