@@ -44,6 +44,8 @@ export interface AdmissionRequest {
    * the event loop between steps.
    */
   readonly expectGrowth?: ((bytes: number) => void) | undefined;
+  /** Starts timing a wait for admission webhooks, and returns the function that ends it. */
+  readonly timeWebhooks?: (() => () => void) | undefined;
   /** Aborts when the client disconnects or the request deadline passes. */
   readonly signal: AbortSignal;
   /** The request ID, for tracing. */
@@ -107,7 +109,7 @@ export class AdmissionChain {
     const reinvocation = new ReinvocationContext();
     const { mutating } = this.#select(request);
     const runPass = (): MaybePromise<void> =>
-      this.#runAll(mutating, (plugin) => plugin.mutate?.(request, reinvocation));
+      this.#runAll(request, mutating, (plugin) => plugin.mutate?.(request, reinvocation));
     const passes = andThen(runPass(), () => {
       if (!reinvocation.isChanged) return undefined;
       // Drop the preconditions of the first pass. The second pass adds those that still apply.
@@ -123,7 +125,7 @@ export class AdmissionChain {
   validate(request: AdmissionRequest): MaybePromise<void> {
     const { validating } = this.#select(request);
     return andThen(
-      this.#runAll(validating, (plugin) => plugin.validate?.(request)),
+      this.#runAll(request, validating, (plugin) => plugin.validate?.(request)),
       () => {
         this.#markTrace('validated', request);
       },
@@ -144,6 +146,7 @@ export class AdmissionChain {
   }
 
   #runAll(
+    request: AdmissionRequest,
     plugins: readonly AdmissionPlugin[],
     run: (plugin: AdmissionPlugin) => MaybePromise<void>,
   ): MaybePromise<void> {
@@ -153,19 +156,27 @@ export class AdmissionChain {
       const running = run(plugin);
       // The loop stays synchronous until a plugin returns a promise, and then resumes after it.
       if (running !== undefined)
-        return this.#waitFor(plugin, running).then(() => this.#runAll(plugins.slice(count), run));
+        return this.#waitFor(request, plugin, running).then(() =>
+          this.#runAll(request, plugins.slice(count), run),
+        );
     }
     return undefined;
   }
 
-  async #waitFor({ callsExternalService = false }: AdmissionPlugin, work: Promise<void>) {
+  async #waitFor(
+    request: AdmissionRequest,
+    { callsExternalService = false }: AdmissionPlugin,
+    work: Promise<void>,
+  ) {
     if (!callsExternalService) return work;
     this.pendingExternalCalls++;
     this.onExternalCall?.();
+    const endTiming = request.timeWebhooks?.();
     try {
       await work;
     } finally {
       this.pendingExternalCalls--;
+      endTiming?.();
     }
   }
 

@@ -4,6 +4,7 @@
 import type { TokenNotes } from '../auth/authentication/bearer-token.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
+import type { Resource } from '../kinds/resource.js';
 import { anonymous, type UserInfo } from '../apimachinery/user-info.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { HttpRequest, HttpResponse } from './transport/types.js';
@@ -130,8 +131,12 @@ export class RequestContext {
   intercept: ((request: RestRequest, rest: Rest) => Promise<RestReply>) | undefined;
   /** The HTTP status code, or 0 until the reply is known. */
   code = 0;
-  /** True if the path matches a served route, so that its segments are safe as metric labels. */
-  isServed = false;
+  /** Set if the path matches a served resource, so that its segments are safe as metric labels. */
+  resource: Resource | undefined;
+  /** The bytes of the response body that have been written so far. */
+  responseBytes = 0;
+  /** The time spent waiting for admission webhooks. */
+  webhookMs = 0;
   /**
    * True if the request is observed or may be paused, in which case each of its steps is traced.
    */

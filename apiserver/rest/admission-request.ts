@@ -55,6 +55,10 @@ export class WriteAdmissionRequest implements AdmissionRequest {
     return this.#write.request.signal;
   }
 
+  get timeWebhooks(): RestRequest['timeWebhooks'] {
+    return this.#write.request.timeWebhooks;
+  }
+
   readonly options = (): JsonObject =>
     toAdmissionOptions(
       this.operation === 'CREATE' ? 'CreateOptions' : 'UpdateOptions',
@@ -68,7 +72,18 @@ export class WriteAdmissionRequest implements AdmissionRequest {
 
 /** Returns the admission request for a deletion, a connection or a token. */
 export const admissionRequestOf = (
-  { resource, subresource, namespace, name = '', user, warn, annotate, signal, id }: RestRequest,
+  {
+    resource,
+    subresource,
+    namespace,
+    name = '',
+    user,
+    warn,
+    annotate,
+    timeWebhooks,
+    signal,
+    id,
+  }: RestRequest,
   fields: Pick<AdmissionRequest, 'operation' | 'options'> & Partial<AdmissionRequest>,
 ): AdmissionRequest => ({
   resource,
@@ -81,6 +96,7 @@ export const admissionRequestOf = (
   isDryRun: false,
   warn,
   annotate,
+  timeWebhooks,
   signal,
   id,
   preconditions: [],

@@ -51,6 +51,8 @@ export interface RestRequest {
   readonly warnings?: readonly string[] | undefined;
   /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
+  /** Starts timing a wait for admission webhooks, and returns the function that ends it. */
+  readonly timeWebhooks?: (() => () => void) | undefined;
   /** Records the decoded body for the audit log. The caller may mutate the value afterwards. */
   readonly auditRequestObject?: ((value: Json) => void) | undefined;
 }
@@ -85,6 +87,7 @@ export const withRequestChanges = (
   warn: request.warn,
   warnings: request.warnings,
   annotate: request.annotate,
+  timeWebhooks: request.timeWebhooks,
   auditRequestObject: request.auditRequestObject,
   ...changes,
 });

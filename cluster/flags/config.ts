@@ -83,6 +83,8 @@ export interface Config {
   readonly kubelet: KubeletConfig;
   /** Undefined if aggregation is off. */
   readonly aggregation: AggregationConfig | undefined;
+  /** The items of --feature-gates. */
+  readonly featureGates: readonly string[];
   /** Whether constrained impersonation (KEP-5284) is enabled. */
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served and executed. */
@@ -247,6 +249,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
     kubelet: kubeletConfig(values),
     aggregation: aggregationConfig(values),
+    featureGates: values['feature-gates'] ?? [],
     constrainedImpersonation: isGateEnabled('ConstrainedImpersonation', values['feature-gates']),
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
     allowPrivileged: requireFlag(values, 'allow-privileged'),

@@ -109,6 +109,16 @@ export const isGateEnabled = (
   gates: readonly string[] | undefined,
 ): boolean => lastBooleanSetting(name, gates) ?? configurableGates[name];
 
+/** Returns whether each gate that affects the API is enabled. */
+export const gateStates = (gates: readonly string[]): ReadonlyMap<string, boolean> =>
+  new Map([
+    ...[...alwaysEnabled].map((name) => [name, true] as const),
+    ...[...alwaysDisabled].map((name) => [name, false] as const),
+    ...Object.entries(configurableGates).map(
+      ([name, byDefault]) => [name, lastBooleanSetting(name, gates) ?? byDefault] as const,
+    ),
+  ]);
+
 /** Returns the last value set for `name`, or undefined. A bare `NAME` means true. */
 export function lastBooleanSetting(
   name: string,

@@ -53,7 +53,7 @@ export class ResourceRoutes {
     const resource = this.#resources.find(info.group, info.version, info.plural);
     if (resource === undefined) throw noSuchResource();
     const verb = resolveVerb(resource, info);
-    context.isServed = true;
+    context.resource = resource;
     // The backend of a proxy request chooses the media type.
     const accept = info.subresource === 'proxy' ? undefined : context.request.headers.accept;
     const media = this.#negotiator.choose(accept, {
@@ -241,6 +241,14 @@ class HttpRestRequest implements RestRequest {
     const { record } = this.#context;
     return record?.recordRequest.bind(record);
   }
+
+  readonly timeWebhooks = (): (() => void) => {
+    const context = this.#context;
+    const startMs = context.clock.monotonic();
+    return () => {
+      context.webhookMs += context.clock.monotonic() - startMs;
+    };
+  };
 
   get warnings(): string[] {
     return (this.#warnings ??= []);

@@ -1,6 +1,7 @@
 // Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
 // library. The /metrics endpoint exports them under upstream's names.
-import { BucketCounts, type Labels } from '../../../runtime/metrics.js';
+import { BucketCounts } from '../../../runtime/metrics.js';
+import type { ResourceRegistry } from '../../kinds/resource-registry.js';
 import type { RequestContext, Filter } from '../request-context.js';
 import { RecentRequests } from './recent-requests.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
@@ -11,11 +12,22 @@ const durationBuckets = [
   60,
 ];
 
+const sliBuckets = durationBuckets.filter((seconds) => seconds >= 0.05);
+/** Bucket bounds in bytes, from 1 kB to 1 GB. */
+const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
+const readVerbs: readonly string[] = ['GET', 'LIST', 'WATCH'];
+
 /** The metrics of requests whose labels are equal except for the response code. */
 export interface RequestSeries {
-  readonly labels: Labels;
+  readonly labels: typeof noLabels;
   readonly countByCode: Map<number, number>;
   readonly seconds: BucketCounts;
+  /** Without the waits for webhooks and in APF queues. Undefined for watches and dry runs. */
+  readonly sliSeconds: BucketCounts | undefined;
+  /** Undefined unless the requests are reads. */
+  readonly responseBytes: BucketCounts | undefined;
+  /** Undefined unless the requests are for one served resource. */
+  readonly api: { readonly isDeprecated: boolean } | undefined;
 }
 
 export interface KindCount {
@@ -38,6 +50,13 @@ export class RequestMetrics {
   readonly watchEvents = new Map<string, number>();
   readonly recent = new RecentRequests();
   readonly #series = new Map<string, RequestSeries>();
+  readonly #resources: ResourceRegistry;
+  /** The registry's generation when `dropUnserved` last ran. */
+  #checkedGeneration = 0;
+
+  constructor(resources: ResourceRegistry) {
+    this.#resources = resources;
+  }
 
   get series(): Iterable<RequestSeries> {
     return this.#series.values();
@@ -47,27 +66,54 @@ export class RequestMetrics {
     const series = this.#seriesOf(context);
     series.countByCode.set(context.code, (series.countByCode.get(context.code) ?? 0) + 1);
     series.seconds.observe(seconds);
+    series.sliSeconds?.observe(Math.max(0, seconds - waitedMs(context) / 1000));
+    series.responseBytes?.observe(context.responseBytes);
+  }
+
+  /** Drops the series of deleted CRDs. It runs before a scrape, and before a series is added. */
+  dropUnserved(): void {
+    const resources = this.#resources;
+    this.#checkedGeneration = resources.generation;
+    for (const [key, { api, labels }] of this.#series)
+      if (api && !resources.find(labels.group, labels.version, labels.resource))
+        this.#series.delete(key);
+    for (const [key, count] of this.longRunning)
+      if (count === 0 && !resources.find(...splitKey(key))) this.longRunning.delete(key);
+    for (const key of this.watchEvents.keys())
+      if (!resources.findKind(...splitKey(key))) this.watchEvents.delete(key);
   }
 
   #seriesOf(context: RequestContext): RequestSeries {
-    const { info } = context;
+    const { info, resource } = context;
     const verb = verbOf(context);
     // Paths that are not served share one series, because the client controls their names.
     const target =
-      info.type === 'resource' && context.isServed
+      info.type === 'resource' && resource !== undefined
         ? `${info.group}/${info.version}/${info.plural}/${info.subresource}/${scopeOf(info)}`
         : `///${labeledPaths.has(info.path) ? info.path : ''}/`;
     const key = `${verb} ${dryRunOf(context)} ${target}`;
     const existing = this.#series.get(key);
     if (existing !== undefined) return existing;
-    if (this.#series.size < maxSeries) return this.#add(key, labelsOf(context, verb));
+    if (this.#checkedGeneration !== this.#resources.generation) this.dropUnserved();
+    const api = resource && { isDeprecated: resource.deprecationWarning !== undefined };
+    if (this.#series.size < maxSeries) return this.#add(key, labelsOf(context, verb), api);
     const overflowKey = `${verb} rest`;
     return this.#series.get(overflowKey) ?? this.#add(overflowKey, { verb, resource: 'others' });
   }
 
-  #add(key: string, labels: Partial<typeof noLabels>): RequestSeries {
+  #add(
+    key: string,
+    ownLabels: Partial<typeof noLabels>,
+    api?: RequestSeries['api'],
+  ): RequestSeries {
+    const labels = { ...noLabels, ...ownLabels };
+    const isDryRun = labels.dry_run !== '';
+    const isRead = !isDryRun && readVerbs.includes(labels.verb);
     const series = {
-      labels: { ...noLabels, ...labels },
+      labels,
+      api,
+      sliSeconds: isDryRun || labels.verb === 'WATCH' ? undefined : new BucketCounts(sliBuckets),
+      responseBytes: isRead ? new BucketCounts(sizeBuckets) : undefined,
       countByCode: new Map<number, number>(),
       seconds: new BucketCounts(durationBuckets),
     };
@@ -75,6 +121,16 @@ export class RequestMetrics {
     return series;
   }
 }
+
+/** Splits a key of `longRunning` or `watchEvents`. */
+export function splitKey(key: string): [group: string, version: string, name: string] {
+  const [group = '', version = '', name = ''] = key.split('/');
+  return [group, version, name];
+}
+
+/** Returns the time that the request spent in an APF queue and in admission webhooks. */
+const waitedMs = ({ ticket, webhookMs }: RequestContext): number =>
+  webhookMs + (ticket === undefined ? 0 : Math.max(0, ticket.startedMs - ticket.arrivedMs));
 
 /** Upstream labels these endpoints by their path. */
 const labeledPaths: ReadonlySet<string> = new Set(['/healthz', '/livez', '/metrics', '/readyz']);
@@ -93,7 +149,7 @@ const noLabels = {
 function labelsOf(context: RequestContext, verb: string): Partial<typeof noLabels> {
   const { info } = context;
   const common = { verb, dry_run: dryRunOf(context) };
-  if (info.type === 'path' || !context.isServed)
+  if (info.type === 'path' || context.resource === undefined)
     return { ...common, subresource: labeledPaths.has(info.path) ? info.path : '' };
   const { group, version, plural, subresource } = info;
   return { ...common, group, version, resource: plural, subresource, scope: scopeOf(info) };

@@ -16,7 +16,12 @@ import type { Reply } from '../request-context.js';
 import type { FlowController } from '../flow-control/controller.js';
 import { flowControlMetrics } from '../flow-control/metrics.js';
 import { startRuntimeMetrics } from './runtime-metrics.js';
-import type { KindCount, RequestMetrics, RequestSeries } from '../filters/request-metrics.js';
+import {
+  splitKey,
+  type KindCount,
+  type RequestMetrics,
+  type RequestSeries,
+} from '../filters/request-metrics.js';
 
 export interface MetricsDeps {
   readonly flowControl: FlowController;
@@ -26,6 +31,10 @@ export interface MetricsDeps {
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditDropped: () => number;
   readonly authMetrics: () => readonly MetricSource[];
+  /** The response of /version. */
+  readonly version: Readonly<Record<string, string>>;
+  /** Returns whether each feature gate is enabled. */
+  readonly featureGates: () => ReadonlyMap<string, boolean>;
   /** Undefined if the store runs in another process. */
   readonly node: MemberApi | undefined;
   /** Aborts when the cluster shuts down. */
@@ -35,8 +44,11 @@ export interface MetricsDeps {
 export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
   const runtimeMetrics = startRuntimeMetrics(deps.lifetime);
   return async () => {
+    deps.requests.dropUnserved();
     const text = await formatMetrics([
       ...runtimeMetrics(),
+      ...buildFamilies(deps),
+      deprecatedApis(deps.requests.series),
       ...requestFamilies(deps),
       ...flowControlMetrics(deps.flowControl),
       ...(await storeFamilies(deps.store)),
@@ -50,8 +62,8 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
 }
 
 /**
- * Appends the two families whose size depends on client requests, a few series at a time. They
- * reach 4 MB once every resource and verb has been used, and formatting that at once would block
+ * Appends the families whose size depends on client requests, a few series at a time. They
+ * reach 8 MB once every resource and verb has been used, and formatting that at once would block
  * the event loop.
  */
 async function* metricsChunks(
@@ -59,7 +71,7 @@ async function* metricsChunks(
   series: readonly RequestSeries[],
 ): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
-  for (const familyOf of [requestTotals, requestDurations]) {
+  for (const familyOf of [requestTotals, requestDurations, sliDurations, responseSizes]) {
     yield Buffer.from(`\n${await formatMetrics([familyOf(series.slice(0, seriesPerChunk))])}`);
     for (let start = seriesPerChunk; start < series.length; start += seriesPerChunk) {
       const moreText = await formatMetrics([familyOf(series.slice(start, start + seriesPerChunk))]);
@@ -91,6 +103,82 @@ const requestDurations = (series: readonly RequestSeries[]): MetricFamily =>
     'Time from the first byte of a request to the last of its response.',
     series.flatMap(({ labels, seconds }) => seconds.lines(labels)),
   );
+
+const sliDurations = (series: readonly RequestSeries[]): MetricFamily =>
+  metric(
+    'histogram',
+    'apiserver_request_sli_duration_seconds',
+    'Request duration without the time in admission webhooks and APF queues.',
+    series.flatMap(({ labels, sliSeconds }) => sliSeconds?.lines(withoutDryRun(labels)) ?? []),
+  );
+
+const responseSizes = (series: readonly RequestSeries[]): MetricFamily =>
+  metric(
+    'histogram',
+    'apiserver_response_sizes',
+    'Size in bytes of the responses to gets, lists and watches.',
+    series.flatMap(
+      ({ labels, responseBytes }) => responseBytes?.lines(withoutDryRun(labels)) ?? [],
+    ),
+  );
+
+const withoutDryRun = (labels: Labels): Labels =>
+  Object.fromEntries(Object.entries(labels).filter(([name]) => name !== 'dry_run'));
+
+function deprecatedApis(series: Iterable<RequestSeries>): MetricFamily {
+  // The series of an API's verbs and scopes share one sample.
+  const samples = new Map<string, MetricLine>();
+  for (const {
+    api,
+    labels: { group, version, resource, subresource },
+  } of series) {
+    if (api?.isDeprecated !== true) continue;
+    // No served API has a release in which it will be removed.
+    const labels = { group, removed_release: '', resource, subresource, version };
+    samples.set(Object.values(labels).join('/'), { labels, value: 1 });
+  }
+  const help = 'Deprecated APIs that have been requested.';
+  return metric('gauge', 'apiserver_requested_deprecated_apis', help, [...samples.values()]);
+}
+
+const buildInfoFields = [
+  'buildDate',
+  'compiler',
+  'gitCommit',
+  'gitTreeState',
+  'gitVersion',
+  'goVersion',
+  'major',
+  'minor',
+  'platform',
+];
+
+const toSnakeCase = (name: string): string =>
+  name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+
+function buildFamilies({ version, featureGates }: MetricsDeps): MetricFamily[] {
+  const labels = Object.fromEntries(
+    buildInfoFields.map((field) => [toSnakeCase(field), version[field] ?? '']),
+  );
+  return [
+    metric(
+      'gauge',
+      'kubernetes_build_info',
+      'Always 1, with the fields of /version as labels.',
+      1,
+      labels,
+    ),
+    metric(
+      'gauge',
+      'kubernetes_feature_enabled',
+      'Whether a feature gate that affects the API is enabled. It has no `stage` label.',
+      [...featureGates()].map(([name, isEnabled]) => ({
+        labels: { name },
+        value: Number(isEnabled),
+      })),
+    ),
+  ];
+}
 
 function requestFamilies({ requests, auditDropped }: MetricsDeps): MetricFamily[] {
   return [
@@ -139,7 +227,7 @@ const byGroupVersion = (
   extraLabels: Labels = {},
 ): MetricLine[] =>
   [...counts].map(([key, value]) => {
-    const [group = '', version = '', name = ''] = key.split('/');
+    const [group, version, name] = splitKey(key);
     return { labels: { ...extraLabels, group, version, [label]: name }, value };
   });
 
@@ -175,9 +263,14 @@ const storeGauges: readonly [name: string, help: string, read: (status: StoreSta
 /** The samples are omitted if the store is unavailable. */
 async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
   const status = await store.status().catch(() => undefined);
-  return storeGauges.map(([name, help, read]) =>
-    metric('gauge', name, help, status === undefined ? [] : read(status)),
-  );
+  const gauge = (name: string, help: string, value: number | undefined, labels?: Labels) =>
+    metric('gauge', name, help, value ?? [], labels);
+  return [
+    ...storeGauges.map(([name, help, read]) => gauge(name, help, status && read(status))),
+    gauge('apiserver_storage_size_bytes', 'Size of the store.', status?.sizeBytes, {
+      storage_cluster_id: 'etcd-0',
+    }),
+  ];
 }
 
 async function objectsFamily({ storedObjects }: MetricsDeps): Promise<MetricFamily> {

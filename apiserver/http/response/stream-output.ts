@@ -39,6 +39,7 @@ export class StreamOutput implements Output {
 
   write(bytes: Uint8Array): boolean {
     if (this.#isClosed) return false;
+    this.#context.responseBytes += bytes.length;
     if (this.#batchBytes + bytes.length > pieceBytes) this.#flushBatch();
     if (bytes.length > pieceBytes) this.#send(bytes);
     else {

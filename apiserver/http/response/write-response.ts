@@ -84,6 +84,7 @@ async function relay(
     for await (const chunk of body) {
       // The listener ends open streams when it closes.
       if (response.destroyed || response.writableEnded) return;
+      context.responseBytes += chunk.length;
       if (!response.write(chunk)) await waitForDrain(response);
     }
     if (!response.writableEnded) response.end();
@@ -152,6 +153,7 @@ async function writeChunks(
   const { response } = context;
   for await (const chunk of chunks) {
     if (response.destroyed) return;
+    context.responseBytes += chunk.length;
     // Yield even without backpressure, because a short chunk may have been slow to generate.
     if (response.write(chunk)) await yieldToEventLoop();
     else await waitForClient(context, waitForDrain(response));
@@ -170,6 +172,7 @@ async function writeReusedChunks(
   const { response } = context;
   for (const chunk of chunks) {
     if (response.destroyed) return;
+    context.responseBytes += chunk.length;
     const written = new Promise<void>((resolve) => {
       const done = (): void => {
         response.off('close', done);
@@ -195,6 +198,7 @@ async function waitForClient(context: RequestContext, accepted: Promise<void>): 
 }
 
 function endResponse(context: RequestContext, lastChunk?: Uint8Array): void {
+  context.responseBytes += lastChunk?.length ?? 0;
   context.response.end(lastChunk);
   const onDone = context.beginClientWait?.(evictionCallback(context));
   if (onDone !== undefined) context.onFinish(onDone);

@@ -4,6 +4,7 @@ import type { Aggregator } from '../../aggregator/aggregator.js';
 import type { Authenticator } from '../../../apiserver/auth/authentication/authenticator.js';
 import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
 import type { Config } from '../../flags/config.js';
+import { gateStates } from '../../flags/feature-gates.js';
 import type { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
 import type { RequestContext, Handler, Reply } from '../../../apiserver/http/request-context.js';
 import type { DocumentRequest } from '../../../apiserver/http/response/cached-document.js';
@@ -16,7 +17,7 @@ import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-d
 import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
 import { openApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
-import type { ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
+import { versionInfo, type ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
 import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
 import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
 import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
@@ -167,6 +168,8 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
           ...handlerDeps.authenticators.metrics(),
           ...handlerDeps.authorizationMetrics(),
         ],
+        version: versionInfo(reportedRelease?.minor),
+        featureGates: () => gateStates(config.featureGates),
         node: handlerDeps.node,
         lifetime: handlerDeps.lifetime.signal,
       },

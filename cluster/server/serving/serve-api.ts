@@ -49,7 +49,7 @@ export async function serveApi(
 ): Promise<ServedApi> {
   const { host, clock, credentials, lifetime } = context;
   const state = new ServerState();
-  const metrics = new RequestMetrics();
+  const metrics = new RequestMetrics(deps.resources);
   const localIp = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
   const ip = config.advertiseAddress ?? localIp;
   // The handler is built before the listener, whose port is known only once it is bound.

@@ -7,13 +7,14 @@ import { bootstrapFlowControlObjects } from '../../../../apiserver/kinds/flowcon
 import { RequestContext } from '../../../../apiserver/http/request-context.js';
 import { priorityAndFairness } from '../../../../apiserver/http/filters/priority-and-fairness.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+import { ResourceRegistry } from '../../../../apiserver/kinds/resource-registry.js';
 import { RequestMetrics } from '../../../../apiserver/http/filters/request-metrics.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
 let fairness: FlowController;
 let metrics: RequestMetrics;
 beforeEach(() => {
-  metrics = new RequestMetrics();
+  metrics = new RequestMetrics(new ResourceRegistry([]));
   fairness = new FlowController({
     maxReadOnlyInFlight: 1,
     maxMutatingInFlight: 1,
