@@ -7,6 +7,7 @@ import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-late
 import { ActionDetector } from '../../lessons/action-detector.js';
 import type { ConsoleEvent, Time } from '../../events.js';
 import type { Hello } from '../../api-types.js';
+import { embedder } from './embedder.js';
 
 interface OpenLesson extends LessonPosition {
   readonly beganAt: Time;
@@ -76,7 +77,8 @@ export class LessonsState {
   /** Resets the detectors, because the server replays its buffered events on every connection. */
   begin({ now, canKill, kubeconfig = '', startedAt }: Hello): void {
     // `frontdesk learn` opens on the lessons, but a reconnect must not open them again.
-    if (canKill && this.#latestEventAt === 0) this.isOpen.value = true;
+    if (canKill && this.#latestEventAt === 0 && embedder.peek() === undefined)
+      this.isOpen.value = true;
     this.#latestEventAt = Math.max(this.#latestEventAt, now);
     this.#detector = new ActionDetector();
     this.#latency = new WriteLatencyTracker();
@@ -87,7 +89,7 @@ export class LessonsState {
     const { lesson, position: saved } = open.progress;
     // A restarted console replays the store's history, which must not complete any step. A new
     // cluster lacks the objects of the earlier steps.
-    const isSameCluster = before?.kubeconfig === kubeconfig;
+    const isSameCluster = kubeconfig !== '' && before?.kubeconfig === kubeconfig;
     const position = { ...(isSameCluster ? saved : { step: 0, skipped: [] }), since: now };
     const choice = isSameCluster ? open.choice : undefined;
     this.current.value = {
