@@ -5,7 +5,7 @@ import { configFromOptions, type FlagOptions } from '../cluster/flags/library-op
 import { keepProcessAlive } from '../cluster/keep-process-alive.js';
 import { startServer, type RunningServer } from '../cluster/server/server.js';
 import type { ServerDeps } from '../cluster/server/server-context.js';
-import { Recorder } from './recorder.js';
+import { ClusterRecorder } from './recorder.js';
 
 export interface CheckedCluster extends Pick<
   RunningServer,
@@ -23,7 +23,7 @@ export interface CheckedCluster extends Pick<
   | 'failureReports'
   | 'stop'
 > {
-  readonly recorder: Recorder;
+  readonly recorder: ClusterRecorder;
   /** Returns an in-process client with all permissions. The name tells its requests apart. */
   adminClient(name: string): LocalClient;
 }
@@ -40,7 +40,7 @@ export async function startCheckedCluster(
   const groups = [mastersGroup, authenticatedGroup];
   return {
     ...server,
-    recorder: new Recorder(server),
+    recorder: new ClusterRecorder(server),
     adminClient: (name) => server.client({ name, uid: '', groups, extra: {} }),
   };
 }

@@ -62,7 +62,7 @@ export function findProgram(program: string): string | undefined {
   return directories
     .map((directory) => resolvePath(directory, program))
     .find((path) => {
-      const stats = orElse(undefined, () => statSync(path));
+      const stats = fallBackOnError(undefined, () => statSync(path));
       return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
     });
 }
@@ -191,9 +191,9 @@ function readOutput(
 }
 
 function isTreeRunnable(pid: string): boolean {
-  return orElse([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
+  return fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
     const read = (file: string): string =>
-      orElse('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
+      fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
     // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
     if (/\) [RD] [^)]*$/.test(read('stat'))) return true;
     return (read('children').match(/\d+/g) ?? []).some(isTreeRunnable);
@@ -201,7 +201,7 @@ function isTreeRunnable(pid: string): boolean {
 }
 
 /** Returns `fallback` if `use` throws, as when a process exits while its files are being read. */
-export function orElse<T>(fallback: T, use: () => T): T {
+export function fallBackOnError<T>(fallback: T, use: () => T): T {
   try {
     return use();
   } catch {

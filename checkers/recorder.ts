@@ -45,7 +45,7 @@ export interface RecordedRequest {
 }
 
 /** The effect of an accepted request on one object. */
-export interface RecordedWrite {
+export interface ObjectWrite {
   readonly request: RecordedRequest;
   /**
    * `unchanged` is a write without effect. `indirect` is a binding, an eviction or a scale, whose
@@ -60,7 +60,7 @@ export interface RecordedWrite {
 export interface ObjectRecord extends GroupKind {
   readonly uid: string;
   /** Oldest first. Empty for an object that the cluster started with and that was never written. */
-  readonly writes: readonly RecordedWrite[];
+  readonly writes: readonly ObjectWrite[];
   /** The newest state that a response or `refresh` has shown. */
   readonly latest: RecordedObject;
   /** Whether the last `refresh` of its kind no longer listed the object. */
@@ -68,12 +68,12 @@ export interface ObjectRecord extends GroupKind {
 }
 
 interface MutableRecord extends ObjectRecord {
-  readonly writes: RecordedWrite[];
+  readonly writes: ObjectWrite[];
   latest: RecordedObject;
   isGone: boolean;
 }
 
-type WriteListener = (record: ObjectRecord, write: RecordedWrite) => void;
+type WriteListener = (record: ObjectRecord, write: ObjectWrite) => void;
 
 /** A group, a kind and a namespace cannot contain a slash. These keys are never parsed. */
 const keyOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
@@ -87,7 +87,7 @@ export const groupKindOf = ({ apiVersion, kind }: KindRef): GroupKind => ({
 export const isKind = (a: GroupKind, b: GroupKind): boolean =>
   a.kind === b.kind && a.group === b.group;
 
-export class Recorder {
+export class ClusterRecorder {
   /** All reads and writes, in the order of their responses. A watch is answered when it starts. */
   readonly requests: RecordedRequest[] = [];
   readonly #byUid = new Map<string, MutableRecord>();
@@ -202,7 +202,7 @@ export class Recorder {
     const objects = objectsOf(reply).filter((object) => object.kind === kind);
     for (const object of objects) {
       const previous = this.#byUid.get(object.metadata.uid)?.latest;
-      let effect: RecordedWrite['effect'] = isNewer(object, previous) ? 'changed' : 'unchanged';
+      let effect: ObjectWrite['effect'] = isNewer(object, previous) ? 'changed' : 'unchanged';
       if (isDeletion) effect = 'deleted';
       if (reply.type === 'object' && reply.code === 201) effect = 'created';
       this.#add(this.#update(resource, object), { request, effect, object });
@@ -218,7 +218,7 @@ export class Recorder {
     });
   };
 
-  #add(record: MutableRecord, write: RecordedWrite): void {
+  #add(record: MutableRecord, write: ObjectWrite): void {
     record.writes.push(write);
     for (const listener of this.#listeners) listener(record, write);
   }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { bundlePath } from '../../apiserver/paths.js';
 import { dayMs } from '../../runtime/time-units.js';
-import { findProgram, orElse } from '../command.js';
+import { findProgram, fallBackOnError } from '../command.js';
 import type { Checkpoint } from './clean-run.js';
 import type { Inputs } from './settings.js';
 
@@ -25,7 +25,7 @@ function keyOf(settings: Inputs): string {
       .map((it) => join(directory, it)),
   );
   const files = [...paths, ...volumeFiles, ...words].map((path) =>
-    orElse([], () => {
+    fallBackOnError([], () => {
       const stats = fs.statSync(path);
       return stats.isFile() ? [stats.size, stats.mtimeMs] : [];
     }),
@@ -49,7 +49,7 @@ export class CleanRunCache {
   }
 
   read(): Checkpoint[][] | undefined {
-    return orElse(undefined, () => {
+    return fallBackOnError(undefined, () => {
       if (Date.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
       // Safe because the same build has written the entry.
       return deserialize(fs.readFileSync(this.#path)) as Checkpoint[][];
@@ -57,7 +57,7 @@ export class CleanRunCache {
   }
 
   write(runs: readonly (readonly Checkpoint[])[]): void {
-    orElse(undefined, () => {
+    fallBackOnError(undefined, () => {
       fs.mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
       const temporary = join(this.#directory, randomUUID());
       fs.writeFileSync(temporary, serialize(runs), { mode: 0o600 });

@@ -6,8 +6,8 @@ import {
   isKind,
   type GroupKind,
   type ObjectRecord,
-  type RecordedWrite,
-  type Recorder,
+  type ObjectWrite,
+  type ClusterRecorder,
 } from '../recorder.js';
 import { changedPaths, flatten } from './flatten.js';
 import { isIgnored, stepUser, type IgnoreRule } from './scenario.js';
@@ -74,9 +74,9 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
 });
 
 /** A run takes many snapshots, and each would compare all versions of each object again. */
-const pathsByWrite = new WeakMap<RecordedWrite, string[]>();
+const pathsByWrite = new WeakMap<ObjectWrite, string[]>();
 
-function pathsOf({ writes }: ObjectRecord, write: RecordedWrite): string[] {
+function pathsOf({ writes }: ObjectRecord, write: ObjectWrite): string[] {
   let paths = pathsByWrite.get(write);
   if (paths !== undefined) return paths;
   const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
@@ -90,7 +90,7 @@ function pathsOf({ writes }: ObjectRecord, write: RecordedWrite): string[] {
 /** Whether a write changed something that is compared. */
 export function isChange(
   record: ObjectRecord,
-  write: RecordedWrite,
+  write: ObjectWrite,
   ignore: readonly IgnoreRule[],
 ): boolean {
   const subject = subjectOf(record);
@@ -108,7 +108,7 @@ function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
 }
 
 /** The recorder must have been refreshed. */
-export function takeSnapshot(recorder: Recorder, options: JournalOptions): Snapshot {
+export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions): Snapshot {
   const { controllerUser, ignore } = options;
   const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
   const own = recorder.requests.filter(({ user }) => user === controllerUser);
@@ -129,7 +129,7 @@ export function takeSnapshot(recorder: Recorder, options: JournalOptions): Snaps
   };
 }
 
-function historyOf(record: ObjectRecord, recorder: Recorder, options: JournalOptions) {
+function historyOf(record: ObjectRecord, recorder: ClusterRecorder, options: JournalOptions) {
   const { controllerUser, ignore, resources, stepStartMs } = options;
   const { group, kind, latest, writes, isGone } = record;
   const own = writes.filter(({ request }) => request.user === controllerUser);
@@ -140,7 +140,7 @@ function historyOf(record: ObjectRecord, recorder: Recorder, options: JournalOpt
       changes.set(path, (changes.get(path) ?? 0) + 1);
   const creation = writes.find(({ effect }) => effect === 'created');
   const createdAtMs = creation?.request.endedAtMs ?? -Infinity;
-  const precedesCreation = ({ effect, request }: RecordedWrite): boolean =>
+  const precedesCreation = ({ effect, request }: ObjectWrite): boolean =>
     effect === 'deleted' && request.startedAtMs <= createdAtMs;
   return {
     group,
@@ -162,7 +162,7 @@ function historyOf(record: ObjectRecord, recorder: Recorder, options: JournalOpt
 }
 
 /** The recorder must have listed the Nodes. */
-function findAssigned(recorder: Recorder): [value: string, placeholder: string][] {
+function findAssigned(recorder: ClusterRecorder): [value: string, placeholder: string][] {
   const objectsOf = (kind: string, group = '') =>
     recorder.list({ group, kind }).map(({ latest }) => latest);
   const pods = objectsOf('Pod');

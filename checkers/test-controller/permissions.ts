@@ -7,7 +7,7 @@ import { matchesPattern } from '../../runtime/wildcard.js';
 import { resourceNameOf } from './request-records.js';
 import type { ServiceAccountRef } from './settings.js';
 import { deniedPermissionOf, formatPermission } from '../../apiserver/auth/authorization/denial.js';
-import type { Recorder } from '../recorder.js';
+import type { ClusterRecorder } from '../recorder.js';
 import type { Note } from '../report.js';
 
 interface Binding {
@@ -43,7 +43,7 @@ export type Denial =
  */
 export function judgeDenial(
   record: RequestRecord,
-  recorder: Recorder,
+  recorder: ClusterRecorder,
   optionalPermissions: readonly string[],
 ): Denial {
   const { deniedPermission: permission, verb, group, resource, subresource, path } = record;
@@ -61,7 +61,7 @@ export function judgeDenial(
  * An apply or an update of a missing object needs `create`. If the controller first lacks that after
  * another user has deleted the object, the write has only lost a race with the deletion.
  */
-function wouldRestoreDeletedObject(record: RequestRecord, recorder: Recorder): boolean {
+function wouldRestoreDeletedObject(record: RequestRecord, recorder: ClusterRecorder): boolean {
   const isImplicitCreate =
     ['patch', 'update'].includes(record.verb) && record.deniedPermission?.startsWith('create ');
   if (isImplicitCreate !== true) return false;

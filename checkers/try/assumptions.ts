@@ -14,11 +14,11 @@ import {
   findPodWithPermission,
 } from './checks/run-time.js';
 import { matchesOtherPlatform } from './checks/selectors.js';
-import { closestName, compareLabels } from './checks/suggest.js';
+import { findSimilarName, compareLabels } from './checks/suggest.js';
 import { labelOf } from './checks/subject.js';
 import type { AnyObject } from './history.js';
-import type { Cause, Problem } from './problem.js';
-import { laterInstallRules } from './rules.js';
+import type { Cause, TryProblem } from './problem.js';
+import { rulesThatNeedPhases } from './rules.js';
 
 type CauseOf<Type> = Extract<Cause, { type: Type }>;
 /** For each type of cause that it knows, returns the words that follow "assuming that". */
@@ -94,7 +94,7 @@ const table: Readonly<Record<string, Explainers>> = {
       const input = findOperatorInput(subject, target);
       const hasExisted = subject.history.named(kind, namespace, name).length > 0;
       if (input === undefined || hasExisted) return undefined;
-      const isTypo = closestName(name, namesIn(subject, target)) !== undefined;
+      const isTypo = findSimilarName(name, namesIn(subject, target)) !== undefined;
       return !isTypo && `the operator of ${labelOf(input)} creates it`;
     },
     'no-matching-pod': ({ subject, wanted, isTypo }) => {
@@ -232,19 +232,19 @@ const table: Readonly<Record<string, Explainers>> = {
 };
 
 /** The assumption that keeps the jobs passing that were written before a rule existed. */
-export const laterRuleAssumption = 'rule-needs-phases';
+export const needsPhasesAssumption = 'rule-needs-phases';
 
-export const assumptions: readonly Assumption<Problem, { readonly hasPhases: boolean }>[] = [
+export const assumptions: readonly Assumption<TryProblem, { readonly hasPhases: boolean }>[] = [
   ...Object.entries(table).map(([name, explainers]) => ({
     name,
     // Safe because each function gets only causes of its type.
-    explain: ({ cause }: Problem) =>
+    explain: ({ cause }: TryProblem) =>
       (cause && explainers[cause.type]?.(cause as never)) || undefined,
   })),
   {
-    name: laterRuleAssumption,
+    name: needsPhasesAssumption,
     explain: ({ rule }, { hasPhases }) =>
-      !hasPhases && laterInstallRules.some((it) => it === rule)
+      !hasPhases && rulesThatNeedPhases.some((it) => it === rule)
         ? `this is intended (with PATH or --phases, it is the warning ${rule})`
         : undefined,
   },

@@ -4,7 +4,7 @@ import { getObjects, isSet } from '../../apiserver/apimachinery/field-accessors.
 import { controllerOf, isTerminating, keyFor } from '../../apiserver/kinds/objects.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { append } from '../append.js';
-import type { ObjectRecord, RecordedObject, RecordedRequest, RecordedWrite } from '../recorder.js';
+import type { ObjectRecord, RecordedObject, RecordedRequest, ObjectWrite } from '../recorder.js';
 import type { ObjectName } from '../report.js';
 
 export type AnyObject = RecordedObject;
@@ -17,7 +17,7 @@ export interface Entry {
   readonly type: string;
   /** The latest state. For an object that is gone, it is the last one before the deletion began. */
   readonly object: AnyObject;
-  readonly writes: readonly RecordedWrite[];
+  readonly writes: readonly ObjectWrite[];
   /** Undefined for an object that the cluster started with. */
   readonly resource: Resource | undefined;
   /** Whether the manifests or the command created the object, as opposed to a controller. */

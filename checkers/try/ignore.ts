@@ -1,10 +1,12 @@
 // The patterns of --ignore, which accept the findings of a rule or the notes of an assumption.
 import { didYouMean } from '../../runtime/suggest.js';
 import { assumptions } from './assumptions.js';
-import type { Problem } from './problem.js';
+import type { TryProblem } from './problem.js';
 import { ruleNames } from './rules.js';
 
-type Candidate = Pick<Problem, 'rule' | 'object' | 'target'> & { assumption?: string | undefined };
+type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
+  assumption?: string | undefined;
+};
 
 export interface IgnorePattern {
   readonly text: string;

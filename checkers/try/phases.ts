@@ -16,9 +16,9 @@ import { checkBehaviorRules } from './checks/inputs.js';
 import { checkRollouts, findRolledOut, isBlockedByOldPods } from './checks/rollouts.js';
 import { checkWorkloads } from './checks/statuses.js';
 import { nameOf, type Entry } from './history.js';
-import type { Problem } from './problem.js';
+import type { TryProblem } from './problem.js';
 import type { Plan } from './steps/plan.js';
-import type { Step } from './steps/step.js';
+import type { ProjectStep } from './steps/step.js';
 import type { Outcome, Trial } from './trial.js';
 import type { TryChanges, TryPhase, TryPhaseResult } from './types.js';
 
@@ -102,7 +102,7 @@ export class Phases {
   }
 
   /** Of the old version, it matters only that it installs and becomes ready. */
-  async #installOld(step: Step): Promise<Outcome | undefined> {
+  async #installOld(step: ProjectStep): Promise<Outcome | undefined> {
     const trial = this.#trial;
     const checkCount = trial.inputChecks.length;
     const prefix = 'the old version: ';
@@ -225,7 +225,7 @@ export class Phases {
   }
 
   /** Runs a step and reports its failure. Resolves to false unless --ignore accepts that failure. */
-  async #perform(step: Step, prefix = ''): Promise<boolean> {
+  async #perform(step: ProjectStep, prefix = ''): Promise<boolean> {
     const trial = this.#trial;
     const sinceMs = performance.now();
     trial.waitTimesMs.push(sinceMs);
@@ -252,9 +252,9 @@ export class Phases {
     return isAccepted;
   }
 
-  async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<Problem[]> {
+  async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<TryProblem[]> {
     const trial = this.#trial;
-    const problems: Problem[] = [];
+    const problems: TryProblem[] = [];
     for (const check of trial.inputChecks.splice(0)) problems.push(...(await check(history)));
     return [
       ...problems,

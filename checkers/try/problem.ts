@@ -62,7 +62,7 @@ export type Cause =
   | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
   | { readonly type: 'finalizer'; readonly isOperatorRemoved: boolean };
 
-export interface Problem extends Pick<
+export interface TryProblem extends Pick<
   TryFinding,
   'rule' | 'message' | 'object' | 'target' | 'phase'
 > {
@@ -74,4 +74,4 @@ export interface Problem extends Pick<
   readonly cause?: Cause | undefined;
 }
 
-export type Check = (subject: Subject) => Iterable<Problem>;
+export type Check = (subject: Subject) => Iterable<TryProblem>;

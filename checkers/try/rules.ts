@@ -2,7 +2,7 @@
 // describes each one.
 
 /** These rules give warnings only in a run with phases, and notes otherwise. */
-export const laterInstallRules = [
+export const rulesThatNeedPhases = [
   'custom-reference',
   'service-selects-too-much',
   'policy-blocks-service',
@@ -47,7 +47,7 @@ export const ruleNames = [
   'missing-namespace',
   'undeclared-port',
   'webhook-not-called',
-  ...laterInstallRules,
+  ...rulesThatNeedPhases,
   'hook-failed',
   'immutable-field',
   'field-conflict',

@@ -9,10 +9,10 @@ import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History } from './history.js';
 import type { TrySettings } from './options.js';
-import type { Problem } from './problem.js';
+import type { TryProblem } from './problem.js';
 import { readinessTypes, Workloads } from './readiness.js';
 import type { Readiness, TryCommand, TryPhase } from './types.js';
-import { judge, type Verdict } from './verdict.js';
+import { judge, type TryVerdict } from './verdict.js';
 import { VersionCheck } from './versions/version-check.js';
 
 const rbac = 'rbac.authorization.k8s.io/v1';
@@ -47,13 +47,13 @@ export class Trial {
   /** Its requests do not count as the user's. */
   readonly client: LocalClient;
   readonly versions: VersionCheck;
-  readonly problems: Problem[] = [];
+  readonly problems: TryProblem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
   /** The times at which the run had waited for the cluster, and went on with another step. */
   readonly waitTimesMs: number[] = [];
   /** Checks of a step's files or command, which run when the cluster has settled after it. */
-  readonly inputChecks: ((history: History) => Problem[] | Promise<Problem[]>)[] = [];
+  readonly inputChecks: ((history: History) => TryProblem[] | Promise<TryProblem[]>)[] = [];
   /** The kinds for which the run has made up a CRD. */
   readonly standIns: UnknownKind[] = [];
   /** What a step has had to leave out. */
@@ -95,11 +95,11 @@ export class Trial {
     return { client, waitTimesMs, resources: cluster.resources(), skipsWebhooks: settings.hasPath };
   }
 
-  report(problems: Iterable<Problem>, phase = this.phase): void {
+  report(problems: Iterable<TryProblem>, phase = this.phase): void {
     for (const problem of problems) this.problems.push({ ...problem, phase });
   }
 
-  judge(problems: readonly Problem[] = this.problems): Verdict {
+  judge(problems: readonly TryProblem[] = this.problems): TryVerdict {
     return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf });
   }
 

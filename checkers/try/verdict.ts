@@ -1,9 +1,9 @@
 // Turns the problems of a run into findings and notes. It is a pure function of its arguments.
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Note } from '../report.js';
-import { assumptions, laterRuleAssumption } from './assumptions.js';
+import { assumptions, needsPhasesAssumption } from './assumptions.js';
 import type { IgnorePattern } from './ignore.js';
-import type { Problem } from './problem.js';
+import type { TryProblem } from './problem.js';
 import type { TryFinding } from './types.js';
 
 export interface VerdictOptions extends FailOptions {
@@ -13,7 +13,7 @@ export interface VerdictOptions extends FailOptions {
   readonly aliasesOf: (kind: string) => string[];
 }
 
-export interface Verdict {
+export interface TryVerdict {
   readonly ok: boolean;
   readonly findings: TryFinding[];
   readonly notes: Note[];
@@ -21,10 +21,10 @@ export interface Verdict {
   readonly unusedPatterns: IgnorePattern[];
 }
 
-export function judge(problems: readonly Problem[], options: VerdictOptions): Verdict {
+export function judge(problems: readonly TryProblem[], options: VerdictOptions): TryVerdict {
   const { patterns, aliasesOf } = options;
   const used = new Set<IgnorePattern>();
-  const isIgnored = (problem: Problem, assumption?: string): boolean => {
+  const isIgnored = (problem: TryProblem, assumption?: string): boolean => {
     const matching = patterns.filter((it) => it.matches({ ...problem, assumption }, aliasesOf));
     for (const pattern of matching) used.add(pattern);
     return matching.length > 0;
@@ -39,7 +39,7 @@ export function judge(problems: readonly Problem[], options: VerdictOptions): Ve
   const notes = excused.map(({ finding, assumption, explanation }) => ({
     assumption,
     object: finding.object,
-    message: `${finding.message}${assumption === laterRuleAssumption ? (finding.advice ?? '') : ''}; ${explanation}`,
+    message: `${finding.message}${assumption === needsPhasesAssumption ? (finding.advice ?? '') : ''}; ${explanation}`,
     ignored: isIgnored(finding, assumption),
   }));
   const fails =
@@ -49,8 +49,8 @@ export function judge(problems: readonly Problem[], options: VerdictOptions): Ve
 }
 
 /** Merges the equal problems of an object that was created or checked repeatedly. */
-function distinct(problems: readonly Problem[]): Problem[] {
-  const first = new Map<string, Problem>();
+function distinct(problems: readonly TryProblem[]): TryProblem[] {
+  const first = new Map<string, TryProblem>();
   for (const problem of problems) {
     const { rule, object, message } = problem;
     // The reasons of a workload name its Pods, which differ from phase to phase.

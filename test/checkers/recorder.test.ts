@@ -21,7 +21,7 @@ const configMap = (name, data = {}) => ({
 });
 const effectsOf = (record) => record.writes.map(({ effect }) => effect);
 
-describe('Recorder', () => {
+describe('ClusterRecorder', () => {
   it('keeps one record for each UID, with the effect of each write', async () => {
     await client.create(configMap('life'));
     await client.patch(configMap('life'), { data: { a: '1' } });

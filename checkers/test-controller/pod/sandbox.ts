@@ -4,7 +4,7 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
-import { Command, findProgram, orElse } from '../../command.js';
+import { Command, findProgram, fallBackOnError } from '../../command.js';
 
 export type Sandbox =
   { readonly isAvailable: true } | { readonly isAvailable: false; readonly reason: string };
@@ -118,7 +118,7 @@ function rebuildDirectory(directory: string, options: SandboxOptions): string[] 
 
 /** The command could not read an unreadable directory either, so it counts as empty. */
 const readEntries = (directory: string) =>
-  orElse([], () => readdirSync(directory, { withFileTypes: true }));
+  fallBackOnError([], () => readdirSync(directory, { withFileTypes: true }));
 
 function hideKubeconfigs(): string[] {
   const files = [

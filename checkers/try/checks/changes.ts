@@ -16,7 +16,7 @@ import { containersOf } from '../../../simulation/behaviors/plan.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
 import { pluralize } from '../../report.js';
 import { nameOf, type AnyObject, type Entry, type History } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import type { Outcome } from '../trial.js';
 import type { TryChanges } from '../types.js';
 import { labelOf, livePods, podOf } from './subject.js';
@@ -59,7 +59,7 @@ export function* checkOutages(
   after: History,
   sinceMs: number,
   during: 'upgrade' | 'restart',
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   for (const { object: old } of before.list('Endpoints').filter(isLive)) {
     const { namespace, name, uid } = old.metadata;
     const [oldService, service] = [before, after].map((it) =>
@@ -93,7 +93,7 @@ export function* checkOutages(
   }
 }
 
-export function* checkDataLoss(before: History, after: History): Iterable<Problem> {
+export function* checkDataLoss(before: History, after: History): Iterable<TryProblem> {
   const rule = 'data-lost';
   const keep = 'keep its name, or annotate it with helm.sh/resource-policy: keep';
   for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
@@ -204,7 +204,7 @@ export function* checkConfigChanges(
   before: History,
   { history: after, readiness }: Outcome,
   again = after,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   for (const pod of runningPods(after)) {
     const { namespace, uid } = pod.metadata;
     const root = rootOfPod(after, pod);

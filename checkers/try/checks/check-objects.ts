@@ -2,7 +2,7 @@
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { nameOf, type History } from '../history.js';
-import type { Check, Problem } from '../problem.js';
+import type { Check, TryProblem } from '../problem.js';
 import { checkCustomReferences } from './custom-references.js';
 import {
   checkRoleRules,
@@ -66,9 +66,9 @@ export interface CheckContext {
   readonly onlyHooks?: boolean;
 }
 
-export async function checkObjects(history: History, context: CheckContext): Promise<Problem[]> {
+export async function checkObjects(history: History, context: CheckContext): Promise<TryProblem[]> {
   const { client, resources, waitTimesMs, sinceMs, onlyHooks = false } = context;
-  const problems: Problem[] = [];
+  const problems: TryProblem[] = [];
   for (const entry of history.entries) {
     const isNew = entry.createdAtMs > sinceMs;
     const isIncluded = onlyHooks ? entry.isHook && isNew : isNew || !entry.isGone;

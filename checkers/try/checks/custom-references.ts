@@ -15,10 +15,10 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { AnyObject } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { checkReference } from './references.js';
 import { labelOf, type Subject } from './subject.js';
-import { closestByLabels, describeMiss, likelyName, suggest } from './suggest.js';
+import { closestByLabels, describeMiss, findNameToSuggest, suggest } from './suggest.js';
 import { unknownValue } from './typos.js';
 
 interface Row {
@@ -74,7 +74,7 @@ const objectsAt = (object: JsonObject, path: string): JsonObject[] =>
       [object],
     );
 
-export function* checkCustomReferences(subject: Subject): Iterable<Problem> {
+export function* checkCustomReferences(subject: Subject): Iterable<TryProblem> {
   for (const row of rowsByType[subject.entry.type] ?? []) {
     const references = objectsAt(subject.object, row.path);
     const problems =
@@ -89,7 +89,7 @@ function* checkTarget(
   subject: Subject,
   row: Row,
   reference: JsonObject,
-): Iterable<Omit<Problem, 'rule'>> {
+): Iterable<Omit<TryProblem, 'rule'>> {
   const field = (key: string): string | undefined => getString(reference, key) || undefined;
   const [kind = row.kind, name = field('secretName')] = [field('kind'), field('name')];
   if (name === undefined || getBool(reference, 'optional')) return;
@@ -122,7 +122,7 @@ function* checkTarget(
   // A project that has objects of the kind in its own namespace means one of those.
   const isShared = isClusterScoped || (row.isShared === true && names.length === 0);
   if (namesake !== undefined) yield { target, message, advice: `; there is ${labelOf(namesake)}` };
-  else if (isShared) yield { target, message, ...unknownValue(likelyName(name, names)) };
+  else if (isShared) yield { target, message, ...unknownValue(findNameToSuggest(name, names)) };
   else {
     const cause = { type: 'missing-object', subject, target } as const;
     yield { target, message, advice: suggest(name, names, 'there are'), cause };
@@ -133,7 +133,7 @@ function* checkMonitor(
   subject: Subject,
   { kind, path }: Row,
   endpoints: readonly JsonObject[],
-): Iterable<Omit<Problem, 'rule'>> {
+): Iterable<Omit<TryProblem, 'rule'>> {
   const { object, history } = subject;
   const selector = getObject(object, 'spec', 'selector');
   if (selector === undefined) return;

@@ -8,14 +8,14 @@ import {
 import { stableRunMs } from '../../../simulation/kubelet/container.js';
 import { nameOf, type History } from '../history.js';
 import type { Readiness } from '../types.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { podOf } from './subject.js';
 
 export function* checkExits(
   history: History,
   results: ReadonlyMap<string, Readiness>,
   behaviors: BehaviorSources,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   for (const entry of history.installed) {
     const pod = podOf(entry);
     // The readiness check has reported these, or has seen them run to the end.

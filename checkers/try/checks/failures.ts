@@ -9,7 +9,7 @@ import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
 import type { RecordedRequest } from '../../recorder.js';
 import { pluralize } from '../../report.js';
 import { isRead, nameOf, typeOf, type Entry, type History } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { findUnfinishedHooks } from '../waiting-for.js';
 import { labelOf, livePods } from './subject.js';
 
@@ -17,7 +17,7 @@ const maxDetailLength = 300;
 /** The API has no reason for an immutable field, so its clients go by kube-apiserver's words. */
 const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
-export function* checkHooks(history: History, sinceMs: number): Iterable<Problem> {
+export function* checkHooks(history: History, sinceMs: number): Iterable<TryProblem> {
   for (const { entry, reason } of findUnfinishedHooks(history)) {
     if (entry.createdAtMs < sinceMs) continue;
     const events = entry.object.metadata.annotations?.['helm.sh/hook'] ?? '';
@@ -33,7 +33,7 @@ export function* checkHooks(history: History, sinceMs: number): Iterable<Problem
 }
 
 /** Reports the writes that the server has rejected since `sinceMs`, and never accepted later. */
-export function checkRejections(history: History, sinceMs: number): Problem[] {
+export function checkRejections(history: History, sinceMs: number): TryProblem[] {
   const last = new Map<string, RecordedRequest>();
   for (const request of history.requests) {
     const { resource, namespace, error, name = error?.details?.name } = request;
@@ -54,7 +54,7 @@ function describeRejection(
   { code, details, message }: ApiError,
   { resource, verb }: RecordedRequest,
   current: Entry['object'] | undefined,
-): Pick<Problem, 'rule' | 'message' | 'advice' | 'cause'> {
+): Pick<TryProblem, 'rule' | 'message' | 'advice' | 'cause'> {
   const causes = details?.causes ?? [];
   const fields = causes.map(({ field = '' }) => field).join(', ');
   const conflict = causes.find(({ reason }) => reason === 'FieldManagerConflict');
@@ -81,8 +81,8 @@ function describeRejection(
 }
 
 /** Evicts one ready Pod of each workload in a dry run. A drain leaves those of DaemonSets alone. */
-export async function checkEvictions(history: History, client: LocalClient): Promise<Problem[]> {
-  const problems: Problem[] = [];
+export async function checkEvictions(history: History, client: LocalClient): Promise<TryProblem[]> {
+  const problems: TryProblem[] = [];
   const tried = new Set<Entry>();
   for (const pod of livePods(history).filter(isPodReady)) {
     const { name, namespace, uid, labels } = pod.metadata;
@@ -111,7 +111,7 @@ function describeRefusal(
   root: Entry,
   budgets: readonly Entry[],
   error: ApiError,
-): Omit<Problem, 'rule'> {
+): Omit<TryProblem, 'rule'> {
   const [budget, another] = budgets;
   if (another !== undefined)
     return {
@@ -132,7 +132,7 @@ function describeRefusal(
 }
 
 /** Reports the deleted objects that a finalizer keeps, although no Pod is still stopping for them. */
-export function* checkDeletions(history: History): Iterable<Problem> {
+export function* checkDeletions(history: History): Iterable<TryProblem> {
   const pods = livePods(history);
   for (const entry of history.installed) {
     const { object } = entry;

@@ -8,13 +8,13 @@ import {
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { serviceVariable } from '../../../simulation/behaviors/environment.js';
 import { containersOf } from '../../../simulation/behaviors/plan.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { dataKeysOf } from './references.js';
 import type { Subject } from './subject.js';
-import { findIntendedSpelling } from './suggest.js';
+import { correctTypo } from './suggest.js';
 
 /** Reports the Warning headers of the user's writes since `sinceMs`. */
-export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Iterable<Problem> {
+export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Iterable<TryProblem> {
   const requests = entry.writes
     .map(({ request }) => request)
     .filter((it) => it.startedAtMs > sinceMs);
@@ -27,7 +27,7 @@ export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Itera
 }
 
 /** With PATH, the cluster calls no webhook. Those behind a Service run in simulated Pods anyway. */
-export function* checkWebhookUrls({ entry, object }: Subject): Iterable<Problem> {
+export function* checkWebhookUrls({ entry, object }: Subject): Iterable<TryProblem> {
   const conversion =
     entry.type === 'CustomResourceDefinition'
       ? getObject(object, 'spec', 'conversion', 'webhook')
@@ -44,7 +44,7 @@ export function* checkWebhookUrls({ entry, object }: Subject): Iterable<Problem>
 }
 
 /** A kubelet replaces `$(NAME)` only with a variable that is defined earlier. `$$` escapes it. */
-export function* checkVariables(subject: Subject): Iterable<Problem> {
+export function* checkVariables(subject: Subject): Iterable<TryProblem> {
   const { pod, namespace } = subject;
   for (const [{ name, env = [], envFrom = [], command = [], args = [] }] of pod
     ? containersOf(pod)
@@ -79,7 +79,7 @@ export function* checkVariables(subject: Subject): Iterable<Problem> {
         const isLater = names.includes(used);
         // A shell's command substitution, such as `$(hostname)`, is in lower case.
         if (!isLater && !/^[A-Z_][A-Z\d_]*$/.test(used)) continue;
-        const intended = findIntendedSpelling(used, earlier);
+        const intended = correctTypo(used, earlier);
         let advice = intended === undefined ? '' : `; did you mean $(${intended})?`;
         if (isLater) advice = `; ${used} must be defined before it is used`;
         const isMistake = isLater || intended !== undefined;
@@ -107,7 +107,10 @@ const formerExtensions = [
 ];
 
 /** Finds RBAC rules that name a resource in the wrong group, or by a misspelled name. */
-export function* checkRoleRules(subject: Subject, served: readonly Resource[]): Iterable<Problem> {
+export function* checkRoleRules(
+  subject: Subject,
+  served: readonly Resource[],
+): Iterable<TryProblem> {
   if (subject.entry.type !== 'Role' && subject.entry.type !== 'ClusterRole') return;
   const builtIn = served.filter(({ isCustom }) => isCustom !== true);
   const isGranted = ({ group, plural }: Resource): boolean =>
@@ -132,7 +135,7 @@ export function* checkRoleRules(subject: Subject, served: readonly Resource[]): 
       if (inGroups.some(({ plural }) => plural === name)) continue;
       const sameNamed = served.filter(({ plural }) => plural === name);
       const isMisspelled = ({ plural, singular }: Resource): boolean =>
-        name.toLowerCase() === singular || findIntendedSpelling(name, [plural]) !== undefined;
+        name.toLowerCase() === singular || correctTypo(name, [plural]) !== undefined;
       const intended = sameNamed.length > 0 ? sameNamed : inGroups.filter(isMisspelled);
       const [first] = intended;
       if (first === undefined || intended.some(isGranted)) continue;

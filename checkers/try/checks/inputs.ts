@@ -13,7 +13,7 @@ import type { Rule } from '../../../simulation/behaviors/parse.js';
 import { containersOf, matchesRule } from '../../../simulation/behaviors/plan.js';
 import { isTooLargeForClientSideApply } from '../../../cluster/client/apply-object.js';
 import { nameOf, type History } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { expandFilename } from '../steps/sources.js';
 import { podOf } from './subject.js';
 import { formatLabels, suggest } from './suggest.js';
@@ -23,7 +23,7 @@ export function* checkManifests(
   manifests: readonly SourceManifest[],
   history: History,
   namespace = 'default',
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   const seen = new Map<string, SourceManifest>();
   for (const manifest of manifests) {
     const { apiVersion, kind, metadata } = manifest.object;
@@ -55,7 +55,10 @@ export function* checkManifests(
 }
 
 /** Reports the manifests in subdirectories, which -f reads only with -R. */
-export async function checkSubdirectories(filename: string, history: History): Promise<Problem[]> {
+export async function checkSubdirectories(
+  filename: string,
+  history: History,
+): Promise<TryProblem[]> {
   const paths = await expandFilename(filename);
   const readFiles = new Set(
     (await findManifestFiles(paths, { recursive: false })).map((file) => resolve(file)),
@@ -89,7 +92,10 @@ const workloadKind =
   /^(Pod|Deployment|(Replica|Stateful|Daemon)Set|(Cron)?Job|ReplicationController)$/;
 
 /** A command that only reads may be deliberate. One that sends no request has checked nothing. */
-export function nothingCreatedProblem(args: readonly string[], hasSentRequests: boolean): Problem {
+export function nothingCreatedProblem(
+  args: readonly string[],
+  hasSentRequests: boolean,
+): TryProblem {
   const advice =
     !hasSentRequests && /\b(template|kustomize)\b/.test(args.join(' '))
       ? '; if it prints manifests, pipe them to `frontdesk try -f -`'
@@ -103,7 +109,10 @@ export function nothingCreatedProblem(args: readonly string[], hasSentRequests: 
   };
 }
 
-export function* checkBehaviorRules(rules: readonly Rule[], history: History): Iterable<Problem> {
+export function* checkBehaviorRules(
+  rules: readonly Rule[],
+  history: History,
+): Iterable<TryProblem> {
   const pods = [...history.list('Pod'), ...history.list('CronJob')].flatMap(
     (entry) => podOf(entry) ?? [],
   );

@@ -23,7 +23,7 @@ import {
 } from '../../../simulation/behaviors/spec-rules.js';
 import { isSingleAttach } from '../../../simulation/kubelet/attachment.js';
 import { allocatableOf, desiredRequestsOf } from '../../../simulation/resources.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { dataKeysOf } from './references.js';
 import { certificateKeys } from './run-time.js';
 import { labelOf, type Subject } from './subject.js';
@@ -54,7 +54,7 @@ const explainCommand = (command: readonly string[] = []): string | undefined =>
   checkCommand(command) &&
   `${JSON.stringify(command[0])} is not a program; make each argument an item of the list`;
 
-export function* checkContainers({ pod }: Subject): Iterable<Problem> {
+export function* checkContainers({ pod }: Subject): Iterable<TryProblem> {
   if (pod === undefined) return;
   const rule = 'container-cannot-start';
   const { message } = checkSandbox(pod) ?? {};
@@ -64,7 +64,7 @@ export function* checkContainers({ pod }: Subject): Iterable<Problem> {
       if (error !== undefined) yield { rule, message: `container ${container.name}: ${error}` };
 }
 
-export function* checkHandlers({ pod }: Subject): Iterable<Problem> {
+export function* checkHandlers({ pod }: Subject): Iterable<TryProblem> {
   for (const [container] of pod === undefined ? [] : containersOf(pod)) {
     const { name, ports = [], startupProbe, livenessProbe, readinessProbe, lifecycle } = container;
     const names = ports.flatMap((port) => port.name ?? []);
@@ -107,7 +107,7 @@ function filesOf(subject: Subject, volume: Volume): string[] | undefined {
   return files;
 }
 
-export function* checkSubPaths(subject: Subject): Iterable<Problem> {
+export function* checkSubPaths(subject: Subject): Iterable<TryProblem> {
   const { pod } = subject;
   for (const [{ name, volumeMounts = [] }] of pod === undefined ? [] : containersOf(pod))
     for (const { subPath = '', mountPath, ...mount } of volumeMounts) {
@@ -124,7 +124,7 @@ export function* checkSubPaths(subject: Subject): Iterable<Problem> {
     }
 }
 
-export function* checkSysctls({ pod }: Subject): Iterable<Problem> {
+export function* checkSysctls({ pod }: Subject): Iterable<TryProblem> {
   for (const { name } of pod?.spec.securityContext?.sysctls ?? []) {
     if (safeSysctls.has(name.replaceAll('/', '.'))) continue;
     const message = `a kubelet rejects the Pod with SysctlForbidden unless --allowed-unsafe-sysctls includes ${name}`;
@@ -132,7 +132,7 @@ export function* checkSysctls({ pod }: Subject): Iterable<Problem> {
   }
 }
 
-export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
+export function* checkMultiAttach(subject: Subject): Iterable<TryProblem> {
   const claim = subject.as('PersistentVolumeClaim');
   if (claim === undefined || subject.entry.isGone) return;
   const volume = subject.find('PersistentVolume', undefined, claim.spec.volumeName ?? '');
@@ -160,7 +160,7 @@ export function* checkMultiAttach(subject: Subject): Iterable<Problem> {
   yield { rule: 'volume-multi-attach', message };
 }
 
-function* checkRequests(subject: Subject, pod: Pod): Iterable<Problem> {
+function* checkRequests(subject: Subject, pod: Pod): Iterable<TryProblem> {
   // Safe because the list holds Nodes.
   const nodes = subject.list('Node') as Node[];
   for (const [name, amount] of desiredRequestsOf(pod)) {
@@ -183,7 +183,7 @@ function* checkRequests(subject: Subject, pod: Pod): Iterable<Problem> {
 }
 
 /** Sends a CronJob's Pod through admission in a dry run, because its schedule may be far away. */
-export async function checkAdmission(subject: Subject, client: LocalClient): Promise<Problem[]> {
+export async function checkAdmission(subject: Subject, client: LocalClient): Promise<TryProblem[]> {
   const { pod, entry, namespace } = subject;
   if (pod === undefined || entry.type !== 'CronJob' || entry.isGone) return [];
   const { name, labels, annotations } = pod.metadata;

@@ -10,7 +10,7 @@ import { selectorOf } from '../../../controllers/framework/reconcile/object-cach
 import type { NetworkingV1 } from '../../../schemas/built-in-types.js';
 import { containersOf } from '../../../simulation/behaviors/plan.js';
 import type { AnyObject } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { labelOf, type Subject } from './subject.js';
 
 interface Port {
@@ -37,7 +37,7 @@ const targetsOf = ({ spec }: Objects['Service']): Port[] =>
 const formatPorts = (ports: readonly Port[]): string =>
   [...new Set(ports.map(({ port, protocol }) => `${port}/${protocol}`))].join(', ');
 
-export function* checkServicePorts(subject: Subject): Iterable<Problem> {
+export function* checkServicePorts(subject: Subject): Iterable<TryProblem> {
   const service = subject.as('Service');
   const selector = labelSelectorFrom(service && selectorOf(service));
   if (service === undefined || service.spec.type === 'ExternalName' || selector.empty) return;
@@ -104,7 +104,7 @@ function* checkPolicies(
   subject: Subject,
   service: Objects['Service'],
   pod: Pod,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   const policies = subject
     .list('NetworkPolicy', subject.namespace)
     .filter((policy) => getStrings(policy, 'spec', 'policyTypes').includes('Ingress'))

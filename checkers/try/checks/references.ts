@@ -13,11 +13,11 @@ import {
 import { closestTo } from '../../../runtime/suggest.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
 import type { AnyObject } from '../history.js';
-import type { Problem, Target } from '../problem.js';
+import type { TryProblem, Target } from '../problem.js';
 import type { RuleName } from '../rules.js';
 import { certificateKeys, findControllerInputs, findCreators } from './run-time.js';
 import type { Subject } from './subject.js';
-import { closestName, suggest } from './suggest.js';
+import { findSimilarName, suggest } from './suggest.js';
 
 interface Reference {
   readonly kind: keyof typeof targetKinds;
@@ -208,7 +208,7 @@ const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<
 export const dataKeysOf = (object: AnyObject | undefined): string[] =>
   Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'binaryData') });
 
-export function* checkReferences(subject: Subject): Iterable<Problem> {
+export function* checkReferences(subject: Subject): Iterable<TryProblem> {
   const { entry, object, pod } = subject;
   const references = [
     ...(pod === undefined ? [] : fromPod(pod, subject)),
@@ -218,7 +218,7 @@ export function* checkReferences(subject: Subject): Iterable<Problem> {
 }
 
 /** Checks that the target exists, and then that it has the type, keys and port that are needed. */
-export function* checkReference(subject: Subject, reference: Reference): Iterable<Problem> {
+export function* checkReference(subject: Subject, reference: Reference): Iterable<TryProblem> {
   const { kind, name = '', from, keys = [], port } = reference;
   if (name === '') return;
   const { rule, isNamespaced } = targetKinds[kind];
@@ -333,7 +333,7 @@ function explainAbsence(subject: Subject, target: Target): string {
   ];
   // A close name in the right namespace is a better hint than the same name in another one.
   // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
-  const isTypo = closestName(name, names) !== undefined;
+  const isTypo = findSimilarName(name, names) !== undefined;
   const inOtherNamespace =
     name === 'default' || isTypo
       ? undefined
@@ -374,7 +374,7 @@ const scalableKinds: Readonly<Record<string, string>> = {
 function* checkMetricContainers(
   autoscaler: Objects['HorizontalPodAutoscaler'],
   target: AnyObject,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   const names = ['containers', 'initContainers']
     .flatMap((list) => getObjects(target, 'spec', 'template', 'spec', list))
     .map((container) => getString(container, 'name'));
@@ -414,7 +414,7 @@ export function lacksRequests(subject: Subject): boolean {
   });
 }
 
-export function* checkScaleTarget(subject: Subject): Iterable<Problem> {
+export function* checkScaleTarget(subject: Subject): Iterable<TryProblem> {
   const autoscaler = subject.as('HorizontalPodAutoscaler');
   if (autoscaler === undefined) return;
   const { namespace } = subject;

@@ -7,7 +7,7 @@ import {
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import { claimNamesOf, isSingleAttach } from '../../../simulation/kubelet/attachment.js';
 import { nameOf, type Entry, type History } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import type { Outcome } from '../trial.js';
 import { livePods, podOf } from './subject.js';
 
@@ -111,7 +111,7 @@ export function* checkRollouts(
   rolledOut: readonly Entry[],
   stuck: readonly Entry[],
   { history, readiness }: Outcome,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   for (const entry of rolledOut) {
     const problem = { rule: 'rollout-stuck', object: nameOf(entry) } as const;
     const claim = findHeldClaim(entry, history);

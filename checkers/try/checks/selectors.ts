@@ -11,7 +11,7 @@ import {
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { containersOf } from '../../../simulation/behaviors/plan.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { labelOf, type Subject } from './subject.js';
 import { closestByLabels, describeMiss, formatLabels, suggest, type Labels } from './suggest.js';
 
@@ -75,7 +75,7 @@ function* podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Po
       };
 }
 
-export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
+export function* checkPodSelectors(subject: Subject): Iterable<TryProblem> {
   for (const podSelector of podSelectorsOf(subject)) {
     const { selector, fieldDescription, ports = [] } = podSelector;
     const matcher = labelSelectorFrom(selector);
@@ -95,7 +95,7 @@ export function* checkPodSelectors(subject: Subject): Iterable<Problem> {
 export function diagnoseNoMatch(
   subject: Subject,
   { selector, isPeer = false }: Pick<PodSelector, 'selector' | 'isPeer'>,
-): Pick<Problem, 'advice' | 'cause'> {
+): Pick<TryProblem, 'advice' | 'cause'> {
   const { history } = subject;
   const wanted = getStringMap(selector, 'matchLabels');
   const pods = subject.pods(subject.namespace);
@@ -131,7 +131,10 @@ const describeWebhooks = (subject: Subject): string =>
     .map((webhook) => `, so webhook ${getString(webhook, 'name')} cannot be called`)
     .join('');
 
-function* checkNamedPorts(ports: readonly JsonObject[], pods: readonly Pod[]): Iterable<Problem> {
+function* checkNamedPorts(
+  ports: readonly JsonObject[],
+  pods: readonly Pod[],
+): Iterable<TryProblem> {
   const declared = pods
     .flatMap((pod) => containersOf(pod))
     .flatMap(([container, role]) => (role === 'init' ? [] : (container.ports ?? [])));
@@ -172,7 +175,7 @@ function matchesSomeNode(subject: Subject, labels: Labels): boolean {
 export const matchesOtherPlatform = (subject: Subject): boolean =>
   otherPlatforms.some((labels) => matchesSomeNode(subject, labels));
 
-export function* checkNodeSelector(subject: Subject): Iterable<Problem> {
+export function* checkNodeSelector(subject: Subject): Iterable<TryProblem> {
   const { spec } = subject.pod ?? {};
   if (spec === undefined || matchesSomeNode(subject, {})) return;
   const nodes = subject.list('Node');

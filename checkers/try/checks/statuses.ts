@@ -9,7 +9,7 @@ import { namesConflictOf } from '../../../cluster/server/initial-objects/apply-o
 import { append } from '../../append.js';
 import { nameOf, type AnyObject, type Entry, type History } from '../history.js';
 import { Workloads } from '../readiness.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import type { Readiness } from '../types.js';
 import { scaleTargetOf } from './references.js';
 import { Subject } from './subject.js';
@@ -18,7 +18,7 @@ import { Subject } from './subject.js';
 export function* checkWorkloads(
   history: History,
   results: ReadonlyMap<string, Readiness>,
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   const workloads = new Workloads(history);
   for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
     const { uid } = entry.object.metadata;
@@ -32,7 +32,7 @@ export function* checkWorkloads(
   }
 }
 
-export function* checkCrd({ entry, object }: Subject): Iterable<Problem> {
+export function* checkCrd({ entry, object }: Subject): Iterable<TryProblem> {
   if (entry.type !== 'CustomResourceDefinition' || entry.isGone) return;
   const conditions = conditionsOf(object);
   if (conditions.some(({ type, status }) => type === 'Established' && status === 'True')) return;
@@ -81,7 +81,7 @@ const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObjec
 };
 
 /** Reports the latest Warning Event of each reason, for the objects that still exist. */
-export function* checkEvents(history: History): Iterable<Problem> {
+export function* checkEvents(history: History): Iterable<TryProblem> {
   const byObject = new Map<string, AnyObject[]>();
   for (const { object } of history.list('Event'))
     append(byObject, getString(object, 'involvedObject', 'uid'), object);

@@ -7,7 +7,7 @@ export type Labels = Readonly<Record<string, string>>;
 const maxListed = 5;
 
 /** Also finds a name that differs in case, or by a prefix or suffix such as a release name. */
-export const closestName = (name: string, names: readonly string[]): string | undefined =>
+export const findSimilarName = (name: string, names: readonly string[]): string | undefined =>
   names.find((other) => other.toLowerCase() === name.toLowerCase()) ??
   closestTo(name, names) ??
   names.find((other) => other.endsWith(`-${name}`) || name.endsWith(`-${other}`));
@@ -18,7 +18,7 @@ const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z]+|\d/
  * Returns the name that `value` misspells. Each word must be close, because a name with another word
  * or number, such as `team-b` beside `team-a`, is probably that of another object.
  */
-export function findIntendedSpelling(value: string, names: readonly string[]): string | undefined {
+export function correctTypo(value: string, names: readonly string[]): string | undefined {
   if (names.includes(value)) return undefined;
   const words = wordsOf(value);
   const isClose = (others: string[]): boolean =>
@@ -32,17 +32,17 @@ export function findIntendedSpelling(value: string, names: readonly string[]): s
 }
 
 /** A name with the same start is a weaker sign, so it counts only if there is just one. */
-export function likelyName(name: string, names: readonly string[]): string | undefined {
+export function findNameToSuggest(name: string, names: readonly string[]): string | undefined {
   const related = [...new Set(names)].filter(
     (other) => other.startsWith(`${name}-`) || name.startsWith(`${other}-`),
   );
-  return closestName(name, names) ?? (related.length === 1 ? related[0] : undefined);
+  return findSimilarName(name, names) ?? (related.length === 1 ? related[0] : undefined);
 }
 
 /** Returns a message suffix with the closest name. If none is close, it lists them after `intro`. */
 export function suggest(name: string, names: readonly string[], intro?: string): string {
   const unique = [...new Set(names)];
-  const closest = likelyName(name, names);
+  const closest = findNameToSuggest(name, names);
   if (closest !== undefined) return `; did you mean "${closest}"?`;
   if (intro === undefined || unique.length === 0) return '';
   const more = unique.length > maxListed ? ` and ${unique.length - maxListed} more` : '';

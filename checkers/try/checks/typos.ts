@@ -9,22 +9,24 @@ import {
   getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { AnyObject } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { namesIn } from './references.js';
 import { affinityTermsOf, peersOf } from './selectors.js';
 import type { Subject } from './subject.js';
-import { findIntendedSpelling, likelyName } from './suggest.js';
+import { correctTypo, findNameToSuggest } from './suggest.js';
 
 const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
   objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
 
 /** `intended` is the existing value that the unknown one probably misspells. */
-export const unknownValue = (intended: string | undefined): Pick<Problem, 'advice' | 'cause'> => ({
+export const unknownValue = (
+  intended: string | undefined,
+): Pick<TryProblem, 'advice' | 'cause'> => ({
   cause: { type: 'unknown-value', intended },
   advice: intended === undefined ? '' : `; did you mean "${intended}"?`,
 });
 
-export function* checkTopologyKeys(subject: Subject): Iterable<Problem> {
+export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   const { pod } = subject;
   if (pod === undefined) return;
   const keys = labelKeysOf(subject.list('Node'));
@@ -33,14 +35,14 @@ export function* checkTopologyKeys(subject: Subject): Iterable<Problem> {
     if (keys.includes(key)) continue;
     // The two prefixes are easily confused, as in `kubernetes.io/zone`.
     const intended =
-      findIntendedSpelling(key, keys) ??
+      correctTypo(key, keys) ??
       keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
     const message = `no Node has the label "${key}" (topologyKey)`;
     yield { rule: 'no-matching-node', message, ...unknownValue(intended) };
   }
 }
 
-export function* checkNamespaceSelectors(subject: Subject): Iterable<Problem> {
+export function* checkNamespaceSelectors(subject: Subject): Iterable<TryProblem> {
   if (subject.entry.type !== 'NetworkPolicy') return;
   const namespaces = subject.list('Namespace');
   const wanted = peersOf(subject.object).flatMap((peer) => [
@@ -52,19 +54,18 @@ export function* checkNamespaceSelectors(subject: Subject): Iterable<Problem> {
   for (const [key, value] of wanted) {
     const values = namespaces.map((each) => getString(each, 'metadata', 'labels', key));
     if (values.includes(value)) continue;
-    const intended =
-      findIntendedSpelling(key, labelKeysOf(namespaces)) ?? findIntendedSpelling(value, values);
+    const intended = correctTypo(key, labelKeysOf(namespaces)) ?? correctTypo(value, values);
     const message = `no Namespace has the label ${key}=${value} (namespaceSelector)`;
     yield { rule: 'selector-matches-nothing', message, ...unknownValue(intended) };
   }
 }
 
-export function* checkSubdomain(subject: Subject): Iterable<Problem> {
+export function* checkSubdomain(subject: Subject): Iterable<TryProblem> {
   const { pod, namespace } = subject;
   const name = pod?.spec.subdomain ?? '';
   if (name === '' || subject.find('Service', namespace, name) !== undefined) return;
   const target = { kind: 'Service', namespace, name } as const;
-  const intended = likelyName(name, namesIn(subject, target));
+  const intended = findNameToSuggest(name, namesIn(subject, target));
   const message = `service "${name}" not found (subdomain)`;
   yield { rule: 'missing-service', target, message, ...unknownValue(intended) };
 }
@@ -75,7 +76,7 @@ const claimsOf = ({ entry, object, pod }: Subject): (JsonObject | undefined)[] =
   ...(pod?.spec.volumes ?? []).map((each) => getObject(each, 'ephemeral', 'volumeClaimTemplate')),
 ];
 
-export function* checkDataSources(subject: Subject): Iterable<Problem> {
+export function* checkDataSources(subject: Subject): Iterable<TryProblem> {
   for (const claim of claimsOf(subject)) {
     const source =
       getObject(claim, 'spec', 'dataSourceRef') ?? getObject(claim, 'spec', 'dataSource');
@@ -88,7 +89,7 @@ export function* checkDataSources(subject: Subject): Iterable<Problem> {
       .filter(({ metadata }) => metadata.uid !== subject.object.metadata.uid)
       .map(({ metadata }) => metadata.name);
     if (names.includes(name)) continue;
-    const intended = findIntendedSpelling(name, names);
+    const intended = correctTypo(name, names);
     const message = `${kind.toLowerCase()} "${name}" not found (dataSource)`;
     yield {
       rule: 'missing-volume',

@@ -18,7 +18,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { RecordedRequest } from '../../recorder.js';
 import { isRead, nameOf, type Entry } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import { labelOf, type Subject } from './subject.js';
 
 /** Whether the webhook is called when the object is created. */
@@ -68,7 +68,7 @@ function readsServer({ history }: Subject, server: Entry, request: RecordedReque
 export function* checkWebhooks(
   subject: Subject,
   waitTimesMs: readonly number[],
-): Iterable<Problem> {
+): Iterable<TryProblem> {
   const { entry, history } = subject;
   if (!entry.type.endsWith('WebhookConfiguration')) return;
   for (const webhook of getObjects(subject.object, 'webhooks')) {

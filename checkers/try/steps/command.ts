@@ -7,7 +7,7 @@ import type { Trial } from '../trial.js';
 import { findAwaitedObjects } from '../waiting-for.js';
 import { drive, environmentOf } from './drive.js';
 import { provideStandIns } from './stand-ins.js';
-import type { Project, Step } from './step.js';
+import type { Project, ProjectStep } from './step.js';
 
 /** The NoKindMatchError of apimachinery, as kubectl and Helm print it. The server never sees it. */
 const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;
@@ -53,7 +53,7 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
 }
 
 export function commandProject(args: readonly string[]): Project {
-  const step: Step = async (trial) => {
+  const step: ProjectStep = async (trial) => {
     const startMs = performance.now();
     const exitCode = await run(trial, args);
     if (exitCode !== 0) {
@@ -78,7 +78,7 @@ export function commandProject(args: readonly string[]): Project {
 }
 
 export const shellCommand =
-  (line: string): Step =>
+  (line: string): ProjectStep =>
   async (trial) => {
     const startMs = performance.now();
     const shell = process.platform === 'win32' ? ['cmd.exe', '/d', '/s', '/c'] : ['sh', '-c'];

@@ -7,13 +7,13 @@ import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
 import { manifestProject } from './manifests.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from './sources.js';
-import type { Project, Step } from './step.js';
+import type { Project, ProjectStep } from './step.js';
 
 export interface Plan {
   /** Applies the manifests of `-f` that accompany another project. */
-  readonly prepare: Step | undefined;
+  readonly prepare: ProjectStep | undefined;
   /** Installs the old version, if there is one. */
-  readonly installOld: Step | undefined;
+  readonly installOld: ProjectStep | undefined;
   readonly project: Project;
 }
 

@@ -5,9 +5,9 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
 import { groupKindOf, isKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
-import { findIntendedSpelling } from '../checks/suggest.js';
+import { correctTypo } from '../checks/suggest.js';
 import { unknownValue } from '../checks/typos.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
 
 /** Resolves to true if it has added something, so that a failed step is worth repeating. */
@@ -29,7 +29,7 @@ export async function provideStandIns(
       rule: 'unknown-kind',
       target: { kind, namespace: undefined, name },
       message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
-    } as const satisfies Problem;
+    } as const satisfies TryProblem;
     const isAccepted = settings.patterns.some((it) => it.matches(problem, trial.aliasesOf));
     if (!settings.hasPath && !isAccepted) {
       const message = `the kind ${kind} of ${group} has no CRD`;
@@ -72,7 +72,7 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
     if (!(await trial.client.create({ ...kind, metadata: { name } }).catch(() => false))) continue;
     const target = { kind: 'Namespace', namespace: undefined, name };
     const message = `the project has objects in the namespace "${name}", but does not create it`;
-    const diagnosis = unknownValue(findIntendedSpelling(name, known));
+    const diagnosis = unknownValue(correctTypo(name, known));
     trial.report([{ rule: 'missing-namespace', target, message, ...diagnosis }]);
     hasAdded = true;
   }

@@ -9,16 +9,16 @@ export type StepResult =
       readonly errors: readonly string[];
     };
 
-export type Step = (trial: Trial) => Promise<StepResult>;
+export type ProjectStep = (trial: Trial) => Promise<StepResult>;
 
 /** One version of a project. */
 export interface Project {
-  readonly install: Step;
+  readonly install: ProjectStep;
   /** Upgrades an older version to this one. */
-  readonly upgrade: Step;
+  readonly upgrade: ProjectStep;
   /** Upgrades this version when there is no older one. */
-  readonly upgradeSelf?: Step;
-  readonly uninstall?: Step;
+  readonly upgradeSelf?: ProjectStep;
+  readonly uninstall?: ProjectStep;
   /** Whether running the upgrade twice is known to be harmless. */
   readonly isRepeatable: boolean;
   /** The Helm release, if the project is a chart. */

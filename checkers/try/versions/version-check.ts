@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import { isUserRequest } from '../history.js';
-import type { Problem } from '../problem.js';
+import type { TryProblem } from '../problem.js';
 import type { LowestRelease } from '../types.js';
 import { findDifferences, findLowestRelease, type Write } from './compare.js';
 import { findKindFeature } from './features.js';
@@ -25,14 +25,14 @@ export const reportedRelease = (release: string | undefined): ReportedRelease | 
 
 export class VersionCheck {
   readonly #release: string | undefined;
-  readonly #onProblem: (problem: Problem) => void;
+  readonly #onProblem: (problem: TryProblem) => void;
   readonly #writes: Write[] = [];
 
   /** Without a release, it reports no problems and only finds the lowest one. */
   constructor(
     cluster: Pick<CheckedCluster, 'observeWrites'>,
     release: string | undefined,
-    onProblem: (problem: Problem) => void,
+    onProblem: (problem: TryProblem) => void,
   ) {
     this.#release = release;
     this.#onProblem = onProblem;
