@@ -21,20 +21,34 @@ export const isErrorLine = (line: string): boolean =>
 export const shapeOfLine = (line: string): string =>
   line.replace(/\w*\d[\w-]*/g, '0').slice(0, 300);
 
+const isGoLocation = (line = ''): boolean => /^\t\S+\.(?:go|s):\d+/.test(line);
+const isPythonLocation = (line = ''): boolean => /^\s+File ".*", line \d+/.test(line);
+/** Node.js and Java print a frame as `at FUNCTION (LOCATION)`. */
+const isAtFrame = (line = ''): boolean => /^\s+at /.test(line);
+
 /** Keeps only the innermost frame of each stack trace of Go, Node.js and Java, and none of Python. */
 export function withoutStackFrames(lines: readonly string[]): string[] {
-  const isGoLocation = (line = ''): boolean => /^\t\S+\.(?:go|s):\d+/.test(line);
-  const isPythonLocation = (line = ''): boolean => /^\s+File ".*", line \d+/.test(line);
-  const isAt = (line = ''): boolean => /^\s+at /.test(line);
   return lines.filter((line, index) => {
-    const [previous, next] = [lines[index - 1], lines[index + 1]];
+    const previous = lines[index - 1];
+    // A frame of Go has two lines: the function, and then its location.
+    if (isGoLocation(lines[index + 1])) return false;
     if (isGoLocation(line)) return !isGoLocation(lines[index - 2]);
-    if (isAt(line)) return !isAt(previous);
-    const isPythonSource =
-      /^\s/.test(line) && (isPythonLocation(previous) || /^[\s^~]+$/.test(line));
-    return !isGoLocation(next) && !isPythonLocation(line) && !isPythonSource;
+    if (isAtFrame(line)) return !isAtFrame(previous);
+    // A frame of Python has the location, the line of source, and perhaps marks below that line.
+    const isPythonSource = /^\s/.test(line) && isPythonLocation(previous);
+    return !isPythonLocation(line) && !isPythonSource && !/^\s[\s^~]*$/.test(line);
   });
 }
+
+/** Recognizes a field or a bracket of an object that is printed over several lines. */
+const isPartOfDump = (line: string): boolean =>
+  /^\s+(?:[\w$-]+|'[^']*'|"[^"]*"|\[[^\]]*\]|Symbol\([^)]*\)): /.test(line) ||
+  /^\s*[[\]{}]+,?$/.test(line);
+
+const toReadableLog = (lines: readonly string[]): string[] =>
+  withoutStackFrames(lines)
+    .filter((line) => !isPartOfDump(line))
+    .map(condenseLine);
 
 /** Reduces a JSON log line, which may have been cut off, to its level, message and error. */
 export function condenseLine(line: string): string {
@@ -53,6 +67,7 @@ export function describeRequest(record: RequestRecord): string {
   return `${verb} ${name === '' ? target : formatKey(target, namespace, name)}`;
 }
 
+/** A write is notable unless it had no effect, and a read only if it was rejected. */
 function isNotable(record: RequestRecord): boolean {
   const { verb, code, changed, fault } = record;
   if (writeVerbs.includes(verb)) return changed !== false || fault !== undefined;
@@ -64,8 +79,9 @@ function describeOutcome({ code, reason, fault }: RequestRecord, crashRuleId?: n
   if (fault !== undefined && fault.id === crashRuleId)
     return 'committed, then the controller was killed';
   if (fault?.type === 'lost-response') return 'committed, but the response was lost';
-  const note = fault?.type === 'hold' ? '(held)' : fault && '(injected)';
-  return [code ?? 'no response', reason, note].filter(Boolean).join(' ');
+  const status = [code ?? 'no response', reason].filter(Boolean).join(' ');
+  if (fault === undefined) return status;
+  return `${status} ${fault.type === 'hold' ? '(held)' : '(injected)'}`;
 }
 
 /** Replaces each sequence of lines that are not kept with one line. */
@@ -103,49 +119,70 @@ export function excerptRequests(
   crashRuleId?: number,
   objects: readonly string[] = [],
 ): string[] {
-  const notable = records.filter(isNotable);
-  const lines = notable.map(
-    (record) => `${describeRequest(record)}: ${describeOutcome(record, crashRuleId)}`,
+  const entries = records.filter(isNotable).map((record, index) => ({
+    record,
+    index,
+    line: `${describeRequest(record)}: ${describeOutcome(record, crashRuleId)}`,
+  }));
+  const rejections = entries.filter(({ record }) => isRejected(record) && !record.fault);
+  const distinctRejections = rejections.filter(
+    (entry) => rejections.find(({ line }) => line === entry.line) === entry,
   );
-  const rejected = notable.map((record) => isRejected(record) && record.fault === undefined);
-  const errors = [...new Set(lines.filter((_, index) => rejected[index]))]
-    .slice(0, maxEarlierErrors)
-    .map((line) => lines.indexOf(line));
-  const differs = ({ kind, group, namespace, name }: RequestRecord): boolean =>
-    [kind, `${kind}.${group}`].some((kindName) =>
-      objects.some((key) => matchesPattern(key, formatKey(kindName, namespace, name))),
-    );
-  const effective = [...notable.entries()].filter(([, { changed }]) => changed === true);
-  const focused = [
-    ...effective.filter(([, { verb }]) => verb.startsWith('delete')).slice(0, maxFocusedWrites),
-    ...effective.filter(([, record]) => differs(record)).slice(0, maxFocusedWrites),
-  ].map(([index]) => index);
-  const isKept = (index: number): boolean =>
-    focused.includes(index) ||
-    index >= lines.length - maxRequests ||
-    errors.includes(index) ||
-    notable[index]?.fault !== undefined;
-  return excerpt(lines, isKept, (length) => `(${length} more)`);
+  const effective = entries.filter(({ record }) => record.changed === true);
+  const kept = [
+    ...entries.slice(-maxRequests),
+    ...entries.filter(({ record }) => record.fault !== undefined),
+    ...distinctRejections.slice(0, maxEarlierErrors),
+    ...effective
+      .filter(({ record }) => record.verb.startsWith('delete'))
+      .slice(0, maxFocusedWrites),
+    ...effective.filter(({ record }) => isOneOf(objects, record)).slice(0, maxFocusedWrites),
+  ];
+  const keptIndexes = new Set(kept.map(({ index }) => index));
+  return excerpt(
+    entries.map(({ line }) => line),
+    (index) => keptIndexes.has(index),
+    (length) => `(${length} more)`,
+  );
 }
 
-/** Covers the requests after `afterId`, above all to `objects`, and the log without `startupLog`. */
-export function collectEvidence(
+/** @param keys Such as `Pod default/web-*`. A key has the group only if the kind is ambiguous. */
+const isOneOf = (
+  keys: readonly string[],
+  { kind, group, namespace, name }: RequestRecord,
+): boolean =>
+  [kind, `${kind}.${group}`].some((kindName) =>
+    keys.some((key) => matchesPattern(key, formatKey(kindName, namespace, name))),
+  );
+
+/**
+ * Leaves out what a run without a fault also prints: its start-up, and its errors.
+ * @param cleanLogs The log of a clean run after each step, starting with step 0.
+ */
+export function excerptFaultLog(
+  log: readonly string[],
+  cleanLogs: readonly (readonly string[])[],
+): string[] {
+  const [startup = [], ...later] = cleanLogs.map(toReadableLog);
+  const usual = new Set([...startup, ...later.flat().filter(isErrorLine)].map(shapeOfLine));
+  const unusual = toReadableLog(log).filter((line) => !usual.has(shapeOfLine(line)));
+  return excerptLog(unusual, maxLogLines);
+}
+
+/** Covers the requests after `afterId`, above all those to `objects`, and the log. */
+export const collectEvidence = (
   run: Run,
   afterId: number,
   objects: readonly string[] = [],
-  startupLog: readonly string[] = [],
-): Evidence {
-  const startup = new Set(startupLog.map(shapeOfLine));
-  const log = withoutStackFrames(run.controller.log).filter((it) => !startup.has(shapeOfLine(it)));
-  return {
-    requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
-    log: excerptLog(log.map(condenseLine), maxLogLines),
-  };
-}
+  cleanLogs: readonly (readonly string[])[] = [],
+): Evidence => ({
+  requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
+  log: excerptFaultLog(run.controller.log, cleanLogs),
+});
 
 /** Returns the last error in a log, such as a panic, or else its last line. */
 export function findLastError(log: readonly string[]): string | undefined {
-  const lines = withoutStackFrames(log).map(condenseLine);
+  const lines = toReadableLog(log);
   return lines.findLast(isErrorLine) ?? lines.at(-1);
 }
 

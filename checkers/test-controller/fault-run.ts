@@ -292,7 +292,12 @@ export class FaultRun {
       scheduledObject: shown.find(
         ({ type, object }) => type === 'surplus' && groupOf(state, object).isScheduled,
       )?.object,
-      ...collectEvidence(run, this.#afterId, objects, baseline.checkpoints(0)[0]?.log),
+      ...collectEvidence(
+        run,
+        this.#afterId,
+        objects,
+        baseline.runs[0]?.map(({ log }) => log),
+      ),
       persists: () => {
         const again = this.#classify(index, state, []);
         const remaining =

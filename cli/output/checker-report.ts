@@ -4,13 +4,12 @@ import { describeObject, type Coverage, type Note, type Severity } from '../../c
 import { printable } from '../../runtime/sanitize.js';
 import { colorize } from './colors.js';
 
-/** A large chart can have hundreds of notes of one assumption. The JSON output has them all. */
-const maxNotesPerAssumption = 5;
 const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;
 
 export const formatSeverity = (severity: Severity): string => colorize(colors[severity], severity);
 
-export function formatNotes(notes: readonly Note[]): string[] {
+/** A large chart can have hundreds of notes of one assumption. The JSON output has them all. */
+export function formatNotes(notes: readonly Note[], maxNotesPerAssumption = 5): string[] {
   const groups = new Map<string, string[]>();
   for (const { assumption, object, message, ignored } of notes) {
     if (ignored === true) continue;

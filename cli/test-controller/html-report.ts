@@ -11,7 +11,14 @@ import type {
   ResultGrid,
 } from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
-import { diagnosisLines, findingLines, formatters, inconclusiveLines } from './report.js';
+import {
+  diagnosisLines,
+  findingLines,
+  formatters,
+  groupFindings,
+  inconclusiveLines,
+  type FindingGroup,
+} from './report.js';
 
 /** The file holds the requests of this many faulty runs. */
 const maxRuns = 20;
@@ -78,17 +85,21 @@ export class SweepRecorder {
         runs: [...new Set([titleOf(id), titleOf(cleanRunId)])],
       }));
       const summary = {
-        title: formatCommand('test-controller', argv),
+        title: 'frontdesk test-controller',
         verdict: verdicts[report.result],
         ...(report.runs.length > 0 && { grid: toGrid(report.runs, entries) }),
         findings,
-        sections: [{ title: 'The whole output', text: formatters.text(report) }],
+        sections: [
+          { title: 'The command', text: formatCommand('test-controller', argv) },
+          { title: 'The whole output', text: formatters.text(report) },
+        ],
       };
       return { summary, runs, secrets: this.#secrets };
     });
   }
 }
 
+/** `id` names the run that the entry shows. */
 type Entry = ReportFinding & { readonly id: string };
 
 function listFindings({
@@ -104,9 +115,14 @@ function listFindings({
     const text = lines.filter((line) => !replay || !line.endsWith(replay)).join('\n');
     return { outcome, id, title: `${id}: ${title}`, text, ...(replay && { replay }) };
   };
+  const groups = groupFindings(findings);
+  const repeats = findings.filter((it) => !groups.some(({ first }) => first === it));
+  const toEntry = (group: FindingGroup): Entry =>
+    entry('error', group.first.run, group.first.summary, findingLines(group).slice(1));
   return [
     ...(diagnosis ? [entry('warning', cleanRunId, 'inconclusive', diagnosisLines(diagnosis))] : []),
-    ...findings.map((it) => entry('error', it.run, it.summary, findingLines(it).slice(1))),
+    ...groups.map((group) => toEntry(group)),
+    ...repeats.map((first) => ({ ...toEntry({ first, otherRuns: [] }), isRepeat: true })),
     ...runs
       .filter(({ result }) => result === 'inconclusive')
       .map((run) => entry('warning', run.id, 'inconclusive', inconclusiveLines(run))),

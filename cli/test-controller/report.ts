@@ -4,7 +4,7 @@ import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/evidence.js';
 import { append } from '../../checkers/append.js';
-import { pluralize } from '../../checkers/report.js';
+import { pluralize, type Coverage } from '../../checkers/report.js';
 import { seconds } from '../../checkers/test-controller/run.js';
 import type {
   ControllerFinding as Finding,
@@ -16,81 +16,151 @@ import type {
 import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';
 
-const maxDifferences = 10;
-const maxFindingLogLines = 5;
-const maxWarningsPerType = 8;
-const maxCoverageLines = 30;
+/** How much of a report a format shows. */
+interface Limits {
+  /** For differences and details. */
+  readonly maxItems: number;
+  readonly maxLogLines: number;
+  readonly maxWarningsPerType: number;
+  /** For the runs that show the same finding or warning. */
+  readonly maxOtherRuns: number;
+  /** For what was checked, and for the unused permissions. */
+  readonly maxScopeLines: number;
+  readonly maxNotChecked: number;
+  readonly groupsRepeats: boolean;
+}
+
+const unlimited: Limits = {
+  maxItems: Infinity,
+  maxLogLines: Infinity,
+  maxWarningsPerType: Infinity,
+  maxOtherRuns: Infinity,
+  maxScopeLines: Infinity,
+  maxNotChecked: Infinity,
+  groupsRepeats: false,
+};
+
+const textLimits: Limits = {
+  maxItems: 10,
+  maxLogLines: 5,
+  maxWarningsPerType: 8,
+  maxOtherRuns: 3,
+  maxScopeLines: 12,
+  maxNotChecked: 30,
+  groupsRepeats: true,
+};
+
+/** With these, a finding and the verdict fit on one screen. */
+const limitsWithFindings: Limits = { ...textLimits, maxWarningsPerType: 2, maxNotChecked: 6 };
 
 /** Puts the label before the first line, and aligns the others with it. */
 const withLabel = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => `  ${(index === 0 ? `${label}:` : '').padEnd(12)}${line}`);
 
-const truncateLines = (lines: readonly string[], max = maxDifferences): readonly string[] =>
+const truncateLines = (lines: readonly string[], max = textLimits.maxItems): readonly string[] =>
   lines.length <= max ? lines : [...lines.slice(0, max), `(${lines.length - max} more)`];
 
-export const findingLines = (finding: Finding, otherRuns: readonly string[] = []): string[] => [
-  `FINDING: ${finding.summary}`,
-  ...withLabel('Fault', [finding.fault]),
-  ...withLabel('Difference', truncateLines(finding.differences)),
-  ...withLabel('Requests', finding.requests),
-  ...withLabel('Log', excerptLog(finding.log, maxFindingLogLines)),
-  ...withLabel('Hint', finding.hint === undefined ? [] : [finding.hint]),
-  ...withLabel('Replay', [finding.replay]),
-  ...withLabel('Also in', truncateLines(otherRuns)),
+/** Replaces equal lines that follow each other with one. */
+function groupRepeats(lines: readonly string[]): string[] {
+  const groups: { readonly line: string; count: number }[] = [];
+  for (const line of lines) {
+    const last = groups.at(-1);
+    if (last?.line === line) last.count += 1;
+    else groups.push({ line, count: 1 });
+  }
+  return groups.map(({ line, count }) => (count === 1 ? line : `${line} (${count} times)`));
+}
+
+/** Findings that probably show the same bug. */
+export interface FindingGroup {
+  readonly first: Finding;
+  readonly otherRuns: string[];
+}
+
+export function groupFindings(findings: readonly Finding[]): FindingGroup[] {
+  const groups = new Map<number, FindingGroup>();
+  for (const finding of findings) {
+    const group = groups.get(finding.group);
+    if (group === undefined) groups.set(finding.group, { first: finding, otherRuns: [] });
+    else group.otherRuns.push(finding.run);
+  }
+  return [...groups.values()];
+}
+
+export function findingLines({ first, otherRuns }: FindingGroup, limits = textLimits): string[] {
+  const shorten = (lines: readonly string[]): readonly string[] =>
+    limits.groupsRepeats ? groupRepeats(lines) : lines;
+  return [
+    `FINDING: ${first.summary}`,
+    ...withLabel('Fault', [first.fault]),
+    ...withLabel('Difference', truncateLines(first.differences, limits.maxItems)),
+    ...withLabel('Requests', shorten(first.requests)),
+    ...withLabel('Log', excerptLog(shorten(first.log), limits.maxLogLines)),
+    ...withLabel('Hint', first.hint === undefined ? [] : [first.hint]),
+    ...withLabel('Replay', [first.replay]),
+    ...withLabel('Also in', truncateLines(otherRuns, limits.maxOtherRuns)),
+  ];
+}
+
+export const diagnosisLines = (diagnosis: Diagnosis, limits = textLimits): string[] => [
+  `INCONCLUSIVE: ${diagnosis.message}`,
+  ...truncateLines(diagnosis.details, limits.maxItems).map((line) => `  ${line}`),
+  ...withLabel(
+    'Requests',
+    limits.groupsRepeats ? groupRepeats(diagnosis.requests) : diagnosis.requests,
+  ),
+  ...withLabel('Log', diagnosis.log),
 ];
 
-export const diagnosisLines = ({ message, details, requests, log }: Diagnosis): string[] => [
-  `INCONCLUSIVE: ${message}`,
-  ...truncateLines(details).map((line) => `  ${line}`),
-  ...withLabel('Requests', requests),
-  ...withLabel('Log', log),
-];
-
-export const inconclusiveLines = (run: RunResult): string[] => [
+export const inconclusiveLines = (run: RunResult, limits = textLimits): string[] => [
   `INCONCLUSIVE: ${run.reason ?? ''}`,
   ...withLabel('Fault', [run.fault]),
-  ...withLabel('Details', truncateLines(run.details ?? [])),
+  ...withLabel('Details', truncateLines(run.details ?? [], limits.maxItems)),
   ...withLabel('Replay', [run.replay]),
 ];
 
-function warningLines({ warnings }: Report): string[] {
+function warningLines({ warnings }: Report, limits: Limits): string[] {
   const byType = new Map<string, ControllerWarning[]>();
   for (const warning of warnings)
     if (warning.ignored !== true) append(byType, warning.type, warning);
   return [...byType].flatMap(([type, group]) => {
     const lines = group.map(
-      ({ message, runs }) => `Warning: ${message} (${truncateLines(runs, 3).join(', ')}) [${type}]`,
+      ({ message, runs }) =>
+        `Warning: ${message} (${truncateLines(runs, limits.maxOtherRuns).join(', ')}) [${type}]`,
     );
-    // The text after the name keeps the pattern from matching longer names.
-    const [object] = /^[A-Z]\S* [^\s,]+?(?::| is)/.exec(group[0]?.message ?? '') ?? [];
-    const narrow = object && `, or --accept ${shellQuote(`${type}=${object}`)} for one object`;
+    const lastErrors = new Set(group.flatMap(({ lastError }) => lastError ?? []));
     return [
-      ...truncateLines(lines, maxWarningsPerType),
-      ...withLabel(
-        'Log',
-        group.flatMap(({ lastError }) => lastError ?? []),
-      ),
-      `  If that is intended, pass --accept ${type}${narrow ?? ''}.`,
+      ...truncateLines(lines, limits.maxWarningsPerType),
+      ...withLabel('Log', truncateLines([...lastErrors], limits.maxLogLines)),
+      `  ${adviseAcceptance(type, group[0]?.message ?? '')}`,
     ];
   });
 }
 
-const permissionLines = ({ unusedPermissions = [] }: Report): string[] =>
-  unusedPermissions.length === 0
-    ? []
-    : ['Permissions that no run used:', ...unusedPermissions.map((line) => `  ${line}`)];
-
-const coverageLines = ({ coverage: { checked, notChecked } }: Report): string[] =>
-  formatCoverage({
-    checked: truncateLines(checked, maxCoverageLines),
-    notChecked: truncateLines(notChecked, maxCoverageLines),
-  });
-
-function groupFindings(findings: readonly Finding[]): Finding[][] {
-  const groups = new Map<string, Finding[]>();
-  for (const finding of findings) append(groups, String(finding.group), finding);
-  return [...groups.values()];
+function adviseAcceptance(type: string, message: string): string {
+  // --accept matches the start of a message, such as `Secret default/a:`. The text after the name
+  // keeps the pattern from matching longer names.
+  const [start] = /^[A-Z]\S* [^\s,]+?(?::| is)/.exec(message) ?? [];
+  const narrow = start ? `, or --accept ${shellQuote(`${type}=${start}`)} for one object` : '';
+  return `If that is intended, pass --accept ${type}${narrow}.`;
 }
+
+/** The line that counts the rest never stands for only one. */
+const truncateScope = (lines: readonly string[], max: number): readonly string[] =>
+  lines.length <= max + 1
+    ? lines
+    : [...lines.slice(0, max), `... and ${lines.length - max} more, which -o json lists`];
+
+function permissionLines({ unusedPermissions = [] }: Report, limits: Limits): string[] {
+  const lines = truncateScope(unusedPermissions, limits.maxScopeLines).map((line) => `  ${line}`);
+  return lines.length === 0 ? [] : ['Permissions that no run used:', ...lines];
+}
+
+const coverageLines = ({ checked, notChecked }: Coverage, limits: Limits): string[] =>
+  formatCoverage({
+    checked: truncateScope(checked, limits.maxScopeLines),
+    notChecked: truncateScope(notChecked, limits.maxNotChecked),
+  });
 
 function describeRemarks({ warnings, notes }: Report): string[] {
   const count = (items: readonly { ignored?: boolean | undefined }[], noun: string): string[] => {
@@ -127,22 +197,24 @@ type Color = Parameters<typeof colorize>[0];
 const withHeading = (color: Color, lines: readonly string[]): string[] =>
   toPrintable(lines).map((line) => line.replace(/^[A-Z]\w+/, (word) => colorize(color, word)));
 
+/** The sections are in the order of their urgency, but scripts expect the verdict in the last line. */
 function formatText(report: Report): string {
-  const { result, findings, runs, diagnosis } = report;
-  // The end of the output is read first, so the findings come last.
+  const { result, findings, runs, diagnosis, coverage } = report;
+  const hasFindings = findings.length > 0;
+  const limits = hasFindings ? limitsWithFindings : textLimits;
+  // What was checked, and which permissions can go, matters once the findings are fixed.
+  const scope = hasFindings
+    ? [coverageLines({ checked: [], notChecked: coverage.notChecked }, limits)]
+    : [coverageLines(coverage, limits), toPrintable(permissionLines(report, limits))];
   return joinSections([
-    diagnosis === undefined ? coverageLines(report) : [],
-    toPrintable(permissionLines(report)),
-    formatNotes(report.notes),
-    withHeading('update', warningLines(report)),
+    ...groupFindings(findings).map((group) => withHeading('delete', findingLines(group))),
     ...runs
       .filter((run) => run.result === 'inconclusive')
       .map((run) => withHeading('update', inconclusiveLines(run))),
-    ...groupFindings(findings).map(([first, ...others]) => {
-      const otherRuns = others.map(({ run }) => run);
-      return first === undefined ? [] : withHeading('delete', findingLines(first, otherRuns));
-    }),
     diagnosis === undefined ? [] : withHeading('update', diagnosisLines(diagnosis)),
+    withHeading('update', warningLines(report, limits)),
+    formatNotes(report.notes, hasFindings ? 1 : 3),
+    ...(diagnosis === undefined ? scope : []),
     withHeading(resultColors[result], [summaryLine(report)]),
   ]);
 }
@@ -152,18 +224,27 @@ function formatAsJUnit(report: Report): string {
   const failureOf = (id: string): JUnitCase['outcome'] => {
     const runFindings = findings.filter(({ run }) => run === id);
     const message = runFindings.map(({ summary }) => summary).join('; ');
-    const details = toText(runFindings.flatMap((finding) => findingLines(finding)));
+    const details = toText(
+      runFindings.flatMap((first) => findingLines({ first, otherRuns: [] }, unlimited)),
+    );
     return runFindings.length === 0 ? undefined : { type: 'failure', message, details };
   };
   const outcomeOf = (run: RunResult): JUnitCase['outcome'] => {
     const { result, reason: message = 'the sweep ended before this run' } = run;
     if (result === 'passed') return undefined;
     if (result !== 'inconclusive') return { type: 'skipped', message };
-    return { type: 'error', message, details: toText(inconclusiveLines(run)) };
+    return { type: 'error', message, details: toText(inconclusiveLines(run, unlimited)) };
   };
   const notes = report.notes.filter(({ ignored }) => ignored !== true);
-  const remarks = [...warningLines(report), ...notes.map(({ message }) => `Note: ${message}`)];
-  const output = toText([...remarks, ...permissionLines(report), ...coverageLines(report)]);
+  const remarks = [
+    ...warningLines(report, unlimited),
+    ...notes.map(({ message }) => `Note: ${message}`),
+  ];
+  const output = toText([
+    ...remarks,
+    ...permissionLines(report, unlimited),
+    ...coverageLines(report.coverage, unlimited),
+  ]);
   const cases: JUnitCase[] = [
     { name: 'clean', outcome: failureOf('clean'), output, durationMs: report.cleanRunsDurationMs },
     ...runs.map((run) => ({
@@ -177,7 +258,7 @@ function formatAsJUnit(report: Report): string {
     cases.push({ name: 'warnings and notes', outcome: { type: 'failure', message, details } });
   }
   if (diagnosis !== undefined) {
-    const details = toText(diagnosisLines(diagnosis));
+    const details = toText(diagnosisLines(diagnosis, unlimited));
     cases.push({ name: 'sweep', outcome: { type: 'error', message: diagnosis.message, details } });
   }
   return formatJUnit('frontdesk test-controller', [{ name: 'test-controller', cases }]);

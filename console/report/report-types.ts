@@ -46,6 +46,8 @@ export interface ReportFinding extends TextSection {
   readonly runs?: readonly string[];
   /** The object that the finding is about, whose requests a click shows. */
   readonly objectName?: string | undefined;
+  /** Whether an earlier finding shows the same bug. Only the grid then leads to this one. */
+  readonly isRepeat?: boolean;
   /** The command that repeats the run. */
   readonly replay?: string;
 }

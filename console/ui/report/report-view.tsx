@@ -84,8 +84,10 @@ function FindingList({ report, selection, onSelect }: SelectionProps & { report:
   );
   return (
     <ul aria-label="Findings">
-      {report.findings?.map(({ outcome, title }, selected) =>
-        item({ selected }, [<span class={`badge ${outcome}`}>{outcome}</span>, ` ${title}`]),
+      {report.findings?.map(
+        ({ outcome, title, isRepeat = false }, selected) =>
+          !isRepeat &&
+          item({ selected }, [<span class={`badge ${outcome}`}>{outcome}</span>, ` ${title}`]),
       )}
       {report.sections.map((section) => item({ ...selection, section }, section.title))}
     </ul>
@@ -98,6 +100,12 @@ const Text = ({ title, text }: TextSection) => (
     <pre tabIndex={0}>{text}</pre>
   </details>
 );
+
+/** The grid of a long scenario scrolls, and the selected result must not be hidden. */
+function scrollIntoGrid(button: HTMLButtonElement | null): void {
+  // The element is not in the page until rendering has finished.
+  queueMicrotask(() => button?.scrollIntoView({ block: 'nearest', inline: 'nearest' }));
+}
 
 const Grid = ({ grid, selection, onSelect }: SelectionProps & { grid: ResultGrid }) => (
   <table class="grid" aria-label={grid.title}>
@@ -128,6 +136,7 @@ const Grid = ({ grid, selection, onSelect }: SelectionProps & { grid: ResultGrid
                   type="button"
                   class={`badge ${outcome}`}
                   title={tooltip}
+                  ref={finding === selection.selected ? scrollIntoGrid : null}
                   disabled={finding === undefined}
                   aria-current={finding === selection.selected}
                   onClick={() => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   condenseLine,
+  excerptFaultLog,
   excerptLog,
   excerptRequests,
   withoutStackFrames,
@@ -78,4 +79,17 @@ describe('the evidence of a finding', () => {
     expect(excerptLog(lines, 2)).toEqual(['(…)', error, '(…)', 'c', 'd']);
     expect(excerptLog(lines, 6)).toEqual(lines);
   });
+});
+
+it('excerptFaultLog leaves out dumped objects, and the start-up and errors of a clean run', () => {
+  const clean = [['starting 1'], ['starting 1', 'reconciling', 'error: conflict at 12']];
+  const dump = [
+    '  socket: Socket {',
+    '    _hadError: false,',
+    '    [Symbol(kError)]: null',
+    '  }',
+    '}',
+  ];
+  const log = ['starting 2', 'reconciling', 'error: conflict at 34', 'Error: reset {', ...dump];
+  expect(excerptFaultLog(log, clean)).toEqual(['reconciling', 'Error: reset {']);
 });

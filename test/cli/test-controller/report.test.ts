@@ -49,3 +49,42 @@ it('each type of warning shows the flags that accept all of it, and only its fir
   const accepted = warnings.map(({ type, message }) => isAccepted(rules, type, message));
   expect(accepted).toEqual([true, false, true, false]);
 });
+
+const many = (count, lineOf) => Array.from({ length: count }, (_, index) => lineOf(index));
+const failedSweep = {
+  ...reportWithoutRuns(''),
+  result: 'failed',
+  diagnosis: undefined,
+  findings: many(6, (index) => ({
+    summary: 'no recovery within 70 s',
+    run: `${index}/crash`,
+    fault: 'crash',
+    differences: ['Secret default/a: is missing'],
+    requests: many(9, () => 'create Secret default/a: 409 AlreadyExists'),
+    log: many(30, (line) => `line ${line}`),
+    replay: 'frontdesk test-controller --replay 0/crash',
+    group: 1,
+  })),
+  runs: many(6, (index) => ({ id: `${index}/crash`, result: 'failed', durationMs: 0 })),
+  notes: many(68, (index) => ({ assumption: 'deleted-owner', message: `note ${index}` })),
+  coverage: {
+    checked: many(40, (it) => `write ${it}`),
+    notChecked: many(40, (it) => `mask ${it}`),
+  },
+  unusedPermissions: many(25, (index) => `Role a: get on kind${index}`),
+};
+
+it('the text of a failed sweep has one finding first and the verdict last, on one screen', () => {
+  const lines = formatters.text(failedSweep).trimEnd().split('\n');
+  expect(lines[0]).toBe('FINDING: no recovery within 70 s');
+  expect(lines).toContain('  Requests:   create Secret default/a: 409 AlreadyExists (9 times)');
+  expect(lines).toContain('Not checked:');
+  expect(lines.at(-1)).toMatch(/^Failed: 1 finding\./);
+  expect(lines.length).toBeLessThanOrEqual(32);
+});
+
+it('the JUnit report of that sweep leaves nothing out', () => {
+  const xml = formatters.junit(failedSweep);
+  for (const text of ['line 0', 'note 67', 'write 39', 'mask 39', 'kind24'])
+    expect(xml).toContain(text);
+});
