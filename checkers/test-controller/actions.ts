@@ -13,7 +13,7 @@ import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import type { Environment } from './environment.js';
 import { Command } from '../command.js';
-import type { Difference } from './compare.js';
+import type { Difference } from './difference.js';
 import { keyOfItem } from './flatten.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';

@@ -2,12 +2,12 @@
 // it into a note, or it follows from a design that some controllers choose, which is a warning.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
-import { groupOf, isCorrectable, isEmptyOrUnset, isPod, type Difference } from './compare.js';
+import { isEmptyAgainstUnset, isPermanent, type Difference, type Subject } from './difference.js';
 import type { RunType } from './fault-types.js';
-import { isStatusPath, valueAt } from './flatten.js';
-import { isGeneratedKey, type State } from './normalize.js';
+import { currentGeneration, isStatusPath, outdatedGeneration, valueAt } from './flatten.js';
+import { groupOf, isGeneratedKey, isPod, type State } from './state.js';
 
-/** Describes the two steps of a fault that spans both. */
+/** Describes two steps of which the second follows before the controller has finished the first. */
 export interface Span {
   /** Whether the first step only creates objects. */
   readonly startsWithCreation: boolean;
@@ -20,108 +20,178 @@ export interface Span {
   readonly final: State | undefined;
 }
 
+/** What is known about the run in which a difference occurs. */
 export interface Circumstances {
   /** Undefined before the fault is applied. */
   readonly fault: RunType | undefined;
   readonly state: State;
-  /** For a fault that follows its step, the state before it. */
+  /** For a fault that follows its step, such as a restart, the state before the fault. */
   readonly before?: State | undefined;
+  /** Defined for a fault that spans two steps. */
   readonly span?: Span | undefined;
+  /** Whether a stale view shows an older spec of objects that were only updated since. */
   readonly hidesUpdate?: boolean | undefined;
-  readonly periodicWrites: ReadonlySet<string>;
+  /** What the controller also writes in a clean run, from time to time and without a cause. */
+  readonly periodicWrites: readonly Subject[];
 }
 
-type Rule<Name> = Assumption<Difference, Circumstances> & { readonly name: Name };
+type Condition = (difference: Difference, circumstances: Circumstances) => boolean;
 
-const rule = <Name extends string>(
-  name: Name,
-  reason: string,
-  applies: (difference: Difference, circumstances: Circumstances) => boolean,
-): Rule<Name> => ({ name, explain: (...args) => (applies(...args) ? reason : undefined) });
+interface NoteRule {
+  readonly name: NoteType;
+  /** The words that follow "assuming that" in the note. */
+  readonly reason: string;
+  readonly applies: Condition;
+}
 
-const isMetadata = (field = ''): boolean =>
+interface WarningRule {
+  readonly name: WarningType;
+  readonly applies: Condition;
+  readonly describe: (difference: Difference) => string;
+}
+
+/** The first rule that applies wins, here and in `warningRules`. */
+const noteRules: readonly NoteRule[] = [
+  {
+    name: 'empty-is-unset',
+    reason: 'an empty value means the same as none',
+    applies: isMeaninglessEmptyValue,
+  },
+  {
+    name: 'newer-generation',
+    reason: 'the clean runs had no reason to write it again',
+    applies: ({ values }) =>
+      values?.actual === currentGeneration && values.expected === outdatedGeneration,
+  },
+  {
+    name: 'deleted-owner',
+    reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
+    applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
+  },
+  {
+    name: 'unknown-generated-name',
+    reason: 'the controller could not know the name of the object whose response it never got',
+    applies: ({ type, object, excess }, { fault }) =>
+      (fault === 'crash' || fault === 'lost-response') &&
+      type === 'surplus' &&
+      excess === 1 &&
+      isGeneratedKey(object),
+  },
+  {
+    name: 'stale-repeats-work',
+    reason: 'it does no harm to repeat earlier work and to undo it again',
+    applies: isHarmlessRepetition,
+  },
+  {
+    name: 'periodic-write',
+    reason: 'this is the write that a clean run also repeats from time to time',
+    applies: ({ type, object, field }, { periodicWrites }) =>
+      type === 'write' && periodicWrites.some((it) => it.object === object && it.field === field),
+  },
+  {
+    name: 'deleted-before-seen',
+    reason: 'nothing needs it after the deletion',
+    applies: ({ type, side }, { span }) =>
+      span?.endsWithDeletion === true && type === 'count' && side === 'missing',
+  },
+  {
+    name: 'upgrade-metadata',
+    reason: 'nothing depends on this label or annotation',
+    applies: ({ field }, { fault }) => fault === 'upgrade' && isLabelOrAnnotation(field),
+  },
+];
+
+const warningRules: readonly WarningRule[] = [
+  {
+    name: 'fresh-creation',
+    applies: (_, { fault }) => fault === 'fresh-creation',
+    describe: describeFreshCreation,
+  },
+  {
+    name: 'drift',
+    applies: (_, { fault }) => fault === 'drift',
+    describe: ({ message }) =>
+      `${message}; the controller did not undo the change of another client`,
+  },
+  {
+    name: 'status-after-restart',
+    applies: ({ type, field = '' }) => type === 'write' && isStatusPath(field),
+    describe: ({ message }) => `${message} after a restart`,
+  },
+  {
+    name: 'other-command',
+    applies: ({ type }) => type === 'command',
+    describe: ({ message }) => message,
+  },
+  {
+    name: 'upgrade-leftover',
+    applies: (difference, { fault, before, state }) =>
+      fault === 'upgrade' &&
+      difference.side === 'extra' &&
+      groupOf(before, difference.object).uids.length > 0 &&
+      hasSameValue(difference, before, state),
+    describe: ({ message }) => `${message}; the old version left it`,
+  },
+  {
+    name: 'depends-on-history',
+    applies: dependsOnHistory,
+    describe: ({ message }) =>
+      `${message}, if a step follows before the controller has finished the previous one`,
+  },
+  {
+    name: 'stale-rollback',
+    applies: isTraceOfRollback,
+    describe: ({ message }) => `${message}; the controller followed the older spec in a stale view`,
+  },
+];
+
+const isLabelOrAnnotation = (field = ''): boolean =>
   /(?:^|\.)metadata\.(?:labels|annotations)\b/.test(field);
 
+/** Whether the field that differs has the same value in two other states. */
 const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
   valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
 
-function isHarmlessRepetition(difference: Difference, { fault, before, state }: Circumstances) {
+/** An empty map in a spec can have a meaning, as a selector does, and so can an empty list item. */
+function isMeaninglessEmptyValue(difference: Difference): boolean {
+  const { field = '', values } = difference;
+  if (!isEmptyAgainstUnset(difference) || field.endsWith('[*]')) return false;
+  const isList = values?.actual === '[]' || values?.expected === '[]';
+  return isList || isStatusPath(field) || isLabelOrAnnotation(field);
+}
+
+/** After a stale read, the controller has redone old work and undone it, and has lost nothing. */
+function isHarmlessRepetition(
+  difference: Difference,
+  { fault, before, state }: Circumstances,
+): boolean {
   const { type, object } = difference;
   if (fault !== 'stale-list' && fault !== 'stale-view') return false;
   if (type === 'changes') return hasSameValue(difference, before, state);
   if (type !== 'surplus') return false;
   const { uids } = groupOf(state, object);
-  const isIntact = groupOf(before, object).uids.every((uid) => uids.includes(uid));
-  return isGeneratedKey(object) || uids.length === 0 || isIntact;
+  const haveAllSurvived = groupOf(before, object).uids.every((uid) => uids.includes(uid));
+  return isGeneratedKey(object) || uids.length === 0 || haveAllSurvived;
 }
-
-const assumptions: readonly Rule<NoteType>[] = [
-  rule(
-    'empty-is-unset',
-    'an empty value means the same as none',
-    ({ type, field = '', actual, expected }) =>
-      type === 'field' &&
-      isEmptyOrUnset(actual, expected) &&
-      !field.endsWith('[*]') &&
-      ([actual, expected].includes('[]') || isStatusPath(field) || isMetadata(field)),
-  ),
-  rule(
-    'newer-generation',
-    'the clean runs had no reason to write it again',
-    ({ actual, expected }) => actual === '<current>' && expected === '<outdated>',
-  ),
-  rule(
-    'deleted-owner',
-    'the controller saw a dependent disappear before it saw that the owner was gone',
-    ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
-  ),
-  rule(
-    'unknown-generated-name',
-    'the controller could not know the name of the object whose response it never got',
-    ({ type, object, excess }, { fault }) =>
-      (fault === 'crash' || fault === 'lost-response') &&
-      type === 'surplus' &&
-      excess === 1 &&
-      isGeneratedKey(object),
-  ),
-  rule(
-    'stale-repeats-work',
-    'it does no harm to repeat earlier work and to undo it again',
-    isHarmlessRepetition,
-  ),
-  rule(
-    'periodic-write',
-    'this is the write that a clean run also repeats from time to time',
-    ({ type, message }, { periodicWrites }) => type === 'write' && periodicWrites.has(message),
-  ),
-  rule(
-    'deleted-before-seen',
-    'nothing needs it after the deletion',
-    ({ type, side }, { span }) =>
-      span?.endsWithDeletion === true && type === 'count' && side === 'missing',
-  ),
-  rule(
-    'upgrade-metadata',
-    'nothing depends on this label or annotation',
-    ({ field }, { fault }) => fault === 'upgrade' && isMetadata(field),
-  ),
-];
 
 /** Whether a correct controller can end differently, because it saw fewer intermediate states. */
 function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
   if (span === undefined) return false;
-  const { type, object, field, side } = difference;
-  if (!isCorrectable(difference)) return true;
+  const { type, object, field = '', side } = difference;
+  if (isPermanent(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
-  if (isStatusPath(field ?? '') || /metadata\.annotations\b/.test(field ?? '')) return true;
+  if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
+  // What outlives a deletion may hold a value from before the step that the controller missed.
   if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
   if (span.startsWithCreation) {
     // The clean runs kept what they built in the first step, and this run had a fresh creation.
     const { intermediate, final } = span;
-    const [first, second] = [intermediate, final].map((it) => groupOf(it, object).uids.length);
-    if (type === 'count') return first === second && side === 'missing' && span.isOverwritten;
-    return type === 'field' && hasSameValue(difference, intermediate, final);
+    if (type === 'field') return hasSameValue(difference, intermediate, final);
+    const wasKept =
+      groupOf(intermediate, object).uids.length === groupOf(final, object).uids.length;
+    return type === 'count' && side === 'missing' && wasKept && span.isOverwritten;
   }
+  // Only the value that the controller never saw has asked for what is missing.
   return span.isOverwritten && side === 'missing';
 }
 
@@ -130,36 +200,32 @@ function dependsOnHistory(difference: Difference, { span }: Circumstances): bool
  * Deployments and StatefulSets do. That replaces Pods and shows in its records of revisions.
  */
 function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circumstances): boolean {
+  if (hidesUpdate !== true) return false;
   const { type, object, field = '' } = difference;
   const group = groupOf(state, object);
-  if (hidesUpdate !== true) return false;
   if (type === 'surplus') return isPod(group);
   const isRevision = group.histories[0]?.kind === 'ControllerRevision' && field === 'revision';
   return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
 }
 
-const designChoices: readonly Rule<WarningType>[] = [
-  rule('fresh-creation', '', (_, { fault }) => fault === 'fresh-creation'),
-  rule('drift', '', (_, { fault }) => fault === 'drift'),
-  rule(
-    'status-after-restart',
-    '',
-    ({ type, field = '' }) => type === 'write' && isStatusPath(field),
-  ),
-  rule('other-command', '', ({ type }) => type === 'command'),
-  rule(
-    'upgrade-leftover',
-    '',
-    (difference, { fault, before, state }) =>
-      fault === 'upgrade' &&
-      difference.side === 'extra' &&
-      groupOf(before, difference.object).uids.length > 0 &&
-      hasSameValue(difference, before, state),
-  ),
-  rule('depends-on-history', '', dependsOnHistory),
-  rule('stale-rollback', '', isTraceOfRollback),
-];
+/** Here the clean runs are under suspicion, and not the run with the fault. */
+function describeFreshCreation(difference: Difference): string {
+  const { type, object, field, actual = '', expected = '', message } = difference;
+  if (type !== 'field' && type !== 'count')
+    return `${message} in a fresh creation of the same spec`;
+  const subject = `${object}: ${field ?? 'the number of objects'}`;
+  return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
+}
 
+const assumptions = noteRules.map(
+  ({ name, reason, applies }): Assumption<Difference, Circumstances> => ({
+    name,
+    explain: (difference, circumstances) =>
+      applies(difference, circumstances) ? reason : undefined,
+  }),
+);
+
+/** A warning or a note. */
 export interface Remark {
   readonly type: string;
   readonly message: string;
@@ -176,37 +242,18 @@ export function classify(
   differences: readonly Difference[],
   circumstances: Circumstances,
 ): Classification {
-  const notes = applyAssumptions(differences, assumptions, circumstances);
-  const warnings = applyAssumptions(notes.standing, designChoices, circumstances);
-  return {
-    errors: warnings.standing,
-    warnings: warnings.excused.map(({ finding, assumption: type }) => ({
-      type,
-      message: describeWarning(type, finding),
-      difference: finding,
-    })),
-    notes: notes.excused.map(({ finding, assumption: type, explanation }) => ({
-      type,
-      message: `${finding.message}; ${explanation}`,
-      difference: finding,
-    })),
-  };
-}
-
-const warningSuffixes: Readonly<Record<string, string>> = {
-  'status-after-restart': ' after a restart',
-  drift: '; the controller did not undo the change of another client',
-  'upgrade-leftover': '; the old version left it',
-  'depends-on-history': ', if a step follows before the controller has finished the previous one',
-  'stale-rollback': '; the controller followed the older spec in a stale view',
-  'fresh-creation': ' in a fresh creation of the same spec',
-};
-
-function describeWarning(warningType: string, difference: Difference): string {
-  const { type, object, field, actual = '', expected = '', message } = difference;
-  if (warningType !== 'fresh-creation' || (type !== 'field' && type !== 'count'))
-    return message + (warningSuffixes[warningType] ?? '');
-  // Here the clean runs are under suspicion, and not the run with the fault.
-  const subject = `${object}: ${field ?? 'the number of objects'}`;
-  return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
+  const { standing, excused } = applyAssumptions(differences, assumptions, circumstances);
+  const notes = excused.map(({ finding, assumption, explanation }) => ({
+    type: assumption,
+    message: `${finding.message}; ${explanation}`,
+    difference: finding,
+  }));
+  const errors: Difference[] = [];
+  const warnings: Remark[] = [];
+  for (const difference of standing) {
+    const rule = warningRules.find(({ applies }) => applies(difference, circumstances));
+    if (rule === undefined) errors.push(difference);
+    else warnings.push({ type: rule.name, message: rule.describe(difference), difference });
+  }
+  return { errors, warnings, notes };
 }

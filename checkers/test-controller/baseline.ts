@@ -2,19 +2,16 @@
 // are compared with it.
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
-import type { Checkpoint } from './clean-run.js';
-import { compare, writesBetween, type Difference } from './compare.js';
+import type { Checkpoint } from './clean-step.js';
+import { writesBetween } from './compare-work.js';
+import { compare } from './compare.js';
+import type { Difference, Subject } from './difference.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
-import {
-  findTimestamps,
-  keyOf,
-  learnRandomSuffixes,
-  normalize,
-  type NormalizeOptions,
-  type State,
-} from './normalize.js';
+import { findTimestamps, keyOf, normalize, type NormalizeOptions } from './normalize.js';
+import { learnRandomSuffixes } from './random-suffixes.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 import type { Scenario } from './scenario.js';
+import type { State } from './state.js';
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {
@@ -22,8 +19,8 @@ export class Baseline {
   readonly runs: readonly (readonly Checkpoint[])[];
   /** The resources that the controller watches once it has started, by `resourceNameOf`. */
   readonly watchedResources: readonly string[];
-  /** The messages of the writes that the controller makes from time to time, without a cause. */
-  readonly periodicWrites = new Set<string>();
+  /** The objects and fields that the controller writes from time to time, without a cause. */
+  readonly periodicWrites: Subject[] = [];
   readonly #options: NormalizeOptions;
   /** The normalized states, by step and run. */
   readonly #states: State[][] = [];
@@ -82,11 +79,11 @@ export class Baseline {
   addLongRun(run: readonly Checkpoint[], state: State): Difference[] {
     this.#add(run);
     const states = this.#states[run.length - 1] ?? [];
-    const differences = compare(states, state).filter(
-      ({ type, excess = 1 }) => type !== 'changes' && excess > 0,
-    );
-    for (const { message } of writesBetween(states.at(-1) ?? state, state))
-      this.periodicWrites.add(message);
+    // A value that is generated again, or a child of a deleted owner, is not unfinished work.
+    const isUnfinishedWork = ({ type, excess = 0 }: Difference): boolean =>
+      type === 'surplus' ? excess > 0 : type !== 'changes';
+    const differences = compare(states, state).filter(isUnfinishedWork);
+    this.periodicWrites.push(...writesBetween(states.at(-1) ?? state, state));
     states.push(state);
     return differences;
   }

@@ -5,9 +5,10 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { bundlePath } from '../../apiserver/paths.js';
+import type { Clock } from '../../runtime/clock.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { findProgram, fallBackOnError } from '../command.js';
-import type { Checkpoint } from './clean-run.js';
+import type { Checkpoint } from './clean-step.js';
 import type { Inputs } from './settings.js';
 
 const maxEntries = 10;
@@ -42,15 +43,17 @@ function keyOf(settings: Inputs): string {
 export class CleanRunCache {
   readonly #directory: string;
   readonly #path: string;
+  readonly #clock: Clock;
 
-  constructor(directory: string, settings: Inputs) {
+  constructor(directory: string, settings: Inputs, clock: Clock) {
+    this.#clock = clock;
     this.#directory = directory;
     this.#path = join(directory, keyOf(settings));
   }
 
   read(): Checkpoint[][] | undefined {
     return fallBackOnError(undefined, () => {
-      if (Date.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
+      if (this.#clock.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
       // Safe because the same build has written the entry.
       return deserialize(fs.readFileSync(this.#path)) as Checkpoint[][];
     });
@@ -66,7 +69,8 @@ export class CleanRunCache {
       paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
       // The entries hold the scenario's Secrets, so an expired one is removed.
       for (const [index, path] of paths.entries())
-        if (index >= maxEntries || Date.now() - fs.statSync(path).mtimeMs > dayMs) fs.rmSync(path);
+        if (index >= maxEntries || this.#clock.now() - fs.statSync(path).mtimeMs > dayMs)
+          fs.rmSync(path);
     });
   }
 }

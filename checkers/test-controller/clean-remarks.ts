@@ -7,7 +7,7 @@ import type { Note } from '../report.js';
 import type { WarningType } from './acceptance.js';
 import type { Baseline } from './baseline.js';
 import { isWatch, resourceNameOf } from './request-records.js';
-import type { Checkpoint } from './clean-run.js';
+import type { Checkpoint } from './clean-step.js';
 import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
 import { describeStep, type Step } from './scenario.js';
 

@@ -1,8 +1,8 @@
-// Decides the result of one planned run. A deviation counts only if a longer clean run does not
-// explain it, and a finding or an exit only if a second run shows it too.
+// Decides the result of one planned run. A deviation from the clean runs counts only if a longer clean
+// run does not explain it, and a finding only if a second attempt shows it too.
 import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './fault-run.js';
-import { NeverFiredError, NotApplicableError } from './faults.js';
+import { NeverFiredError, NotApplicableError } from './fault-context.js';
 import type { PlannedRun } from './plan.js';
 import { InconclusiveError } from './settings.js';
 
@@ -43,7 +43,26 @@ export interface ConfirmationDeps {
   readonly startsEarly: boolean;
 }
 
+/** What the attempts at one run have shown so far. */
+interface AttemptContext {
+  /** The run as the current attempt performs it. */
+  planned: PlannedRun;
+  readonly timeoutMs: number;
+  /** The number of attempts before the current one. */
+  earlierAttempts: number;
+  firstExit: Exit | undefined;
+  /** The reason to report if no attempt decides the result. */
+  lastError: InconclusiveError;
+}
+
+/** An attempt decides the result, or calls for another attempt. */
+type Decision = Judgement | { readonly result: 'undecided' };
+const undecided: Decision = { result: 'undecided' };
+
 const maxAttempts = 4;
+/** The first attempts aim at the planned request, and give a schedule the benefit of the doubt. */
+const exactAttempts = 2;
+const maxRepeats = 3;
 /** The timeout for confirming a deviation that has already outlasted the full timeout. */
 const repeatTimeoutMs = 5000;
 
@@ -57,73 +76,101 @@ export class Confirmation {
   }
 
   async judge(planned: PlannedRun, timeoutMs: number): Promise<Judgement> {
-    const { attempt, addLongRun, startLongRun, onProgress, onScheduledWork } = this.#deps;
-    // The controller undoes drift or does not, whatever a clean run does later.
-    const needsLongRun = planned.type !== 'drift';
-    // This initial reason stands if the clean runs explain the deviation of every attempt.
-    let lastError = new InconclusiveError('the clean runs vary too much');
-    let exit: Exit | undefined;
-    for (let count = 0; count < maxAttempts; count++) {
-      // The number of writes that change nothing varies, so `skip` can pass over the target. After
-      // two attempts without a result, the fault therefore applies to the first matching request.
-      const { target } = planned;
-      const variant =
-        count > 1 && target ? { ...planned, target: { ...target, skip: 0 } } : planned;
-      let isSuspected = !this.#deps.startsEarly;
-      const onSuspicion = (suspicion: Suspicion): void => {
-        if (isSuspected) return;
-        isSuspected = true;
-        if (needsLongRun) startLongRun(suspicion.index);
-        if (suspicion.isWarning) return;
-        void this.#repeatOnce(variant, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
-      };
-      const outcome = await attempt(variant, { timeoutMs, isRepeat: count > 0, onSuspicion });
-      if (outcome.type === 'passed' && outcome.exit !== undefined && exit === undefined) {
-        exit = outcome.exit;
-        lastError = new InconclusiveError(`seen once: the controller ${exit.description}`);
-        continue;
-      }
-      if (outcome.type === 'passed') {
-        if (exit !== undefined) this.#deps.onExit(planned, exit, outcome.exit !== undefined);
-        return { result: 'passed' };
-      }
-      if (outcome.type === 'inconclusive') {
-        lastError = outcome.error;
-        if (lastError instanceof NotApplicableError) break;
-        onProgress(`Inconclusive attempt at ${planned.id}: ${lastError.message}`);
-        continue;
-      }
-      const { deviation } = outcome;
-      // A schedule that happened to be due during this attempt is unlikely to be due in the next.
-      if (deviation.scheduledObject !== undefined && count < 2) {
-        onScheduledWork(deviation.scheduledObject);
-        continue;
-      }
-      onProgress(`Confirming ${planned.id}: ${deviation.summary}`);
-      const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
-      if (this.#deps.startsEarly && !deviation.isWarning)
-        void this.#repeatOnce(variant, deviation, limitMs);
-      if (needsLongRun) await addLongRun(deviation.index);
-      if (deviation.persists()) return this.#confirm(variant, deviation, limitMs);
+    const context: AttemptContext = {
+      planned,
+      timeoutMs,
+      earlierAttempts: 0,
+      firstExit: undefined,
+      // This reason stands if the clean runs explain the deviation of every attempt.
+      lastError: new InconclusiveError('the clean runs vary too much'),
+    };
+    for (; context.earlierAttempts < maxAttempts; context.earlierAttempts++) {
+      if (context.earlierAttempts === exactAttempts) context.planned = atFirstRequest(planned);
+      const decision = await this.#attempt(context);
+      if (decision.result !== 'undecided') return decision;
     }
     // How often a controller writes the same object depends on timing.
-    const isOptional = lastError instanceof NeverFiredError && planned.target?.earlierWrites;
-    const isInapplicable = lastError instanceof NotApplicableError || Boolean(isOptional);
-    const { message: reason, details } = lastError;
-    return { result: isInapplicable ? 'not-applicable' : 'inconclusive', reason, details };
+    const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
+    const wasNotSent = isLaterWrite && context.lastError instanceof NeverFiredError;
+    return judgementOf(wasNotSent ? 'not-applicable' : 'inconclusive', context.lastError);
+  }
+
+  async #attempt(context: AttemptContext): Promise<Decision> {
+    const { planned, timeoutMs, earlierAttempts } = context;
+    const attempt = await this.#deps.attempt(planned, {
+      timeoutMs,
+      isRepeat: earlierAttempts > 0,
+      onSuspicion: this.#deps.startsEarly ? this.#createEarlyStart(context) : undefined,
+    });
+    switch (attempt.type) {
+      case 'passed':
+        return this.#afterPass(context, attempt.exit);
+      case 'inconclusive':
+        return this.#afterError(context, attempt.error);
+      case 'deviated':
+        return this.#afterDeviation(context, attempt.deviation);
+    }
+  }
+
+  /** Starts the runs that a deviation would need, while the attempt still waits for its timeout. */
+  #createEarlyStart({ planned, timeoutMs }: AttemptContext): (suspicion: Suspicion) => void {
+    let hasStarted = false;
+    return (suspicion) => {
+      if (hasStarted) return;
+      hasStarted = true;
+      if (needsLongRun(planned)) this.#deps.startLongRun(suspicion.index);
+      if (!suspicion.isWarning)
+        void this.#sharedRepeat(planned, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
+    };
+  }
+
+  /** After the first exit of the controller, one more attempt shows whether the exit repeats. */
+  #afterPass(context: AttemptContext, exit: Exit | undefined): Decision {
+    if (context.firstExit !== undefined) {
+      this.#deps.onExit(context.planned, context.firstExit, exit !== undefined);
+      return { result: 'passed' };
+    }
+    if (exit === undefined) return { result: 'passed' };
+    context.firstExit = exit;
+    context.lastError = new InconclusiveError(`seen once: the controller ${exit.description}`);
+    return undecided;
+  }
+
+  #afterError(context: AttemptContext, error: InconclusiveError): Decision {
+    if (error instanceof NotApplicableError) return judgementOf('not-applicable', error);
+    context.lastError = error;
+    this.#deps.onProgress(`Inconclusive attempt at ${context.planned.id}: ${error.message}`);
+    return undecided;
+  }
+
+  async #afterDeviation(context: AttemptContext, deviation: Deviation): Promise<Decision> {
+    const { addLongRun, onProgress, onScheduledWork, startsEarly } = this.#deps;
+    const { planned, timeoutMs, earlierAttempts } = context;
+    // A schedule that happened to be due during this attempt is unlikely to be due in the next.
+    if (deviation.scheduledObject !== undefined && earlierAttempts < exactAttempts) {
+      onScheduledWork(deviation.scheduledObject);
+      return undecided;
+    }
+    onProgress(`Confirming ${planned.id}: ${deviation.summary}`);
+    const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
+    if (startsEarly && !deviation.isWarning) void this.#sharedRepeat(planned, deviation, limitMs);
+    if (needsLongRun(planned)) await addLongRun(deviation.index);
+    return deviation.persists() ? this.#confirm(planned, deviation, limitMs) : undecided;
   }
 
   /** The run cannot pass any more. It is inconclusive unless it deviates again at the same step. */
   async #confirm(planned: PlannedRun, deviation: Deviation, limitMs: number): Promise<Judgement> {
-    let isConfirmed = deviation.isWarning || (await this.#repeatOnce(planned, deviation, limitMs));
-    for (let count = 2; count < maxAttempts && !isConfirmed; count++)
-      isConfirmed = await this.#repeat(planned, deviation, limitMs);
-    if (isConfirmed) return { result: 'confirmed', deviation };
+    if (deviation.isWarning) return { result: 'confirmed', deviation };
+    let isRepeated = await this.#sharedRepeat(planned, deviation, limitMs);
+    for (let repeats = 1; repeats < maxRepeats && !isRepeated; repeats++)
+      isRepeated = await this.#repeat(planned, deviation, limitMs);
+    if (isRepeated) return { result: 'confirmed', deviation };
     const reason = `seen once and not again: ${deviation.summary}`;
     return { result: 'inconclusive', reason, details: deviation.differences };
   }
 
-  #repeatOnce(planned: PlannedRun, suspicion: Suspicion, timeoutMs: number): Promise<boolean> {
+  /** Repeats a run, unless a run with the same differences has been repeated. */
+  #sharedRepeat(planned: PlannedRun, suspicion: Suspicion, timeoutMs: number): Promise<boolean> {
     const { signature } = suspicion;
     const repeat = this.#repeats.get(signature) ?? this.#repeat(planned, suspicion, timeoutMs);
     this.#repeats.set(signature, repeat);
@@ -132,9 +179,27 @@ export class Confirmation {
     return repeat;
   }
 
+  /** Resolves to true if the run deviates at the same step again. */
   async #repeat(planned: PlannedRun, { index }: Suspicion, timeoutMs: number): Promise<boolean> {
     const options = { timeoutMs, isRepeat: true, confirmsIndex: index };
-    const outcome = await this.#deps.attempt(planned, options);
-    return outcome.type === 'deviated' && outcome.deviation.index === index;
+    const attempt = await this.#deps.attempt(planned, options);
+    return attempt.type === 'deviated' && attempt.deviation.index === index;
   }
 }
+
+/** The controller undoes drift or does not, whatever a clean run does later. */
+const needsLongRun = ({ type }: PlannedRun): boolean => type !== 'drift';
+
+/**
+ * The number of writes that change nothing varies, so a fault that skips them can pass over its
+ * target. This variant of the run applies the fault to the first matching request instead.
+ */
+function atFirstRequest(planned: PlannedRun): PlannedRun {
+  const { target } = planned;
+  return target === undefined ? planned : { ...planned, target: { ...target, skip: 0 } };
+}
+
+const judgementOf = (
+  result: 'inconclusive' | 'not-applicable',
+  { message, details }: InconclusiveError,
+): Judgement => ({ result, reason: message, details });

@@ -1,7 +1,9 @@
 // The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
+import type { Clock } from '../../runtime/clock.js';
 import { Command } from '../command.js';
 
 export interface ControllerDeps {
+  readonly clock: Clock;
   /** Is called at each start, because an upgrade changes the command. */
   readonly command: () => readonly string[];
   readonly env: NodeJS.ProcessEnv;
@@ -17,6 +19,8 @@ const maxBackOffMs = 10_000;
 export interface Exit {
   /** For example `exited with code 1`. */
   readonly description: string;
+  /** False if the program could not be started at all. */
+  readonly hadStarted: boolean;
   /** The last output before it. */
   readonly log: readonly string[];
 }
@@ -27,9 +31,10 @@ export class ControllerProcess {
   /** The exits that were not a kill. */
   readonly exits: Exit[] = [];
   readonly #deps: ControllerDeps;
+  /** The running process, with its children. */
   #group: Command | undefined;
-  /** The monotonic time at which a controller that has exited is due to restart. */
-  #restartAtMs = Infinity;
+  /** After an exit, the monotonic time at which the controller is due to restart. */
+  #restartAtMs: number | undefined;
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps;
@@ -39,34 +44,41 @@ export class ControllerProcess {
     return this.#group !== undefined;
   }
 
+  /** Whether it is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     return this.#group?.isRunnable === true;
   }
 
   async start(): Promise<void> {
-    const { command, env, prepare } = this.#deps;
-    this.#restartAtMs = Infinity;
+    const { clock, command, env, prepare } = this.#deps;
+    this.#restartAtMs = undefined;
     await prepare();
     const group = new Command(command(), { env, output: { type: 'lines', onLine: this.#append } });
     this.#group = group;
-    void group.ended.then(({ description }) => {
+    void group.ended.then(({ type, description }) => {
+      // `kill` has ended this process, so it is not an exit.
       if (this.#group !== group) return;
       this.#group = undefined;
       const backOffMs = Math.min(minBackOffMs * 2 ** this.exits.length, maxBackOffMs);
-      this.#restartAtMs = performance.now() + backOffMs;
-      this.exits.push({ description, log: this.log.slice(-maxExitLines) });
+      this.#restartAtMs = clock.monotonic() + backOffMs;
+      this.exits.push({
+        description,
+        hadStarted: type === 'exited',
+        log: this.log.slice(-maxExitLines),
+      });
       this.#append(`(the controller ${description})`);
     });
   }
 
   async restartIfDue(): Promise<void> {
-    if (performance.now() >= this.#restartAtMs) await this.start();
+    if (this.#restartAtMs === undefined) return;
+    if (this.#deps.clock.monotonic() >= this.#restartAtMs) await this.start();
   }
 
   async kill(): Promise<void> {
     const group = this.#group;
     this.#group = undefined;
-    this.#restartAtMs = Infinity;
+    this.#restartAtMs = undefined;
     if (group === undefined) return;
     await group.kill();
     this.#append('(frontdesk killed the controller)');

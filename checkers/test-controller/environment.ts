@@ -10,6 +10,7 @@ import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reade
 import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
+import { systemTimeMs } from '../../runtime/clock.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { openSelfSigned } from '../../apiserver/pki/self-signed.js';
@@ -156,7 +157,10 @@ async function installSetup(
     return { env: {}, wrap: (command) => [...command] };
   }
   manifests.push(
-    ...issueCertificates(objects).map((object) => ({ object, source: 'cert-manager' })),
+    ...issueCertificates(objects).map((object) => ({
+      object,
+      source: 'cert-manager',
+    })),
   );
   // Each replica would need a process of its own.
   for (const object of objects)
@@ -226,7 +230,7 @@ async function saveServingCertificate(directory: string): Promise<void> {
   await openSelfSigned({
     commonName: 'webhook',
     hosts: ['127.0.0.1', 'localhost'],
-    nowMs: Date.now(),
+    nowMs: systemTimeMs(),
     paths: { certificate: join(directory, 'tls.crt'), key: join(directory, 'tls.key') },
   });
 }

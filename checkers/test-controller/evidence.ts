@@ -3,7 +3,7 @@ import { summarizeByCount } from '../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
-import { formatKey } from './normalize.js';
+import { formatKey } from './state.js';
 import type { Run } from './run.js';
 import type { Evidence } from './types.js';
 

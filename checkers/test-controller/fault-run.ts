@@ -1,32 +1,34 @@
 // Runs the scenario with one fault, and observes the state after each step for the verdict.
-import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
-import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import { unmetConditions } from './actions.js';
 import { classify, type Classification, type Remark } from './assumptions.js';
 import type { Baseline } from './baseline.js';
-import { resourceNameOf } from './request-records.js';
-import {
-  compare,
-  compareWork,
-  findReplaced,
-  groupOf,
-  isCorrectable,
-  writesBetween,
-  type Difference,
-} from './compare.js';
+import { compareWork, findRejected, findReplaced, writesBetween } from './compare-work.js';
+import { compare } from './compare.js';
+import { isCorrectable, isPermanent, type Difference, type Subject } from './difference.js';
 import { collectEvidence, summarizeWrites } from './evidence.js';
-import { applyFault, NeverFiredError, type ActiveFault } from './faults.js';
-import { formatKey, type State } from './normalize.js';
+import { NeverFiredError, type ActiveFault } from './fault-context.js';
+import { applyFault } from './faults.js';
 import type { PlannedRun } from './plan.js';
-import { seconds, Stopwatch, type Run } from './run.js';
+import { resourceNameOf } from './request-records.js';
+import type { Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
+import { groupOf, type State } from './state.js';
+import { Stopwatch } from './stopwatch.js';
 import type { ControllerFindingType, Evidence } from './types.js';
-import { judgeStep, minQuietMs, phaseOf, type Observation, type Verdict } from './verdict.js';
+import {
+  judgeStep,
+  minQuietMs,
+  phaseOf,
+  summarize,
+  type Limits,
+  type Observation,
+} from './verdict.js';
 
 /** The differences after a step, which the controller may yet correct. */
 export interface Suspicion {
+  /** The index of the step. */
   readonly index: number;
   /** It is the same for two runs with the same differences. */
   readonly signature: string;
@@ -40,8 +42,7 @@ export interface Deviation extends Suspicion, Evidence {
   readonly type: ControllerFindingType | undefined;
   readonly summary: string;
   readonly differences: readonly string[];
-  /** The objects and fields that differ, without their values. */
-  readonly subjects: readonly string[];
+  readonly subjects: readonly Subject[];
   readonly warnings: readonly Remark[];
   /** Whether the controller has had the whole timeout to correct it. */
   readonly hasTimedOut: boolean;
@@ -57,6 +58,7 @@ export interface FaultRunOptions {
   readonly planned: PlannedRun | undefined;
   /** The idle time that the controller has to recover, on top of what a step normally takes. */
   readonly timeoutMs: number;
+  /** Whether the fault `skipped-work` is selected, which adds a comparison to each run. */
   readonly checksSkippedWork: boolean;
   readonly accept: readonly AcceptRule[];
   /** Is called when the state has differed for a whole quiet period. */
@@ -65,7 +67,13 @@ export interface FaultRunOptions {
 
 const noFault: ActiveFault = { hasFired: () => true, quietMs: minQuietMs };
 
+/** A state, and what its differences from the clean runs mean. */
+interface ComparedState extends Classification {
+  readonly state: State;
+}
+
 export class FaultRun {
+  /** The remarks about the steps that have passed. */
   readonly warnings: Remark[] = [];
   readonly notes: Remark[] = [];
   readonly #run: Run;
@@ -78,6 +86,7 @@ export class FaultRun {
   #afterId = 0;
   /** For a fault that follows its step, the state before it. */
   #before: State | undefined;
+  /** The latest state, with the value of `Run.activity` at which it was taken. */
   #observed: { readonly activity: string; readonly state: State } | undefined;
 
   constructor(run: Run, options: FaultRunOptions) {
@@ -85,7 +94,10 @@ export class FaultRun {
     this.#options = options;
   }
 
-  /** @throws InconclusiveError if the run deviates before the fault, or the fault never fires. */
+  /**
+   * Performs the steps before the fault, the fault, and the steps after it. Returns the first deviation.
+   * @throws InconclusiveError if the run deviates before the fault, or the fault never fires.
+   */
   async perform(): Promise<Deviation | undefined> {
     const run = this.#run;
     const { planned } = this.#options;
@@ -95,20 +107,20 @@ export class FaultRun {
     if (planned === undefined) return undefined;
     const fault = await this.#applyFault(planned);
     this.#applied = planned;
-    const isLast = planned.type === 'drift' || planned.type === 'fresh-creation';
     for (const [index, step] of steps.entries()) {
       if (index < planned.endIndex) continue;
-      const isLater = index > planned.endIndex;
-      if (isLater && (isLast || step.isRecreation === true)) break;
-      if (isLater) await run.perform(step);
-      const deviation = await this.#wait(index, step, isLater ? noFault : fault);
-      const stepSuffix = step === planned.step ? '' : `, at the end of ${describeStep(step)}`;
-      if (deviation !== undefined) return { ...deviation, summary: deviation.summary + stepSuffix };
-      for (const handle of run.environment.controls.faults()) handle.remove();
+      // The fault has performed its own steps.
+      const followsFault = index > planned.endIndex;
+      if (followsFault && !continuesWith(planned, step)) break;
+      if (followsFault) await run.perform(step);
+      const deviation = await this.#wait(index, step, followsFault ? noFault : fault);
+      if (deviation !== undefined) return deviation;
+      for (const rule of run.environment.controls.faults()) rule.remove();
     }
     return undefined;
   }
 
+  /** Performs a step without a fault, and waits until it has the result of the clean runs. */
   async #finishStep(index: number, step: Step): Promise<void> {
     await this.#run.perform(step);
     this.#revisions[index] = this.#run.actionRevision;
@@ -121,7 +133,7 @@ export class FaultRun {
   #applyFault(planned: PlannedRun): Promise<ActiveFault> {
     const run = this.#run;
     const { type, index, endIndex, step } = planned;
-    this.#afterId = run.lastRequestId;
+    this.#afterId = run.tracker.lastId;
     return applyFault[type]({
       run,
       planned,
@@ -130,8 +142,9 @@ export class FaultRun {
       revisionAfter: (each) => this.#revisions[each] ?? 0,
       finishStep: () => this.#finishStep(index, step),
       recordState: async () => {
-        this.#afterId = run.lastRequestId;
-        return (this.#before = await this.#observeState());
+        this.#afterId = run.tracker.lastId;
+        this.#before = await this.#observeState();
+        return this.#before;
       },
       isReady: () => this.#isReady(),
     });
@@ -147,41 +160,55 @@ export class FaultRun {
     return Math.max(...totals);
   }
 
+  #limitsOf(index: number, fault: ActiveFault): Limits {
+    // Before the fault, there is nothing to recover from.
+    const extraMs = this.#applied ? this.#options.timeoutMs : this.#run.settings.quietMs;
+    return {
+      timeoutMs: this.#maxClean(index, 'idleMs') + extraMs,
+      quietMs: fault.quietMs,
+      maxWrites: 5 * this.#maxClean(index, 'writeCount') + 20,
+    };
+  }
+
   /** Waits until the step has a verdict, and returns undefined if it has passed. */
   async #wait(index: number, step: Step, fault: ActiveFault): Promise<Deviation | undefined> {
     const run = this.#run;
-    const extraMs = this.#applied === undefined ? run.settings.quietMs : this.#options.timeoutMs;
-    const limits = {
-      timeoutMs: extraMs + this.#maxClean(index, 'idleMs'),
-      quietMs: fault.quietMs,
-      maxWrites: 20 + 5 * this.#maxClean(index, 'writeCount'),
-    };
+    const limits = this.#limitsOf(index, fault);
     const stopwatch = new Stopwatch(run);
-    let judged: { readonly state: State; readonly result: Classification } | undefined;
+    let compared: ComparedState | undefined;
     for (;;) {
       await run.tick();
       stopwatch.checkProgress(limits.timeoutMs);
       const phase = phaseOf(stopwatch, limits);
       if (phase === 'working' || (phase === 'quiet' && !this.#isReady())) continue;
       const state = await this.#observeState();
-      if (judged?.state !== state || step.conditions.length > 0)
-        judged = { state, result: this.#classify(index, state, await unmetConditions(run, step)) };
-      const { result } = judged;
-      const isLongQuiet = run.quietMs >= run.settings.quietMs;
-      const observation = this.#observe(phase, result, fault, stopwatch);
+      // A wait condition may concern a field that is not compared, and changes without activity.
+      if (compared?.state !== state || step.conditions.length > 0)
+        compared = this.#compare(index, state, await unmetConditions(run, step));
+      const observation = this.#observe(phase, compared, fault, stopwatch);
       const verdict = judgeStep(observation);
-      if (verdict.type === 'never-fired') throw new NeverFiredError();
-      if (verdict.type === 'never-ready')
-        throw new InconclusiveError('the controller did not start its watches again');
-      if (verdict.type === 'passed') {
-        if (this.#applied !== undefined) this.warnings.push(...result.warnings);
-        this.notes.push(...result.notes);
-        return undefined;
+      switch (verdict.type) {
+        case 'never-fired':
+          throw new NeverFiredError();
+        case 'never-ready':
+          throw new InconclusiveError('the controller did not start its watches again');
+        case 'passed':
+          if (this.#applied !== undefined) this.warnings.push(...compared.warnings);
+          this.notes.push(...compared.notes);
+          return undefined;
+        case 'warning':
+          return this.#describe(index, undefined, observation, compared);
+        case 'finding':
+          return this.#describe(index, verdict.finding, observation, compared);
+        case 'wait':
+          if (this.#applied && observation.fault === 'fired' && this.#hasBeenQuietForLong())
+            this.#options.onSuspicion?.(suspicionOf(index, observation));
       }
-      if (verdict.type !== 'wait') return this.#describe(index, verdict, observation, judged);
-      if (isLongQuiet && this.#applied !== undefined && observation.fault === 'fired')
-        this.#options.onSuspicion?.(suspicionOf(index, observation));
     }
+  }
+
+  #hasBeenQuietForLong(): boolean {
+    return this.#run.quietMs >= this.#run.settings.quietMs;
   }
 
   #observe(
@@ -190,22 +217,28 @@ export class FaultRun {
     fault: ActiveFault,
     stopwatch: Stopwatch,
   ): Observation {
-    const run = this.#run;
-    const unfired = run.quietMs >= run.settings.quietMs ? 'overdue' : 'pending';
-    const unready = stopwatch.isCrashLooping ? 'crash-looping' : 'starting';
-    const requests = phase === 'quiet' ? [] : run.requests(this.#afterId);
-    const last = requests.findLast((it) => it.changed === true || it.fault !== undefined);
+    const whyNotFired = this.#hasBeenQuietForLong() ? 'overdue' : 'pending';
+    const whyNotReady = stopwatch.isCrashLooping ? 'crash-looping' : 'starting';
     return {
       phase,
-      fault: fault.hasFired() ? 'fired' : unfired,
-      controller: this.#isReady() ? 'ready' : unready,
-      hasResumed: last?.changed === true && last.fault === undefined,
+      fault: fault.hasFired() ? 'fired' : whyNotFired,
+      controller: this.#isReady() ? 'ready' : whyNotReady,
+      // Only a verdict at the timeout needs this, and reading all requests at each tick is costly.
+      hasResumed: phase !== 'quiet' && this.#hasResumed(),
       errors,
       // There is no need to wait for the controller to correct what the user has accepted.
       warnings: warnings
         .filter(({ type, message }) => !isAccepted(this.#options.accept, type, message))
         .map(({ difference }) => difference),
     };
+  }
+
+  /** Whether the controller has changed something since the last request that a fault affected. */
+  #hasResumed(): boolean {
+    const last = this.#run
+      .requests(this.#afterId)
+      .findLast(({ changed, fault }) => changed === true || fault !== undefined);
+    return last !== undefined && last.fault === undefined;
   }
 
   /** A snapshot lists every written kind, so it is reused until something happens. */
@@ -221,135 +254,137 @@ export class FaultRun {
   /** A process that has just started is quiet, but has not yet had a chance to act. */
   #isReady(): boolean {
     const run = this.#run;
-    const watched = new Set(run.watches().map(resourceNameOf));
+    const watched = new Set(run.tracker.watches().map(resourceNameOf));
     return (
       run.controller.isRunning &&
-      run.isConnected &&
+      run.tracker.isConnected &&
       this.#options.baseline.watchedResources.every((resource) => watched.has(resource))
     );
   }
 
-  #classify(index: number, state: State, unmet: readonly Difference[]): Classification {
-    const { periodicWrites } = this.#options.baseline;
-    const { type: fault, span, hidesUpdate } = this.#applied ?? {};
-    const circumstances = { fault, span, hidesUpdate, state, before: this.#before, periodicWrites };
-    return classify(this.#findDifferences(index, state, unmet), circumstances);
+  /** @param unmet The wait conditions that do not hold. */
+  #compare(index: number, state: State, unmet: readonly Difference[]): ComparedState {
+    const circumstances = {
+      fault: this.#applied?.type,
+      span: this.#applied?.span,
+      hidesUpdate: this.#applied?.hidesUpdate,
+      state,
+      before: this.#before,
+      periodicWrites: this.#options.baseline.periodicWrites,
+    };
+    return { state, ...classify(this.#findDifferences(index, state, unmet), circumstances) };
   }
 
   #findDifferences(index: number, state: State, unmet: readonly Difference[]): Difference[] {
     const { baseline, checksSkippedWork } = this.#options;
+    const planned = this.#applied;
     const clean = baseline.states(index);
     const differences = [...unmet, ...compare(clean, state)];
-    const { type, drift, span, endIndex } = this.#applied ?? {};
-    const before = index === endIndex ? this.#before : undefined;
-    // In these runs, the objects have another history on purpose.
+    // In later steps, the controller has reasons to write.
+    const before = index === planned?.endIndex ? this.#before : undefined;
+    // The first three faults give the objects another history on purpose, so only the present counts.
     const present = differences.filter(isCorrectable);
-    // Only the drift itself counts, and not an annotation that records its repair.
-    if (type === 'drift')
-      return present.filter(
-        ({ object, field = '' }) =>
-          object === drift?.key && !field.startsWith('metadata.annotations'),
-      );
-    if (type === 'fresh-creation') return present;
-    if (type === 'upgrade')
-      return [
-        ...(before ? findReplaced(clean, before, state) : []),
-        ...findRejected(this.#run.requests(this.#afterId), baseline),
-        ...present,
-      ];
-    const writes = before && type === 'restart' ? writesBetween(before, state) : [];
-    const work = checksSkippedWork && span === undefined ? compareWork(clean, state) : [];
-    return [...writes, ...differences, ...work];
+    switch (planned?.type) {
+      case 'drift':
+        // Only the drift itself counts, and not an annotation that records its repair.
+        return present.filter(
+          ({ object, field = '' }) =>
+            object === planned.drift?.key && !field.startsWith('metadata.annotations'),
+        );
+      case 'fresh-creation':
+        return present;
+      case 'upgrade':
+        return [
+          ...(before ? findReplaced(clean, before, state) : []),
+          ...findRejected(this.#run.requests(this.#afterId), baseline.requests),
+          ...present,
+        ];
+      default: {
+        const writes = before && planned?.type === 'restart' ? writesBetween(before, state) : [];
+        const comparesWork = checksSkippedWork && planned?.span === undefined;
+        return [...writes, ...differences, ...(comparesWork ? compareWork(clean, state) : [])];
+      }
+    }
   }
 
+  /** @param type Undefined if all differences are warnings. */
   #describe(
     index: number,
-    verdict: Verdict,
+    type: ControllerFindingType | undefined,
     observation: Observation,
-    { state, result }: { readonly state: State; readonly result: Classification },
+    { state, warnings }: ComparedState,
   ): Deviation {
     const run = this.#run;
-    const type = verdict.type === 'finding' ? verdict.finding : undefined;
-    const { errors, warnings, phase, controller } = observation;
-    const writes = errors.filter((difference) => difference.type === 'write');
-    const shown = [writes, errors, warnings].find(({ length }) => length > 0) ?? [];
+    const shown = selectShown(observation);
     const isRestless = type === 'never-at-rest';
-    const lines = shown.filter((it) => !isRestless || !isCorrectable(it)).map((it) => it.message);
-    // Further clean runs can explain a difference, but not an unmet condition or a crash loop.
-    const isCertain =
-      isRestless || controller === 'crash-looping' || shown.some((it) => it.type === 'condition');
-    const isPermanent = errors.some((difference) => !isCorrectable(difference));
-    const { baseline } = this.#options;
+    // The present state of a controller that keeps writing is chance.
+    const differences = isRestless
+      ? [...messagesOf(shown.filter(isPermanent)), ...summarizeWrites(run, this.#afterId)]
+      : messagesOf(shown);
+    const hasPermanentError = observation.errors.some(isPermanent);
     const objects = shown.map(({ object }) => object);
+    const cleanLogs = this.#options.baseline.runs[0]?.map(({ log }) => log);
     return {
       ...suspicionOf(index, observation),
       type,
-      summary: this.#summarize(type, observation),
-      differences: isRestless ? [...lines, ...summarizeWrites(run, this.#afterId)] : lines,
-      subjects: shown.map(({ object, field = '' }) => `${object} ${field}`),
-      warnings: result.warnings,
-      hasTimedOut: phase !== 'quiet' && !isPermanent,
+      summary: this.#summarize(index, type, observation),
+      differences,
+      subjects: shown.map(({ object, field }) => ({ object, field })),
+      warnings,
+      hasTimedOut: observation.phase !== 'quiet' && !hasPermanentError,
       scheduledObject: shown.find(
-        ({ type, object }) => type === 'surplus' && groupOf(state, object).isScheduled,
+        (it) => it.type === 'surplus' && groupOf(state, it.object).isScheduled,
       )?.object,
-      ...collectEvidence(
-        run,
-        this.#afterId,
-        objects,
-        baseline.runs[0]?.map(({ log }) => log),
-      ),
+      ...collectEvidence(run, this.#afterId, objects, cleanLogs),
       persists: () => {
-        const again = this.#classify(index, state, []);
-        const remaining =
-          type === undefined ? again.warnings.map((it) => it.difference) : again.errors;
-        return isCertain || remaining.some((it) => isCorrectable(it) !== isPermanent);
+        if (isBeyondCleanRuns(observation)) return true;
+        const again = this.#compare(index, state, []);
+        if (type === undefined) return again.warnings.some((it) => isCorrectable(it.difference));
+        // A permanent error ends the wait early, so the controller might have corrected the others.
+        return again.errors.some(hasPermanentError ? isPermanent : isCorrectable);
       },
     };
   }
 
-  #summarize(type: ControllerFindingType | undefined, { controller, errors }: Observation): string {
-    const timeout = seconds(this.#options.timeoutMs);
-    if (type === 'no-recovery' && controller === 'crash-looping')
-      return `no recovery: the controller keeps exiting (it ${this.#run.controller.exits.at(-1)?.description})`;
-    if (type === 'different-end-state' && errors.some((error) => error.type === 'changes'))
-      return 'a value was generated again';
-    return {
-      'different-end-state': `different end state after ${timeout}`,
-      'no-recovery': `no recovery within ${timeout}`,
-      'extra-creations': 'extra creations or deletions',
-      'never-at-rest': 'the controller never comes to rest',
-      'writes-after-restart': 'the controller wrote after a restart, although nothing had changed',
-      'skipped-work': `work of the clean runs was not done within ${timeout}`,
-      'replaced-in-upgrade': 'the upgrade replaced what the old version had created',
-      'rejected-in-upgrade': 'a write of the new version is rejected',
-      'denied-request': 'RBAC denied a request',
-    }[type ?? 'different-end-state'];
+  #summarize(index: number, type: ControllerFindingType | undefined, observation: Observation) {
+    const { settings, controller } = this.#run;
+    const lastExit = controller.exits.at(-1)?.description;
+    const { timeoutMs } = this.#options;
+    const summary = summarize(type ?? 'different-end-state', observation, { timeoutMs, lastExit });
+    const step = settings.scenario.steps[index];
+    const isAtOtherStep = this.#applied && step !== undefined && step !== this.#applied.step;
+    return isAtOtherStep ? `${summary}, at the end of ${describeStep(step)}` : summary;
   }
 }
 
-const suspicionOf = (index: number, observation: Observation): Suspicion => {
+/** Whether a run goes on with a step after its fault, to see if the fault has a delayed effect. */
+function continuesWith({ type }: PlannedRun, step: Step): boolean {
+  // What these two leave behind is only a warning, and would turn into errors in later steps.
+  if (type === 'drift' || type === 'fresh-creation') return false;
+  return step.isRecreation !== true;
+}
+
+const messagesOf = (differences: readonly Difference[]): string[] =>
+  differences.map(({ message }) => message);
+
+/** Returns the most telling differences: the writes after a restart, the errors, or the warnings. */
+function selectShown({ errors, warnings }: Observation): readonly Difference[] {
+  const writes = errors.filter(({ type }) => type === 'write');
+  if (writes.length > 0) return writes;
+  return errors.length > 0 ? errors : warnings;
+}
+
+/** Further clean runs can explain a difference, but not a loop or an unmet condition. */
+const isBeyondCleanRuns = (observation: Observation): boolean =>
+  observation.phase === 'restless' ||
+  observation.controller === 'crash-looping' ||
+  selectShown(observation).some(({ type }) => type === 'condition');
+
+function suspicionOf(index: number, observation: Observation): Suspicion {
   const { errors, warnings, phase, controller } = observation;
   return {
     index,
-    signature: JSON.stringify([index, [...errors, ...warnings].map(({ message }) => message)]),
+    signature: JSON.stringify([index, messagesOf([...errors, ...warnings])]),
     isWarning: errors.length === 0 && phase !== 'restless' && controller === 'ready',
   };
-};
-
-/** Finds the objects whose last write was invalid, although no clean run had such a write. */
-function findRejected(requests: readonly RequestRecord[], baseline: Baseline): Difference[] {
-  const lastWrites = new Map(
-    requests
-      .filter(({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404)
-      .map((record) => [formatKey(record.kind, record.namespace, record.name), record]),
-  );
-  const isUsual = ({ path, code }: RequestRecord): boolean =>
-    baseline.requests.some((record) => record.path === path && record.code === code);
-  return [...lastWrites]
-    .filter(([, record]) => isRejected(record) && !isUsual(record))
-    .map(([object, { verb, message = '' }]) => ({
-      type: 'rejected',
-      object,
-      message: `${object}: ${verb} was rejected: ${message}`,
-    }));
 }

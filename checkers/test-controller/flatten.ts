@@ -35,6 +35,10 @@ const droppedPaths = new Set([
 const zoneLabelPath = 'metadata.labels["topology.kubernetes.io/zone"]';
 const ownGenerationPath = /^status\.(?:conditions\[[^\]]*\]\.)?observedGeneration$/;
 
+/** These replace an object's `observedGeneration`, whose number depends on the history. */
+export const currentGeneration = '<current>';
+export const outdatedGeneration = '<outdated>';
+
 /** The path of a list with this suffix holds each unnamed item with all of its fields. */
 export const wholeItemsSuffix = '[*] as a whole';
 
@@ -65,7 +69,10 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
       return members.flatMap(([name, member]) => visit(joinPath(path, name), member));
     }
     if (ownGenerationPath.test(path))
-      return leaf(path, value === object.metadata.generation ? '<current>' : '<outdated>');
+      return leaf(
+        path,
+        value === object.metadata.generation ? currentGeneration : outdatedGeneration,
+      );
     const isCounter = /\.(?:observedGeneration|resourceVersion)$/.test(path);
     return leaf(path, isCounter ? '<number>' : stringifyJson(value));
   }

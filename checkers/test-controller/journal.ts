@@ -1,6 +1,6 @@
 // Derives the history of each object from the recorder: who wrote it, and which fields changed.
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import {
   isKind,
@@ -10,6 +10,7 @@ import {
   type ClusterRecorder,
 } from '../recorder.js';
 import { changedPaths, flatten } from './flatten.js';
+import { isLock } from './leader-lock.js';
 import { isIgnored, stepUser, type IgnoreRule } from './scenario.js';
 
 /** The history of one UID. */
@@ -48,24 +49,12 @@ export interface JournalOptions {
   readonly ignore: readonly IgnoreRule[];
   readonly resources: readonly Resource[];
   readonly commands: readonly string[];
+  readonly nowMs: number;
   /** The start of the current step, on the recorder's clock. */
   readonly stepStartMs: number;
 }
 
 export const wholeObject = '*';
-/** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */
-export const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
-export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
-
-/** Leader election records are renewed all the time, so they are not compared. */
-export function isLock(record: ObjectRecord): boolean {
-  const isHeld = ({ metadata, spec }: KubeObject): boolean =>
-    isKind(record, leaseKind)
-      ? isJsonObject(spec) && ('holderIdentity' in spec || 'renewTime' in spec)
-      : record.group === '' && metadata.annotations?.[leaderAnnotation] !== undefined;
-  // A restart removes the annotation, but one of the first writes has it.
-  return isHeld(record.latest) || record.writes.slice(0, 3).some(({ object }) => isHeld(object));
-}
 
 const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
   group,
@@ -119,7 +108,7 @@ export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions)
     ),
   ]);
   return {
-    timeMs: Date.now(),
+    timeMs: options.nowMs,
     histories: records.map((record) => ({
       ...historyOf(record, recorder, options),
       hasOwnStatus: [...statusKinds].some((kind) => isKind(kind, record)),

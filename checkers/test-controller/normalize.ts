@@ -2,65 +2,10 @@
 // addresses and Nodes that the simulation chose.
 import { dayMs } from '../../runtime/time-units.js';
 import { append } from '../append.js';
-import { flatten, isStatusPath, type Fields } from './flatten.js';
+import { flatten, isStatusPath } from './flatten.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
 import { isIgnored, type IgnoreRule } from './scenario.js';
-
-/** The objects that have the same kind and name, once generated names are reduced to a prefix. */
-export interface ObjectGroup {
-  /** All that have existed so far. */
-  readonly histories: readonly ObjectHistory[];
-  /** The UIDs of the objects that exist. */
-  readonly uids: readonly string[];
-  readonly isTouched: boolean;
-  /** Whether the names hold the current time, as those of a CronJob's Jobs do. */
-  readonly isScheduled: boolean;
-  /** The fields of all existing objects together. They are computed on first use. */
-  fields(): Fields;
-  /** How often the controller has changed each field. */
-  changes(): ReadonlyMap<string, number>;
-}
-
-export interface State {
-  /** The key is the kind and the name, as in `Pod default/web-*`. */
-  readonly objects: ReadonlyMap<string, ObjectGroup>;
-  readonly commands: ReadonlySet<string>;
-}
-
-export const isGeneratedKey = (key: string): boolean => key.includes('*');
-
-/**
- * Learns from several runs which strings are partly random, such as names with a hash of a UID.
- * Returns a function that reduces those to their common prefix and `*`, and keeps all others.
- */
-export function learnRandomSuffixes(
-  runs: readonly (readonly string[])[],
-): (text: string) => string {
-  const counts = new Map<string, number>();
-  for (const run of runs)
-    for (const text of new Set(run)) counts.set(text, (counts.get(text) ?? 0) + 1);
-  // A string that occurs in only one run is partly random.
-  const [first = [], ...others] = runs.map((run) => run.filter((text) => counts.get(text) === 1));
-  const candidates = first.map((text) => {
-    const lengths = others.map((run) =>
-      run.reduce((longest, other) => Math.max(longest, commonLength(text, other)), 0),
-    );
-    // The prefix that all runs share is cut back to its last separator.
-    return /^.*[-./["]/.exec(text.slice(0, Math.min(...lengths)))?.[0] ?? '';
-  });
-  const prefixes = [...new Set(candidates)].filter((prefix) => prefix !== '');
-  prefixes.sort((a, b) => b.length - a.length);
-  return (text) => {
-    const prefix = prefixes.find((candidate) => text.startsWith(candidate));
-    return prefix === undefined || (counts.get(text) ?? 0) > 1 ? text : `${prefix}*`;
-  };
-}
-
-function commonLength(a: string, b: string): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length++;
-  return length;
-}
+import { formatKey, isGeneratedKey, nameInKey, type ObjectGroup, type State } from './state.js';
 
 const uidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 const timestampPattern = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d)?/g;
@@ -84,9 +29,6 @@ function replaceCurrentTimes(text: string, nowMs: number, replacement: string): 
 
 export const findTimestamps = (text: string): string[] => text.match(timestampPattern) ?? [];
 
-export const formatKey = (kind: string, namespace: string | undefined, name: string): string =>
-  `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
-
 export function keyOf({ kindName, latest }: ObjectHistory, nowMs: number): string {
   const { namespace, name = '', generateName } = latest.metadata;
   // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
@@ -94,8 +36,6 @@ export function keyOf({ kindName, latest }: ObjectHistory, nowMs: number): strin
   const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
   return replaceCurrentTimes(key.replace(uidPattern, '*'), nowMs, '*');
 }
-
-export const nameInKey = (key: string): string => /[^ /]*$/.exec(key)?.[0] ?? '';
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];

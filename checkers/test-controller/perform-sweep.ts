@@ -3,10 +3,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
+import { systemClock } from '../../runtime/clock.js';
 import { CleanRunCache } from './clean-cache.js';
 import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
 import { formatReplayCommand, type Invocation } from './replay-command.js';
-import { Sweep, type KeptRun, type SweepOptions } from './sweep.js';
+import type { KeptRun } from './run-pool.js';
+import { Sweep, type SweepOptions } from './sweep.js';
 import type { TestControllerReport } from './types.js';
 
 export interface SweepHooks {
@@ -35,11 +38,15 @@ export async function performSweep(
     accept: options.accept,
     failOnWarning: options.failOnWarning,
     failOnNote: options.failOnNote,
-    cache: cacheDirectory === undefined ? undefined : new CleanRunCache(cacheDirectory, inputs),
+    cache:
+      cacheDirectory === undefined
+        ? undefined
+        : new CleanRunCache(cacheDirectory, inputs, systemClock),
     replay: options.replay,
     budgetMs: options.timeBudgetMs,
     parallel: chooseParallelism(options, inputs),
-    replayCommand: formatReplayCommand.bind(undefined, invocation),
+    replayCommand: (id, usesDefaultTimeout) =>
+      formatReplayCommand(invocation, id, usesDefaultTimeout),
     onRunEnd: hooks.onRunEnd,
     keepsFailedRun: inspectFailedRun !== undefined,
     onProgress: hooks.onProgress ?? (() => undefined),
@@ -49,9 +56,9 @@ export async function performSweep(
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
   process.on('exit', cleanUp);
-  const sweep = new Sweep({ ...inputs, directory, signal }, sweepOptions);
+  const sweep = new Sweep({ ...inputs, clock: systemClock, directory, signal }, sweepOptions);
   try {
-    const report = await sweep.perform();
+    const report = await keepProcessAlive(sweep.perform());
     await hooks.onReport?.(report);
     if (sweep.kept !== undefined) await inspectFailedRun?.(sweep.kept);
     return report;

@@ -7,10 +7,11 @@ import { isKind } from '../recorder.js';
 import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import { isWatch, resourceNameOf } from './request-records.js';
-import { findMasked, groupOf } from './compare.js';
+import { findMasked } from './compare.js';
 import { stepFaultTypes, writeFaultTypes, type FaultType, type RunType } from './fault-types.js';
 import { wholeObject, type ObjectHistory } from './journal.js';
 import type { Step } from './scenario.js';
+import { groupOf } from './state.js';
 import {
   findTargets,
   findWrites,

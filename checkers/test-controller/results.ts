@@ -1,6 +1,7 @@
 // Collects the findings, warnings and notes of all runs.
 import { causesFailure, type FailOptions, type Note } from '../report.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
+import type { Subject } from './difference.js';
 import type { Exit } from './controller-process.js';
 import { findLastError } from './evidence.js';
 import type { PlannedRun } from './plan.js';
@@ -12,14 +13,15 @@ export const cleanRunId = 'clean';
 export const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
 
-export interface Problem extends Omit<
+/** A finding, before it is tied to its run. */
+export interface Failure extends Omit<
   ControllerFinding,
   'run' | 'fault' | 'replay' | 'group' | 'hint'
 > {
   /** Whether the controller might have recovered with the default timeout. */
   readonly mayBeWaiting?: boolean;
   /** The objects and fields that differ, without their values. */
-  readonly subjects: readonly string[];
+  readonly subjects: readonly Subject[];
 }
 
 export interface ResultOptions extends FailOptions {
@@ -30,7 +32,8 @@ export interface ResultOptions extends FailOptions {
 
 export class Results {
   readonly #options: ResultOptions;
-  readonly #problems: { planned: PlannedRun | undefined; problem: Problem }[] = [];
+  readonly #failures: { planned: PlannedRun | undefined; failure: Failure }[] = [];
+  /** Both are by message, because many runs can have the same one. */
   readonly #warnings = new Map<string, ControllerWarning>();
   readonly #notes = new Map<string, Note>();
 
@@ -55,8 +58,9 @@ export class Results {
     );
   }
 
-  addProblem(planned: PlannedRun | undefined, problem: Problem): void {
-    this.#problems.push({ planned, problem });
+  /** @param planned Undefined for a failure in a clean run. */
+  addFailure(planned: PlannedRun | undefined, failure: Failure): void {
+    this.#failures.push({ planned, failure });
   }
 
   addWarning({ type, message, lastError }: Omit<ControllerWarning, 'runs'>, id = cleanRunId): void {
@@ -85,6 +89,11 @@ export class Results {
     }
   };
 
+  readonly addScheduledWork = (object: string): void => {
+    const message = `${object} was created in only some runs; assuming that its schedule was due in those`;
+    this.addNote({ assumption: 'scheduled-work', message });
+  };
+
   addNote(note: Note): void {
     this.#notes.set(note.message, { ...note, ...this.#acceptance(note.assumption, note.message) });
   }
@@ -96,11 +105,11 @@ export class Results {
   /** Returns the findings in the order of the plan. */
   findings(plan: readonly PlannedRun[]): ControllerFinding[] {
     const rankOf = (planned?: PlannedRun): number => plan.findIndex(({ id }) => id === planned?.id);
-    const sorted = this.#problems.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
+    const sorted = this.#failures.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
     const groups = new Map<string, number>();
     let groupCount = 0;
     return sorted.map(
-      ({ planned, problem: { subjects, type, summary, mayBeWaiting, ...rest } }) => {
+      ({ planned, failure: { subjects, type, summary, mayBeWaiting, ...rest } }) => {
         const run = planned?.id ?? cleanRunId;
         // One bug shows in the same fields with other values, and at the same write in other steps.
         const keys = [JSON.stringify([type === 'never-at-rest', subjects])];

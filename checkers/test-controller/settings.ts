@@ -1,5 +1,6 @@
 // The settings that all runs of a sweep share, and the errors that end a run or the sweep.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { Note } from '../report.js';
 import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
@@ -13,11 +14,13 @@ export interface ServiceAccountRef {
   readonly name: string;
 }
 
+/** What the user's options and files say. The clean runs depend on nothing else. */
 export interface Inputs {
   /** The controller's command, with its placeholders. */
   readonly command: readonly string[];
   /** The command of the version to upgrade from. */
   readonly upgradeFrom?: readonly string[] | undefined;
+  /** The manifests that each run installs first. */
   readonly setup: readonly SourceManifest[];
   /** Defined if the command stands in for a container. */
   readonly pod?: PodPlan | undefined;
@@ -28,13 +31,16 @@ export interface Inputs {
   readonly serviceAccount: ServiceAccountRef | undefined;
   readonly simulatedNodes: number;
   readonly podBehaviorFile: string | undefined;
+  /** The idle time without activity after which a step of a clean run is finished. */
   readonly quietMs: number;
+  /** The idle time that the controller has to finish a step. */
   readonly timeoutMs: number;
   /** The timeout after a stalled watch. */
   readonly stallTimeoutMs: number;
 }
 
 export interface Settings extends Inputs {
+  readonly clock: Clock;
   /** A temporary directory, in which each run creates its own. */
   readonly directory: string;
   /** Aborts on Ctrl-C, and when the time budget is spent. */

@@ -1,5 +1,6 @@
 // Judges a step of a run with a fault. These are pure functions of what the run has observed.
-import { isCorrectable, type Difference } from './compare.js';
+import { isCorrectable, type Difference } from './difference.js';
+import { seconds } from './stopwatch.js';
 import type { ControllerFindingType } from './types.js';
 
 /** Once a step without a fault has its expected result, there is little reason to wait. */
@@ -21,6 +22,7 @@ export interface Limits {
   readonly maxWrites: number;
 }
 
+/** A `restless` controller is still writing at the timeout, far more often than in a clean run. */
 export type Phase = 'working' | 'quiet' | 'timed-out' | 'restless';
 
 export function phaseOf(progress: Progress, limits: Limits): Phase {
@@ -43,8 +45,10 @@ export interface Observation {
   readonly warnings: readonly Difference[];
 }
 
-export type Verdict =
-  | { readonly type: 'wait' | 'passed' | 'warning' | 'never-fired' | 'never-ready' }
+export type StepVerdict =
+  | { readonly type: 'wait' | 'passed' | 'warning' }
+  /** The attempt is inconclusive: the fault, or the controller, never got its chance. */
+  | { readonly type: 'never-fired' | 'never-ready' }
   | { readonly type: 'finding'; readonly finding: ControllerFindingType };
 
 /** What the controller has done and cannot undo, from the most to the least telling. */
@@ -55,23 +59,54 @@ const permanentFindings = [
   ['changes', 'different-end-state'],
 ] as const;
 
-export function judgeStep(observation: Observation): Verdict {
+export function judgeStep(observation: Observation): StepVerdict {
   const { phase, fault, controller, errors, warnings } = observation;
-  const finding = (type: ControllerFindingType): Verdict => ({ type: 'finding', finding: type });
+  const finding = (type: ControllerFindingType): StepVerdict => ({
+    type: 'finding',
+    finding: type,
+  });
   const hasTimedOut = phase !== 'quiet';
   const isAsExpected = ![...errors, ...warnings].some(isCorrectable);
   // The state proves nothing until the fault has fired.
-  if (fault !== 'fired')
-    return { type: hasTimedOut || (isAsExpected && fault === 'overdue') ? 'never-fired' : 'wait' };
+  if (fault !== 'fired') {
+    const hasFinishedWithoutFault = isAsExpected && fault === 'overdue';
+    return { type: hasTimedOut || hasFinishedWithoutFault ? 'never-fired' : 'wait' };
+  }
   if (phase === 'restless') return finding('never-at-rest');
   for (const [type, permanent] of permanentFindings)
     if (errors.some((error) => error.type === type)) return finding(permanent);
   if (isAsExpected && controller === 'ready') return { type: 'passed' };
   if (!hasTimedOut) return { type: 'wait' };
+  // The timeout has passed, and the state is still wrong or the controller not ready.
   if (controller === 'crash-looping') return finding('no-recovery');
   if (isAsExpected) return { type: 'never-ready' };
   if (errors.length === 0) return { type: 'warning' };
   if (errors.some(({ type }) => type === 'rejected')) return finding('rejected-in-upgrade');
   if (errors.every(({ type }) => type === 'skipped')) return finding('skipped-work');
   return finding(observation.hasResumed ? 'different-end-state' : 'no-recovery');
+}
+
+/** Returns the first line of a finding. `lastExit` is a text such as `exited with code 1`. */
+export function summarize(
+  type: ControllerFindingType,
+  { controller, errors }: Observation,
+  { timeoutMs, lastExit }: { readonly timeoutMs: number; readonly lastExit: string | undefined },
+): string {
+  const timeout = seconds(timeoutMs);
+  if (type === 'no-recovery' && controller === 'crash-looping')
+    return `no recovery: the controller keeps exiting (it ${lastExit ?? 'exited'})`;
+  if (type === 'different-end-state' && errors.some((error) => error.type === 'changes'))
+    return 'a value was generated again';
+  const summaries: Record<ControllerFindingType, string> = {
+    'different-end-state': `different end state after ${timeout}`,
+    'no-recovery': `no recovery within ${timeout}`,
+    'extra-creations': 'extra creations or deletions',
+    'never-at-rest': 'the controller never comes to rest',
+    'writes-after-restart': 'the controller wrote after a restart, although nothing had changed',
+    'skipped-work': `work of the clean runs was not done within ${timeout}`,
+    'replaced-in-upgrade': 'the upgrade replaced what the old version had created',
+    'rejected-in-upgrade': 'a write of the new version is rejected',
+    'denied-request': 'RBAC denied a request',
+  };
+  return summaries[type];
 }

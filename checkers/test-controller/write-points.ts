@@ -7,10 +7,10 @@ import { matchesRequest } from '../../cluster/test-controls/match.js';
 import { append } from '../append.js';
 import type { Baseline } from './baseline.js';
 import { resourceNameOf } from './request-records.js';
-import type { Checkpoint } from './clean-run.js';
+import type { Checkpoint } from './clean-step.js';
 import { flatten } from './flatten.js';
 import type { ObjectHistory } from './journal.js';
-import { formatKey, nameInKey } from './normalize.js';
+import { formatKey, nameInKey } from './state.js';
 
 /** A write is named by its verb, resource and name, because its position is not repeatable. */
 export interface WritePoint {

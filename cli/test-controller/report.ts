@@ -5,7 +5,7 @@ import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/evidence.js';
 import { append } from '../../checkers/append.js';
 import { pluralize, type Coverage } from '../../checkers/report.js';
-import { seconds } from '../../checkers/test-controller/run.js';
+import { seconds } from '../../checkers/test-controller/stopwatch.js';
 import type {
   ControllerFinding as Finding,
   ControllerWarning,

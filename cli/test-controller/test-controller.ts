@@ -5,7 +5,7 @@ import { flagOf, flagOptions, resolveOptions } from '../../checkers/test-control
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
 import { MissingProgramError } from '../../checkers/test-controller/setup.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
-import type { KeptRun } from '../../checkers/test-controller/sweep.js';
+import type { KeptRun } from '../../checkers/test-controller/run-pool.js';
 import type { TestControllerOptions } from '../../checkers/test-controller/types.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';

@@ -16,6 +16,7 @@ import {
   type KeyPair,
 } from '../../../apiserver/pki/certificates.js';
 import { validity } from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
 import { clientConfigsOf } from '../webhooks.js';
 
 const caName = 'frontdesk-cert-manager';
@@ -59,7 +60,7 @@ export function issueCertificates(objects: readonly KubeObject[]): KubeObject[] 
       secret = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/tls' };
       newSecrets.push(secret);
     }
-    ca ??= createCa(caName, validity(Date.now(), validDays));
+    ca ??= createCa(caName, validity(systemTimeMs(), validDays));
     Object.assign(getOrCreateObject(secret, 'stringData'), issue(certificate, ca));
     for (const object of objects.filter((it) => asksForCa(it, certificate)))
       for (const config of clientConfigsOf(object))
@@ -105,7 +106,7 @@ function issue(certificate: KubeObject, ca: KeyPair): Record<string, string> {
     publicKey: publicKey.export({ format: 'der', type: 'spki' }),
     usages: usages.length > 0 ? usages : defaultUsages,
     isCa: spec['isCA'] === true,
-    validity: validity(Date.now(), validDays),
+    validity: validity(systemTimeMs(), validDays),
   });
   return { 'tls.crt': signed, 'tls.key': key.toString(), 'ca.crt': ca.certificate };
 }

@@ -8,6 +8,7 @@ import { loadSources } from '../../../cluster/server/initial-objects/manifests.j
 import { readSample } from '../../../checkers/test-controller/samples.js';
 import { scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
 import { Run } from '../../../checkers/test-controller/run.js';
+import { systemClock } from '../../../runtime/clock.js';
 import { median, type Case } from '../case.js';
 
 /** Times what a run does besides waiting for the controller: set-up, steps, snapshots and shutdown. */
@@ -24,6 +25,7 @@ async function measureOverheadMs(directory: string, count: number): Promise<numb
     quietMs: 0,
     timeoutMs: 60_000,
     stallTimeoutMs: 0,
+    clock: systemClock,
     directory,
     signal: new AbortController().signal,
   };

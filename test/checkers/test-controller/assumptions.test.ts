@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../checkers/test-controller/assumptions.js';
 import { findGaps } from '../../../checkers/test-controller/clean-remarks.js';
-import { compare, writesBetween } from '../../../checkers/test-controller/compare.js';
+import { writesBetween } from '../../../checkers/test-controller/compare-work.js';
+import { compare } from '../../../checkers/test-controller/compare.js';
 import { planRuns } from '../../../checkers/test-controller/plan.js';
 import { baselineOf, object, snapshotOf } from './snapshots.js';
 
@@ -38,7 +39,7 @@ function judge({ clean, actual, before, fault = 'crash', span, hidesUpdate, peri
     hidesUpdate,
     state,
     before: earlier,
-    periodicWrites: new Set(periodic),
+    periodicWrites: periodic,
   });
   return [...errors.map(() => 'error'), ...[...warnings, ...notes].map(({ type }) => type)];
 }
@@ -97,7 +98,7 @@ it.each([
       clean: [widget({})],
       before: [widget({})],
       actual: changed('spec.a'),
-      periodic: ['Widget default/w: spec.a was changed'],
+      periodic: [{ object: 'Widget default/w', field: 'spec.a' }],
     },
     { actual: changed('spec.b') },
   ],

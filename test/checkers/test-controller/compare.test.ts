@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { compare, compareWork, findMasked } from '../../../checkers/test-controller/compare.js';
+import { compareWork } from '../../../checkers/test-controller/compare-work.js';
+import { compare, findMasked } from '../../../checkers/test-controller/compare.js';
 import { baselineOf, nowMs, object, snapshotOf } from './snapshots.js';
 
 /** `clean` builds the objects of the runs 0 to 2, and `faulty` those of run 3. */

@@ -11,7 +11,13 @@ it.each([[['--timeout', '1s']], [['--timeout=1s']]])(
   (args) => {
     const invocation = { options: { command: ['manager'] }, args: [...args, '-f', 'crd.yaml'] };
     const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
-    results.addProblem(undefined, { differences: [], requests: [], log: [], mayBeWaiting: true });
+    results.addFailure(undefined, {
+      subjects: [],
+      differences: [],
+      requests: [],
+      log: [],
+      mayBeWaiting: true,
+    });
     const [{ replay, hint }] = results.findings([]);
     expect(replay).toBe(
       'frontdesk test-controller --timeout 1s -f crd.yaml --replay clean -- manager',

@@ -1,15 +1,18 @@
-// Runs the scenario without faults, and records the state after each step.
+// Performs one step of a run without a fault, and records its result. If the controller does not
+// finish the step, the error says why.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
 import { unmetConditions } from './actions.js';
-import type { Difference } from './compare.js';
+import type { Difference } from './difference.js';
 import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
-import { seconds, Stopwatch, type Run } from './run.js';
+import type { Run } from './run.js';
 import type { Step } from './scenario.js';
 import { findSetupHints } from './setup-hints.js';
 import { InconclusiveError } from './settings.js';
+import { seconds, Stopwatch } from './stopwatch.js';
 
+/** The result of one step of a clean run. */
 export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
@@ -18,6 +21,7 @@ export interface Checkpoint {
   readonly streamedResources: readonly string[];
   /** Its latest output. */
   readonly log: readonly string[];
+  /** The idle time that the step took, and the number of the controller's writes in it. */
   readonly idleMs: number;
   readonly writeCount: number;
 }
@@ -30,7 +34,7 @@ const manyChanges = 4;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
-  const afterId = run.lastRequestId;
+  const afterId = run.tracker.lastId;
   await run.perform(step);
   const { quietMs, timeoutMs } = run.settings;
   const stopwatch = new Stopwatch(run);
@@ -38,12 +42,12 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
     await run.tick();
     checkProcess(run, stopwatch);
     // The start step needs a shorter quiet period once the controller has started its watches.
-    const isStarted = step.action.type === 'start' && run.watches().length > 0;
+    const isStarted = step.action.type === 'start' && run.tracker.watches().length > 0;
     const isQuiet = run.quietMs >= (isStarted ? quietMs / 3 : quietMs);
-    const isExpired =
-      stopwatch.idleMs >= timeoutMs + quietMs ||
-      (stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites && !isQuiet);
-    if ((isQuiet || isExpired) && run.isConnected) {
+    const isLooping =
+      !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites;
+    const isExpired = isLooping || stopwatch.idleMs >= timeoutMs + quietMs;
+    if ((isQuiet || isExpired) && run.tracker.isConnected) {
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) break;
       if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
@@ -51,22 +55,29 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
     stopwatch.checkProgress(timeoutMs);
   }
   const { idleMs, writeCount } = stopwatch;
-  const { streamedResources, controller } = run;
-  const [snapshot, requests] = [await run.snapshot(), run.requests(afterId)];
-  return { snapshot, requests, streamedResources, log: [...controller.log], idleMs, writeCount };
+  const snapshot = await run.snapshot();
+  return {
+    snapshot,
+    requests: run.requests(afterId),
+    streamedResources: run.tracker.streamedResources,
+    log: [...run.controller.log],
+    idleMs,
+    writeCount,
+  };
 }
 
+/** @throws InconclusiveError if the controller does not start, does not connect, or keeps exiting. */
 function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
-  const exit = exits.at(-1)?.description;
-  const hasConnected = run.lastRequestId > 0;
+  const exit = exits.at(-1);
+  const hasConnected = run.tracker.lastId > 0;
   const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
     const when = hasConnected
       ? `, and has now exited ${exits.length} times`
       : ' before it connected';
-    const suffix = exit.startsWith('could not') ? '' : when;
-    throw new InconclusiveError(`the controller ${exit}${suffix}`, hints());
+    const suffix = exit.hadStarted ? when : '';
+    throw new InconclusiveError(`the controller ${exit.description}${suffix}`, hints());
   }
   const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
   if (!hasConnected && stopwatch.idleMs >= limitMs)

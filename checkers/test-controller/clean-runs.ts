@@ -1,0 +1,145 @@
+// Performs the runs without a fault: three at the start of a sweep, which form the baseline, and a
+// longer one for each step at which a run with a fault deviates.
+import assert from 'node:assert/strict';
+import { sleep } from '../../runtime/clock.js';
+import type { Baseline } from './baseline.js';
+import {
+  checkActivity,
+  performCleanStep,
+  waitForLateWrites,
+  type Checkpoint,
+} from './clean-step.js';
+import { collectEvidence } from './evidence.js';
+import type { RunPool } from './run-pool.js';
+import type { Run } from './run.js';
+import { describeStep, type Step } from './scenario.js';
+import { DiagnosisError, InconclusiveError, type Settings } from './settings.js';
+import { groupOf, type State } from './state.js';
+import { seconds } from './stopwatch.js';
+import type { Evidence } from './types.js';
+
+export interface CleanRunsDeps {
+  readonly settings: Settings;
+  readonly pool: RunPool;
+  readonly isParallel: boolean;
+  readonly onProgress: (line: string) => void;
+  /** Is called with an object that a schedule has created. */
+  readonly onScheduledWork: (object: string) => void;
+}
+
+/** A clean run that has waited for the whole timeout after its last step. */
+interface LongRun {
+  readonly step: Step;
+  readonly checkpoints: readonly Checkpoint[];
+  /** The state after the wait. */
+  readonly state: State;
+  /** The longest idle time that was followed by a change. */
+  readonly longestPauseMs: number;
+  readonly evidence: Evidence;
+}
+
+const cleanRunCount = 3;
+/** The last clean run starts later, so that values with the current second differ among them. */
+const lateStartMs = 1100;
+
+export class CleanRuns {
+  readonly #deps: CleanRunsDeps;
+  /** The long runs that have been started, by the index of their last step. */
+  readonly #longRuns = new Map<number, Promise<LongRun>>();
+  readonly #addedLongRuns = new Set<LongRun>();
+
+  constructor(deps: CleanRunsDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Returns the checkpoints of the first clean runs. `inspect` is called at the end of each.
+   * @throws DiagnosisError if the controller does not get through the scenario.
+   */
+  async performAll(inspect: (run: Run) => Promise<void>): Promise<Checkpoint[][]> {
+    const { settings, isParallel, onProgress } = this.#deps;
+    onProgress(`Running the scenario ${cleanRunCount} times without faults`);
+    const runs: Checkpoint[][] = [];
+    const perform = async (position: number): Promise<void> => {
+      if (isParallel && position === cleanRunCount - 1)
+        await sleep(settings.clock, lateStartMs, settings.signal);
+      await this.#perform(settings.scenario.steps, async (run, checkpoints) => {
+        checkActivity(run);
+        await inspect(run);
+        runs.push(checkpoints);
+        onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
+      });
+    };
+    await Promise.all(Array.from({ length: cleanRunCount }, (_, position) => perform(position)));
+    return runs;
+  }
+
+  /**
+   * A fault can merely bring forward what the controller would do later, as after `RequeueAfter`.
+   * One clean run for each step that deviates therefore waits for the whole timeout.
+   */
+  startLongRun(baseline: Baseline, index: number): Promise<LongRun> {
+    const started = this.#longRuns.get(index) ?? this.#performLongRun(baseline, index);
+    this.#longRuns.set(index, started);
+    return started;
+  }
+
+  /**
+   * Adds the long run of a step to the baseline, once.
+   * @throws DiagnosisError if it shows that the first clean runs ended the step too early.
+   */
+  async addLongRun(baseline: Baseline, index: number): Promise<void> {
+    const longRun = await this.startLongRun(baseline, index);
+    if (this.#addedLongRuns.has(longRun)) return;
+    this.#addedLongRuns.add(longRun);
+    const { step, checkpoints, state, longestPauseMs, evidence } = longRun;
+    const lateChanges = baseline.addLongRun(checkpoints, state);
+    if (lateChanges.length === 0) return;
+    const scheduled = lateChanges.find(({ object }) => groupOf(state, object).isScheduled);
+    if (scheduled !== undefined) {
+      this.#deps.onScheduledWork(scheduled.object);
+      return;
+    }
+    throw new DiagnosisError({
+      message: `without any fault: the controller went on with ${describeStep(step)} after a pause of more than ${seconds(this.#deps.settings.quietMs)}`,
+      details: [
+        `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
+        ...lateChanges.map(({ message }) => message),
+      ],
+      ...evidence,
+    });
+  }
+
+  #performLongRun(baseline: Baseline, index: number): Promise<LongRun> {
+    const { scenario, timeoutMs } = this.#deps.settings;
+    const step = scenario.steps[index];
+    assert(step);
+    return this.#perform(scenario.steps.slice(0, index + 1), async (run, checkpoints) => {
+      const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
+      const state = baseline.normalize(snapshot);
+      return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run, 0) };
+    });
+  }
+
+  /** Performs the steps in a new run, and then calls `atEnd` while the run is still up. */
+  #perform<T>(
+    steps: readonly Step[],
+    atEnd: (run: Run, checkpoints: Checkpoint[]) => Promise<T>,
+  ): Promise<T> {
+    const { pool, settings } = this.#deps;
+    return pool.withRun({ planned: undefined, isUrgent: true }, async (run) => {
+      const checkpoints: Checkpoint[] = [];
+      try {
+        for (const step of steps) checkpoints.push(await performCleanStep(run, step));
+        return await atEnd(run, checkpoints);
+      } catch (error) {
+        if (!(error instanceof InconclusiveError) || settings.signal.aborted) throw error;
+        pool.keepFailed(run, undefined);
+        const failedStep = steps[checkpoints.length];
+        const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
+        const message = `without any fault${place}: ${error.message}`;
+        throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });
+      }
+    });
+  }
+}

@@ -1,0 +1,134 @@
+// Compares what a controller has done, where the resulting state would not show it: a Pod that was
+// not restarted, a write after a restart, or a write that keeps being rejected.
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
+import { isMaskedIn } from './compare.js';
+import type { Difference } from './difference.js';
+import { isStatusPath } from './flatten.js';
+import {
+  countCreated,
+  formatKey,
+  groupOf,
+  isPod,
+  selectKeys,
+  type ObjectGroup,
+  type State,
+} from './state.js';
+
+/** A controller usually replaces Pods through a built-in controller, without writing them itself. */
+const isTouchedOrPod = (group: ObjectGroup): boolean => group.isTouched || isPod(group);
+
+/** Finds the work of one step that every clean run did, and this run did not. */
+export function compareWork(cleanStates: readonly State[], state: State): Difference[] {
+  const objects = selectKeys(cleanStates, isTouchedOrPod).flatMap((object): Difference[] => {
+    const clean = cleanStates.map((each) => groupOf(each, object));
+    const skipped = describeSkippedWork(clean, groupOf(state, object));
+    return skipped.map((text) => ({ type: 'skipped', object, message: `${object}: ${text}` }));
+  });
+  return [...objects, ...compareCommands(cleanStates, state)];
+}
+
+/** Counts the objects that are older than the current step, and still exist. */
+const countSurvivors = ({ histories }: ObjectGroup): number =>
+  histories.filter(({ exists, isNew }) => exists && !isNew).length;
+
+const hasNewObject = ({ histories }: ObjectGroup): boolean =>
+  histories.some(({ isNew, hadDeletedOwner }) => isNew && !hadDeletedOwner);
+
+function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup): string[] {
+  const isCompared = clean.some(({ isTouched }) => isTouched);
+  const hasOtherCount = clean.some(({ uids }) => uids.length !== actual.uids.length);
+  // `compare` reports this.
+  if (isCompared && hasOtherCount) return [];
+  if (clean.every((group) => countSurvivors(group) < countSurvivors(actual)))
+    return ['was not replaced'];
+  if (isCompared && clean.every(hasNewObject) && !hasNewObject(actual))
+    return ['was never created'];
+  return [];
+}
+
+function compareCommands(cleanStates: readonly State[], state: State): Difference[] {
+  const known = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
+  const expected = known.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
+  const missing = expected
+    .filter((command) => !state.commands.has(command))
+    .map((object): Difference => ({ type: 'skipped', object, message: `${object} was not run` }));
+  // If the commands of the clean runs vary, those of this run can, too.
+  if (known.length > expected.length) return missing;
+  const additional = [...state.commands]
+    .filter((command) => !known.includes(command))
+    .map((object): Difference => {
+      return { type: 'command', object, message: `${object} ran only in this run` };
+    });
+  return [...missing, ...additional];
+}
+
+/** Returns the fields that the controller has changed between two states of one run. */
+const fieldsChangedBetween = (before: ObjectGroup, after: ObjectGroup): string[] =>
+  [...after.changes()]
+    .filter(([field, count]) => count > (before.changes().get(field) ?? 0))
+    .map(([field]) => field);
+
+/** Lists what the controller has created, deleted or changed between two states of one run. */
+export function writesBetween(before: State, after: State): Difference[] {
+  return selectKeys([after], ({ isTouched }) => isTouched).flatMap((object): Difference[] => {
+    const earlier = groupOf(before, object);
+    const later = groupOf(after, object);
+    const write = (text: string, field?: string): Difference => ({
+      type: 'write',
+      object,
+      field,
+      message: `${object}: ${text}`,
+    });
+    if (countCreated(later) > countCreated(earlier)) return [write('was created')];
+    if (later.uids.length < earlier.uids.length) return [write('was deleted')];
+    return fieldsChangedBetween(earlier, later).map((it) => write(`${it} was changed`, it));
+  });
+}
+
+/** Lists the Pods and the random values that an upgrade has replaced, and the recreated objects. */
+export function findReplaced(
+  cleanStates: readonly State[],
+  before: State,
+  after: State,
+): Difference[] {
+  return selectKeys([before], isTouchedOrPod).flatMap((object): Difference[] => {
+    const earlier = groupOf(before, object);
+    const later = groupOf(after, object);
+    if (earlier.uids.some((uid) => !later.uids.includes(uid))) {
+      const hasSuccessor = later.uids.some((uid) => !earlier.uids.includes(uid));
+      if (!hasSuccessor && !isPod(earlier)) return [];
+      return [{ type: 'replaced', object, message: `${object}: was replaced` }];
+    }
+    const clean = cleanStates.map((state) => groupOf(state, object));
+    const wasRandomValue = (field: string): boolean =>
+      earlier.fields().has(field) && !isStatusPath(field) && isMaskedIn(clean, field);
+    return fieldsChangedBetween(earlier, later)
+      .filter(wasRandomValue)
+      .map((field) => {
+        const message = `${object}: ${field} was generated again`;
+        return { type: 'replaced', object, field, message };
+      });
+  });
+}
+
+/** Finds the objects whose last write was invalid, although no clean run had such a write. */
+export function findRejected(
+  requests: readonly RequestRecord[],
+  cleanRequests: readonly RequestRecord[],
+): Difference[] {
+  const lastWrites = new Map(
+    requests
+      .filter(({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404)
+      .map((record) => [formatKey(record.kind, record.namespace, record.name), record]),
+  );
+  const isUsual = ({ path, code }: RequestRecord): boolean =>
+    cleanRequests.some((record) => record.path === path && record.code === code);
+  return [...lastWrites]
+    .filter(([, record]) => isRejected(record) && !isUsual(record))
+    .map(([object, { verb, message = '' }]) => ({
+      type: 'rejected',
+      object,
+      message: `${object}: ${verb} was rejected: ${message}`,
+    }));
+}

@@ -1,0 +1,64 @@
+// The ways in which a run can differ from the clean runs.
+
+/** These describe the present state, which the controller can still correct. */
+const correctableTypes = [
+  /** The number of existing objects differs. */
+  'count',
+  'field',
+  /** A wait condition does not hold. */
+  'condition',
+  /** An object was not replaced, deleted or created, or a command was not run. */
+  'skipped',
+  /** The last write to an object was rejected. */
+  'rejected',
+] as const;
+
+/** These describe what the controller has done, and cannot undo. */
+type PermanentType =
+  /** More objects have been created. */
+  | 'surplus'
+  /** A masked field has changed more often. */
+  | 'changes'
+  /** A write followed a restart. */
+  | 'write'
+  /** An upgrade replaced an object. */
+  | 'replaced'
+  /** It ran a command that no clean run ran. */
+  | 'command';
+
+export type DifferenceType = (typeof correctableTypes)[number] | PermanentType;
+
+/** What differs, without the values. */
+export interface Subject {
+  /** The object's key in a State, such as `Secret default/db`, or a command. */
+  readonly object: string;
+  /** A path such as `status.conditions[Ready].reason`. Undefined for the whole object. */
+  readonly field?: string | undefined;
+}
+
+export interface Difference extends Subject {
+  readonly type: DifferenceType;
+  /** A sentence that starts with the object. */
+  readonly message: string;
+  /** For `count` and `field`, whether this run lacks what the clean runs have, or has it in addition. */
+  readonly side?: 'missing' | 'extra' | undefined;
+  /** For `count` and `field`, the texts that the message shows. */
+  readonly actual?: string;
+  readonly expected?: string;
+  /** For `field`, the normalized values of this run and of the clean runs. Undefined means unset. */
+  readonly values?: Readonly<{ actual: string | undefined; expected: string | undefined }>;
+  /** For `surplus`, the number of additional objects, apart from those of a deleted owner. */
+  readonly excess?: number;
+}
+
+export const isCorrectable = ({ type }: Difference): boolean =>
+  correctableTypes.some((correctable) => correctable === type);
+
+export const isPermanent = (difference: Difference): boolean => !isCorrectable(difference);
+
+/** Whether one side of a field is unset, and the other an empty map or list. */
+export const isEmptyAgainstUnset = ({ values }: Difference): boolean =>
+  values !== undefined && isEmptyOrUnset(values.actual) && isEmptyOrUnset(values.expected);
+
+const isEmptyOrUnset = (value: string | undefined): boolean =>
+  value === undefined || value === '{}' || value === '[]';

@@ -1,0 +1,113 @@
+// What the implementation of a fault gets and returns, and the helpers that all of them share.
+import type {
+  FaultAction,
+  FaultHandle,
+  FaultRule,
+} from '../../apiserver/apimachinery/test-control-types.js';
+import type { PlannedRun } from './plan.js';
+import type { OnBlocked, Run } from './run.js';
+import { describeStep, type Step } from './scenario.js';
+import { InconclusiveError } from './settings.js';
+import type { State } from './state.js';
+import { Stopwatch } from './stopwatch.js';
+
+export interface FaultContext {
+  readonly run: Run;
+  readonly planned: PlannedRun;
+  /** The steps that the fault performs. */
+  readonly steps: readonly Step[];
+  /** The idle time that a start and the first of these steps take in a clean run. */
+  readonly cleanIdleMs: number;
+  /** Returns the revision just after a step's action, before the controller reacted to it. */
+  readonly revisionAfter: (index: number) => number;
+  /** Performs the step, and waits until it has had its normal result. */
+  readonly finishStep: () => Promise<void>;
+  /** Records and returns the state before a fault that follows its step. */
+  readonly recordState: () => Promise<State>;
+  /** Whether the controller has opened its watches. */
+  readonly isReady: () => boolean;
+}
+
+export interface ActiveFault {
+  /** Whether the fault has affected the controller. */
+  hasFired(): boolean;
+  /** For how long the controller must be quiet before its state is compared. */
+  readonly quietMs: number;
+}
+
+/** The run has shown that the scenario does not allow this fault. */
+export class NotApplicableError extends InconclusiveError {}
+
+export class NeverFiredError extends InconclusiveError {
+  constructor() {
+    super('the fault never applied, because the request was not sent');
+  }
+}
+
+/** The idle time in which the built-in controllers and the informers react to a write. */
+export const reactionMs = 100;
+/** A controller that is never idle does not hold a fault for longer than this many requests. */
+const maxRequestsPerWait = 300;
+
+/** For a fault to which a controller reacts at once, so that a part of the quiet period is enough. */
+export function expectPromptReaction(
+  { run }: FaultContext,
+  hasFired = (): boolean => true,
+): ActiveFault {
+  return { hasFired, quietMs: run.settings.quietMs / 3 };
+}
+
+/** For a fault after which a controller may pause, for example before it retries. */
+export function expectDelayedReaction(
+  { run }: FaultContext,
+  hasFired = (): boolean => true,
+): ActiveFault {
+  return { hasFired, quietMs: run.settings.quietMs };
+}
+
+/** Injects a rule that affects only the controller's requests. */
+export function inject(
+  { run }: FaultContext,
+  action: FaultAction,
+  rule: Partial<FaultRule> = {},
+): FaultHandle {
+  const { controls, user } = run.environment;
+  return controls.inject({ ...rule, match: { ...rule.match, user }, action });
+}
+
+/** Ticks at least once, and for as long as `isWaiting` returns true. */
+export async function waitWhile(
+  { run }: FaultContext,
+  isWaiting: (stopwatch: Stopwatch) => boolean,
+): Promise<void> {
+  const stopwatch = new Stopwatch(run);
+  do {
+    await run.tick();
+    stopwatch.checkProgress(run.settings.timeoutMs);
+  } while (isWaiting(stopwatch));
+}
+
+/** Lets idle time pass, so that the load of the machine does not decide what the controller does. */
+export const passIdleTime = (context: FaultContext, ms: number): Promise<void> =>
+  waitWhile(
+    context,
+    ({ idleMs, requestCount }) => idleMs < ms && requestCount < maxRequestsPerWait,
+  );
+
+/**
+ * Performs a step although the controller has not finished the previous one.
+ * @throws NotApplicableError if the step fails for that reason.
+ */
+export async function performEarly(
+  { run }: FaultContext,
+  step: Step,
+  onBlocked: OnBlocked,
+): Promise<void> {
+  try {
+    await run.perform(step, onBlocked);
+  } catch (error) {
+    if (!(error instanceof InconclusiveError) || run.settings.signal.aborted) throw error;
+    if (error instanceof NotApplicableError) throw error;
+    throw new NotApplicableError(`${describeStep(step)} needs the result of an earlier step`);
+  }
+}

@@ -1,0 +1,77 @@
+// Estimates idle time: the time in which the controller and the cluster could act, but do not. Every
+// timeout and quiet period of a run is measured in it. A slow machine therefore makes a run longer,
+// and does not make a busy controller look finished.
+//
+// A run samples its state in ticks. These functions decide how long the next tick lasts, and how much
+// of a finished tick counts. They read no clock and no process state.
+
+export interface IdleTime {
+  /** The idle time since the run began. */
+  readonly idleMs: number;
+  /** The idle time since the last activity, such as a change to an object. */
+  readonly quietMs: number;
+  /** The idle time since the last activity or request. A controller that polls is quiet, not silent. */
+  readonly silentMs: number;
+  /** The number of idle ticks since the last busy one. */
+  readonly idleTicks: number;
+}
+
+/** What a run has observed during one tick. */
+export interface Tick {
+  readonly elapsedMs: number;
+  /** Whether this process's event loop had nothing to do at some point. */
+  readonly hadSpareTime: boolean;
+  /** Whether the server, the simulation or the controller had work to do. */
+  readonly isBusy: boolean;
+  /** Whether something happened that a verdict can depend on. */
+  readonly hadActivity: boolean;
+  /** Whether the controller finished a request, apart from leader election and Events. */
+  readonly hadRequest: boolean;
+}
+
+export const noIdleTime: IdleTime = { idleMs: 0, quietMs: 0, silentMs: 0, idleTicks: 0 };
+
+export const shortTickMs = 25;
+const minLongTickMs = 100;
+const maxLongTickMs = 1000;
+const idleTicksUntilSteady = 8;
+const silenceUntilSteadyMs = 3000;
+
+/**
+ * A run is steady if nothing suggests that work is on its way. After a long silence it stays steady,
+ * even if background work such as a lease renewal makes single ticks busy.
+ */
+const isSteady = ({ idleTicks, silentMs }: IdleTime): boolean =>
+  idleTicks > idleTicksUntilSteady || silentMs > silenceUntilSteadyMs;
+
+/** Ticks grow with the silence, because many waiting runs would otherwise keep this process busy. */
+export function nextTickMs(time: IdleTime): number {
+  if (!isSteady(time)) return shortTickMs;
+  return Math.min(Math.max(time.silentMs / 20, minLongTickMs), maxLongTickMs);
+}
+
+/**
+ * Returns the most that the next tick can add to the idle time. A tick that ends late has been held
+ * up by other work, so only a part of the delay counts.
+ */
+export function maxIdleMsOfTick(time: IdleTime, hadSpareTime: boolean): number {
+  const plannedMs = nextTickMs(time);
+  if (isSteady(time)) return hadSpareTime ? 2 * plannedMs : plannedMs;
+  // While this process has no time to spare, a TLS handshake or an event can be waiting for it.
+  return hadSpareTime ? 1.2 * plannedMs : 0;
+}
+
+export function addTick(time: IdleTime, tick: Tick): IdleTime {
+  const { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest } = tick;
+  const addedMs = isBusy ? 0 : Math.min(elapsedMs, maxIdleMsOfTick(time, hadSpareTime));
+  const addedTicks = addedMs > 0 ? 1 : 0;
+  return {
+    idleMs: time.idleMs + addedMs,
+    quietMs: hadActivity ? 0 : time.quietMs + addedMs,
+    silentMs: hadActivity || hadRequest ? 0 : time.silentMs + addedMs,
+    idleTicks: isBusy || hadActivity ? 0 : time.idleTicks + addedTicks,
+  };
+}
+
+/** Starts a new quiet period, after something that no tick observes, such as the end of a fault. */
+export const restartQuietPeriod = ({ idleMs }: IdleTime): IdleTime => ({ ...noIdleTime, idleMs });

@@ -1,0 +1,37 @@
+// Recognizes and releases the objects in which client-go's leader election records the leader.
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { isJsonObject, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { isKind, type ObjectRecord } from '../recorder.js';
+
+export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
+/** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */
+const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
+
+/** Leader locks are renewed all the time, so they are not compared. */
+export function isLock(record: ObjectRecord): boolean {
+  const isHeld = ({ metadata, spec }: KubeObject): boolean =>
+    isKind(record, leaseKind)
+      ? isJsonObject(spec) && ('holderIdentity' in spec || 'renewTime' in spec)
+      : record.group === '' && metadata.annotations?.[leaderAnnotation] !== undefined;
+  // `releaseLocks` removes the annotation, but one of the first writes has it.
+  return isHeld(record.latest) || record.writes.slice(0, 3).some(({ object }) => isHeld(object));
+}
+
+/** Releases the locks that `user` has written, which would otherwise take 15 s to expire. */
+export async function releaseLocks(
+  client: LocalClient,
+  records: readonly ObjectRecord[],
+  user: string,
+): Promise<void> {
+  for (const record of records.filter(isLock)) {
+    if (!record.writes.some(({ request }) => request.user === user)) continue;
+    const release = isKind(record, leaseKind)
+      ? { spec: { holderIdentity: '' } }
+      : { metadata: { annotations: { [leaderAnnotation]: null } } };
+    await client.patch(record.latest, release).catch((error: unknown) => {
+      // A lock that has been deleted needs no release.
+      if (!(error instanceof ApiError)) throw error;
+    });
+  }
+}

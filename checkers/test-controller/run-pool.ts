@@ -1,0 +1,113 @@
+// Gives each attempt of a sweep a slot and a new run, and repeats it if the machine was too slow.
+import type { Environment } from './environment.js';
+import type { PlannedRun } from './plan.js';
+import { cleanRunId } from './results.js';
+import { OverloadError, Run } from './run.js';
+import { InconclusiveError, type Settings } from './settings.js';
+import { Slots } from './slots.js';
+
+export interface RunPoolOptions {
+  readonly parallel: number;
+  readonly onProgress: (line: string) => void;
+  /** Leaves the cluster of the first failed run open, as `kept`. */
+  readonly keepsFailedRun: boolean;
+  /** Is called at the end of each attempt, while its cluster is still up. */
+  readonly onRunEnd?: ((run: EndedRun) => Promise<void>) | undefined;
+}
+
+export interface EndedRun {
+  readonly id: string;
+  readonly cluster: Environment['cluster'];
+  /** False if the attempt deviated, was inconclusive, or caused a warning. */
+  readonly hasPassed: boolean;
+}
+
+export interface KeptRun {
+  readonly id: string;
+  readonly environment: Environment;
+}
+
+export interface RunRequest {
+  /** Undefined for a run without a fault. */
+  readonly planned: PlannedRun | undefined;
+  /** Whether other runs are waiting for its result, so that it goes to the front of the queue. */
+  readonly isUrgent: boolean;
+}
+
+/** Examines a run at its end, whatever its result. */
+type InspectRun = (run: Run, planned: PlannedRun | undefined) => void;
+
+const maxOverloads = 3;
+
+export class RunPool {
+  /** The first failed run, whose environment the caller must close. */
+  kept: KeptRun | undefined;
+  readonly #settings: Settings;
+  readonly #options: RunPoolOptions;
+  readonly #inspect: InspectRun;
+  readonly #slots: Slots;
+  readonly #pending = new Set<Promise<unknown>>();
+  readonly #failedRuns = new WeakSet<Run>();
+
+  constructor(settings: Settings, options: RunPoolOptions, inspect: InspectRun) {
+    this.#settings = settings;
+    this.#options = options;
+    this.#inspect = inspect;
+    this.#slots = new Slots(options.parallel);
+  }
+
+  /** Calls `use` with a new run as soon as a slot is free. */
+  withRun<T>(request: RunRequest, use: (run: Run) => Promise<T>): Promise<T> {
+    const pending = this.#repeatOnOverload(request, use);
+    this.#pending.add(pending);
+    return pending.finally(() => this.#pending.delete(pending));
+  }
+
+  /** Resolves when every run has ended, including those that nothing waits for. */
+  async drain(): Promise<void> {
+    while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
+  }
+
+  /** Tells `onRunEnd` that the attempt has not passed. */
+  markFailed(run: Run): void {
+    this.#failedRuns.add(run);
+  }
+
+  /** Marks a run whose failure is certain, and keeps its cluster if the options ask for that. */
+  keepFailed(run: Run, planned: PlannedRun | undefined): void {
+    this.markFailed(run);
+    if (!this.#options.keepsFailedRun || this.kept !== undefined) return;
+    run.isKept = true;
+    this.kept = { id: planned?.id ?? cleanRunId, environment: run.environment };
+  }
+
+  async #repeatOnOverload<T>(request: RunRequest, use: (run: Run) => Promise<T>): Promise<T> {
+    const { planned, isUrgent } = request;
+    for (let count = 1; ; count++) {
+      try {
+        return await this.#slots.run((park) => this.#perform(planned, park, use), isUrgent);
+      } catch (error) {
+        if (!(error instanceof OverloadError)) throw error;
+        const reason = `the machine was too slow for ${planned?.id ?? 'a clean run'}: ${error.message}`;
+        if (count === maxOverloads) throw new InconclusiveError(`${reason}; lower --parallel`);
+        this.#options.onProgress(`Repeating a run, because ${reason}`);
+      }
+    }
+  }
+
+  #perform<T>(planned: PlannedRun | undefined, park: () => void, use: (run: Run) => Promise<T>) {
+    return Run.with(this.#settings, async (run): Promise<T> => {
+      run.onWaiting = park;
+      try {
+        return await use(run);
+      } finally {
+        this.#inspect(run, planned);
+        await this.#options.onRunEnd?.({
+          id: planned?.id ?? cleanRunId,
+          cluster: run.environment.cluster,
+          hasPassed: !this.#failedRuns.has(run),
+        });
+      }
+    });
+  }
+}

@@ -1,0 +1,97 @@
+// The faults that follow a step which the controller has finished: a restart, a restart onto stale
+// data, a change by another client, and an upgrade.
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { performCleanStep } from './clean-step.js';
+import {
+  expectDelayedReaction,
+  expectPromptReaction,
+  inject,
+  NotApplicableError,
+  passIdleTime,
+  waitWhile,
+  type ActiveFault,
+  type FaultContext,
+} from './fault-context.js';
+import { watchLagMs } from './plan.js';
+import { describeStep } from './scenario.js';
+import { InconclusiveError } from './settings.js';
+import { groupOf } from './state.js';
+
+const maxOldVersionLogLines = 5;
+
+export async function restart(context: FaultContext): Promise<ActiveFault> {
+  await context.finishStep();
+  await context.recordState();
+  await context.run.restart();
+  return expectPromptReaction(context);
+}
+
+/**
+ * Restarts the controller onto old lists, as an API server with a lagging cache would serve them, and
+ * holds their watches until the controller is idle.
+ */
+export async function restartOntoStaleData(context: FaultContext): Promise<ActiveFault> {
+  const { run, planned, isReady, cleanIdleMs } = context;
+  const { matches = [{}], staleIndex = planned.index - 1 } = planned;
+  await context.finishStep();
+  await context.recordState();
+  await run.controller.kill();
+  // A streaming list is always consistent, so the client must fall back to an ordinary one.
+  if (planned.type === 'stale-view') run.environment.controls.refuseStreamingLists();
+  const revision = context.revisionAfter(staleIndex);
+  const reads = matches.map((match) =>
+    inject(context, { type: 'stale-read', revision }, { match }),
+  );
+  const stalls = matches.map((match) => inject(context, { type: 'watch-stall' }, { match }));
+  await run.controller.start();
+  await waitWhile(context, ({ idleMs }) => !isReady() && idleMs < cleanIdleMs);
+  await passIdleTime(context, watchLagMs);
+  const hasFired = (): boolean => reads.some(({ count }) => count > 0);
+  // If no informer has listed yet, the first that does gets the stale data, and is corrected at once.
+  if (hasFired()) for (const read of reads) read.remove();
+  for (const stall of stalls) stall.remove();
+  run.resetQuiet();
+  return expectPromptReaction(context, hasFired);
+}
+
+/** Another client edits or deletes an object that the controller has created. */
+export async function drift(context: FaultContext): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const { key = '', patch } = planned.drift ?? {};
+  await context.finishStep();
+  const state = await context.recordState();
+  const child = groupOf(state, key).histories.find(({ exists }) => exists);
+  if (child === undefined) throw new InconclusiveError(`${key} does not exist`);
+  const client = run.environment.cluster.adminClient('frontdesk-drift');
+  try {
+    if (patch) await client.patch(child.latest, patch);
+    else await client.delete(child.latest, { propagationPolicy: 'Background' });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    throw new NotApplicableError(`the change was rejected: ${error.message}`);
+  }
+  run.resetQuiet();
+  return expectPromptReaction(context);
+}
+
+/** The old version performs all steps so far, and then the new one takes over. */
+export async function upgrade(context: FaultContext): Promise<ActiveFault> {
+  const { run, steps } = context;
+  run.usesPreviousVersion = true;
+  for (const step of steps) {
+    try {
+      await performCleanStep(run, step);
+    } catch (error) {
+      if (!(error instanceof InconclusiveError)) throw error;
+      const message = `with the old version, in ${describeStep(step)}: ${error.message}`;
+      const log = run.controller.log.slice(-maxOldVersionLogLines);
+      throw new InconclusiveError(message, [...error.details, ...log]);
+    }
+  }
+  await context.recordState();
+  await run.controller.kill();
+  run.usesPreviousVersion = false;
+  run.upgradeId = run.tracker.lastId;
+  await run.controller.start();
+  return expectDelayedReaction(context);
+}

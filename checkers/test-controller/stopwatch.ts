@@ -1,0 +1,65 @@
+// Measures one wait of a run, in idle time, in real time and in the controller's work.
+import type { Run } from './run.js';
+import { InconclusiveError } from './settings.js';
+
+const exitsOfCrashLoop = 3;
+
+/** The limit in real time, for a controller that is never idle. */
+export const maxWallMs = (timeoutMs: number): number => 2 * timeoutMs + 120_000;
+
+/** Formats a duration as in `1.5 s`. */
+export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
+
+/** Each value counts from the creation of the stopwatch. */
+export class Stopwatch {
+  readonly #run: Run;
+  readonly #start: Record<'ms' | 'idleMs' | 'writeCount' | 'requestCount' | 'exitCount', number>;
+
+  constructor(run: Run) {
+    this.#run = run;
+    this.#start = {
+      ms: run.settings.clock.monotonic(),
+      idleMs: run.idleMs,
+      writeCount: run.writeCount,
+      requestCount: run.tracker.finishedCount,
+      exitCount: run.controller.exits.length,
+    };
+  }
+
+  get wallMs(): number {
+    return this.#run.settings.clock.monotonic() - this.#start.ms;
+  }
+
+  get idleMs(): number {
+    return this.#run.idleMs - this.#start.idleMs;
+  }
+
+  get writeCount(): number {
+    return this.#run.writeCount - this.#start.writeCount;
+  }
+
+  get requestCount(): number {
+    return this.#run.tracker.finishedCount - this.#start.requestCount;
+  }
+
+  /** The idle time since the last activity, which may precede the stopwatch. */
+  get quietMs(): number {
+    return this.#run.quietMs;
+  }
+
+  get isCrashLooping(): boolean {
+    return this.#run.controller.exits.length - this.#start.exitCount >= exitsOfCrashLoop;
+  }
+
+  /**
+   * Keeps a wait from lasting forever. On a slow machine, some idle time still passes, and each
+   * second of it extends the limit by ten.
+   * @throws InconclusiveError if far more real time than `timeoutMs` has passed.
+   */
+  checkProgress(timeoutMs: number): void {
+    if (this.wallMs < maxWallMs(timeoutMs) + 10 * this.idleMs) return;
+    throw new InconclusiveError(
+      `the controller was still busy after ${seconds(this.wallMs)}; it sends requests or computes without a pause, or the machine is overloaded`,
+    );
+  }
+}

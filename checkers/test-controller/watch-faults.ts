@@ -1,0 +1,137 @@
+// The faults that keep the controller from seeing a step in time: its watches lag, stall or end, or
+// it is down.
+import { setImmediate } from 'node:timers/promises';
+import type { FaultHandle } from '../../apiserver/apimachinery/test-control-types.js';
+import { isDeleting } from './actions.js';
+import {
+  expectPromptReaction,
+  inject,
+  NotApplicableError,
+  passIdleTime,
+  performEarly,
+  reactionMs,
+  type ActiveFault,
+  type FaultContext,
+} from './fault-context.js';
+import { watchLagMs } from './plan.js';
+import { describeStep, type Step } from './scenario.js';
+
+const maxLagRounds = 5;
+
+/** A state in which the controller learns nothing about the cluster. */
+interface Suspension {
+  /** Ends the suspension. Later calls have no effect. */
+  readonly resume: () => Promise<void> | void;
+  readonly hasFired: () => boolean;
+}
+
+/** Affects the watches that are open now, and not their successors. */
+function stallOpenWatches(context: FaultContext): FaultHandle {
+  const times = Math.max(1, context.run.tracker.watches().filter(({ open }) => open).length);
+  return inject(context, { type: 'watch-stall' }, { times });
+}
+
+/** Holds back all events, and ends the watches on resumption, so that the events fall into a gap. */
+function suspendWatches(context: FaultContext, type: 'watch-close' | 'watch-expiry'): Suspension {
+  const stall = stallOpenWatches(context);
+  let ending: FaultHandle | undefined;
+  return {
+    resume: () => {
+      ending ??= inject(context, { type });
+      stall.remove();
+    },
+    hasFired: () => ending !== undefined && ending.count > 0,
+  };
+}
+
+async function suspendProcess({ run: { controller } }: FaultContext): Promise<Suspension> {
+  await controller.kill();
+  let started: Promise<void> | undefined;
+  return { resume: () => (started ??= controller.start()), hasFired: () => true };
+}
+
+const needsController = (step: Step): NotApplicableError =>
+  new NotApplicableError(`${describeStep(step)} cannot end without the controller`);
+
+/** Performs the steps, and resumes the controller when the built-in controllers have reacted. */
+async function performWhileSuspended(
+  context: FaultContext,
+  { resume, hasFired }: Suspension,
+): Promise<ActiveFault> {
+  const { run, steps } = context;
+  for (const [position, step] of steps.entries()) {
+    // A single step that needs the controller, as for a webhook, ends the suspension early.
+    if (steps.length === 1) await run.perform(step, resume);
+    else await performWithoutController(context, step);
+    await passIdleTime(context, reactionMs);
+    // A finalizer would keep the next step from creating the object again.
+    const next = steps[position + 1];
+    if (next !== undefined && next.action.type !== 'delete' && (await isDeleting(run, step)))
+      throw needsController(step);
+  }
+  await resume();
+  run.resetQuiet();
+  return expectPromptReaction(context, hasFired);
+}
+
+function performWithoutController(context: FaultContext, step: Step): Promise<void> {
+  // The webhook of a running controller may only be slow to listen, so its request is retried.
+  const canRetry = step.action.type !== 'run' && context.run.controller.isRunning;
+  return performEarly(context, step, () => {
+    if (!canRetry) throw needsController(step);
+  });
+}
+
+export const endWatches = (
+  context: FaultContext,
+  type: 'watch-close' | 'watch-expiry',
+): Promise<ActiveFault> => performWhileSuspended(context, suspendWatches(context, type));
+
+export const downtime = async (context: FaultContext): Promise<ActiveFault> =>
+  performWhileSuspended(context, await suspendProcess(context));
+
+/** A process that stays up keeps serving its webhooks. One that polls must be stopped. */
+export function hideSteps(context: FaultContext): Promise<ActiveFault> {
+  const isWatching = context.run.tracker.watches().some(({ open }) => open);
+  return isWatching ? endWatches(context, 'watch-expiry') : downtime(context);
+}
+
+export async function stallWatches(context: FaultContext): Promise<ActiveFault> {
+  const stall = stallOpenWatches(context);
+  await context.run.perform(context.planned.step);
+  return expectPromptReaction(context, () => stall.count > 0);
+}
+
+export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
+  const lag = inject(context, { type: 'watch-lag', ms: watchLagMs });
+  await context.run.perform(context.planned.step);
+  return { hasFired: () => lag.count > 0, quietMs: context.run.settings.quietMs / 3 + watchLagMs };
+}
+
+/** Holds one kind's events until the controller is idle, and again for the writes that follow. */
+export async function lagKind(context: FaultContext): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const [match] = planned.matches ?? [];
+  let eventCount = 0;
+  run.environment.cluster.recorder.onWrite((_, { request: { resource }, effect }) => {
+    const isLagging = resource.plural === match?.resource && resource.group === match.group;
+    if (isLagging && effect !== 'unchanged') eventCount += 1;
+  });
+  let hasFired = false;
+  for (let round = 0; round < maxLagRounds; round++) {
+    const earlierEvents = eventCount;
+    const stall = inject(context, { type: 'watch-stall' }, { match });
+    const release = (): void => {
+      stall.remove();
+    };
+    if (round === 0) await run.perform(planned.step, release);
+    await passIdleTime(context, watchLagMs);
+    hasFired ||= stall.count > 0;
+    release();
+    // The queued events are sent before the next stall begins.
+    await setImmediate();
+    if (eventCount === earlierEvents) break;
+  }
+  run.resetQuiet();
+  return expectPromptReaction(context, () => hasFired);
+}

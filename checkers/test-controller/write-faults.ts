@@ -1,0 +1,154 @@
+// The faults that strike at one write of the controller, and those that start the next step early.
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import type {
+  FaultAction,
+  FaultHandle,
+  RequestRecord,
+} from '../../apiserver/apimachinery/test-control-types.js';
+import { matchesRequest } from '../../cluster/test-controls/match.js';
+import { isDeleting } from './actions.js';
+import {
+  expectDelayedReaction,
+  expectPromptReaction,
+  inject,
+  NeverFiredError,
+  passIdleTime,
+  performEarly,
+  reactionMs,
+  waitWhile,
+  type ActiveFault,
+  type FaultContext,
+} from './fault-context.js';
+import type { Run } from './run.js';
+import { InconclusiveError } from './settings.js';
+import { Stopwatch } from './stopwatch.js';
+
+/**
+ * Injects a rule for the planned write, as soon as the earlier writes to the same object have
+ * happened. The returned function gives the rule once it has affected the write.
+ */
+function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultHandle | undefined {
+  const { match = {}, skip = 0, earlierWrites = 0 } = context.planned.target ?? {};
+  const { requestLog, user } = context.run.environment;
+  const injectRule = (): FaultHandle => inject(context, action, { match, skip, times: 1 });
+  let rule = earlierWrites === 0 ? injectRule() : undefined;
+  let seenWrites = 0;
+  requestLog.onFinished((record) => {
+    if (record.changed !== true || !matchesRequest({ ...match, user }, record)) return;
+    seenWrites += 1;
+    if (seenWrites === earlierWrites) rule = injectRule();
+  });
+  return () => (rule?.count === 1 ? rule : undefined);
+}
+
+/** Answers the write with an error, before or after it is committed. */
+export async function failWrite(context: FaultContext, action: FaultAction): Promise<ActiveFault> {
+  const appliedRule = injectAtWrite(context, action);
+  await context.run.perform(context.planned.step);
+  return expectDelayedReaction(context, () => appliedRule() !== undefined);
+}
+
+/** Performs the step, and calls `onHeld` once, while the write is held. Returns `hasFired`. */
+async function holdWrite(
+  context: FaultContext,
+  at: 'before-commit' | 'after-commit',
+  onHeld: (rule: FaultHandle) => Promise<void>,
+): Promise<() => boolean> {
+  const { run, planned } = context;
+  const appliedRule = injectAtWrite(context, { type: 'hold', at });
+  let hasFired = false;
+  run.onTick = async (): Promise<void> => {
+    const rule = appliedRule();
+    if (hasFired || rule === undefined) return;
+    hasFired = true;
+    await onHeld(rule);
+  };
+  await run.perform(planned.step);
+  return () => hasFired;
+}
+
+/** The response is held, so the controller is killed before it learns that the write succeeded. */
+export async function crash(context: FaultContext): Promise<ActiveFault> {
+  const hasCrashed = await holdWrite(context, 'after-commit', ({ id }) => {
+    context.run.crashRuleId = id;
+    return context.run.restart();
+  });
+  return expectPromptReaction(context, hasCrashed);
+}
+
+/**
+ * Another client writes the object first. An injected 409 would come without a watch event, for
+ * which a correct controller may wait, and a JSON patch that tests the resourceVersion gets a 422.
+ */
+export async function conflict(context: FaultContext): Promise<ActiveFault> {
+  const { run } = context;
+  const hasFired = await holdWrite(context, 'before-commit', async (rule) => {
+    const held = run.requests().find(({ fault }) => fault?.id === rule.id);
+    if (held !== undefined) await changeResourceVersion(run, held);
+    rule.release();
+  });
+  return expectDelayedReaction(context, hasFired);
+}
+
+/** Changes only `managedFields`, because controllers copy labels and annotations to other objects. */
+async function changeResourceVersion({ environment }: Run, record: RequestRecord): Promise<void> {
+  const { path, kind, namespace, name } = record;
+  const apiVersion = /^\/apis\/([^/]+\/[^/]+)/.exec(path)?.[1] ?? 'v1';
+  const entry = {
+    manager: 'frontdesk-conflict',
+    operation: 'Update',
+    apiVersion,
+    fieldsType: 'FieldsV1',
+    fieldsV1: { 'f:metadata': { 'f:annotations': { 'f:conflict': {} } } },
+  } as const;
+  try {
+    await environment.cluster
+      .adminClient('frontdesk-conflict')
+      .change({ apiVersion, kind, namespace, name }, ({ metadata }) => {
+        metadata.managedFields = [...(metadata.managedFields ?? []), entry];
+      });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    throw new InconclusiveError(`the conflicting write failed: ${error.message}`);
+  }
+}
+
+/** Starts the next step while the controller waits for the response to the write. */
+export async function overlap(context: FaultContext): Promise<ActiveFault> {
+  const { run, planned, cleanIdleMs } = context;
+  const appliedRule = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
+  const release = (): void => appliedRule()?.release();
+  await run.perform(planned.step, release);
+  await waitWhile(context, ({ idleMs }) => appliedRule() === undefined && idleMs < cleanIdleMs);
+  if (appliedRule() === undefined) throw new NeverFiredError();
+  await performSecondStep(context, release);
+  await passIdleTime(context, reactionMs);
+  release();
+  run.resetQuiet();
+  return expectPromptReaction(context);
+}
+
+/** Creates the objects of a deletion again as soon as they are gone. */
+export async function recreate(context: FaultContext): Promise<ActiveFault> {
+  await context.run.perform(context.planned.step);
+  await performSecondStep(context, () => undefined);
+  return expectPromptReaction(context);
+}
+
+/**
+ * Starts the second step as soon as the objects that the first has deleted are gone. `release` lets
+ * the controller go on, if a finalizer or a webhook needs it.
+ */
+async function performSecondStep(context: FaultContext, release: () => void): Promise<void> {
+  const { run, planned, steps, cleanIdleMs } = context;
+  const next = steps.at(-1) ?? planned.step;
+  const stopwatch = new Stopwatch(run);
+  while (next.action.type !== 'delete' && (await isDeleting(run, planned.step))) {
+    // A deletion that hangs shows as a difference after the second step.
+    if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) break;
+    release();
+    await run.tick();
+    stopwatch.checkProgress(run.settings.timeoutMs);
+  }
+  await performEarly(context, next, release);
+}
