@@ -2,6 +2,7 @@
 // playground runs them too.
 import type { ClientCommand } from './client/flags.js';
 import type { ClientHost } from './client/host.js';
+import type { writeFlags as writeFlagTables } from './client/write-flags.js';
 import type { Command } from './command.js';
 import { helpOf } from './help-of.js';
 
@@ -11,6 +12,11 @@ const clientFlags =
   (command: ClientCommand): Command['flags'] =>
   async () =>
     (await import('./client/flags.js')).flagsForCommand(command);
+
+const writeFlags =
+  (command: keyof typeof writeFlagTables): Command['flags'] =>
+  async () =>
+    (await import('./client/write-flags.js')).writeFlags[command];
 
 export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>> = {
   apply: {
@@ -45,9 +51,57 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     load: async () => (await import('./commands/get.js')).watch,
     flags: clientFlags('watch'),
   },
+  create: {
+    group: 'Work with objects',
+    usage: 'configmap|deployment|namespace NAME [FLAGS] | -f FILE|DIR|-',
+    summary: 'Create an object from flags, or objects from manifests.',
+    help: helpOf('create'),
+    load: async () => (await import('./commands/create.js')).create,
+    flags: writeFlags('create'),
+  },
+  run: {
+    group: 'Work with objects',
+    usage: 'NAME --image IMAGE [FLAGS] [-- ARGUMENT...]',
+    summary: 'Create a Pod with one container.',
+    help: helpOf('run'),
+    load: async () => (await import('./commands/create.js')).run,
+    flags: writeFlags('run'),
+  },
+  label: {
+    group: 'Work with objects',
+    usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
+    summary: 'Add, change or remove labels.',
+    help: helpOf('label'),
+    load: async () => (await import('./commands/label.js')).label,
+    flags: writeFlags('label'),
+  },
+  patch: {
+    group: 'Work with objects',
+    usage: 'RESOURCE NAME -p PATCH [--type strategic|merge|json]',
+    summary: 'Change some fields of an object.',
+    help: helpOf('patch'),
+    load: async () => (await import('./commands/patch.js')).patch,
+    flags: writeFlags('patch'),
+  },
+  replace: {
+    group: 'Work with objects',
+    usage: '-f FILE|DIR|-',
+    summary: 'Replace objects with their manifests.',
+    help: helpOf('replace'),
+    load: async () => (await import('./commands/replace.js')).replace,
+    flags: writeFlags('replace'),
+  },
+  scale: {
+    group: 'Work with objects',
+    usage: 'RESOURCE NAME... --replicas COUNT',
+    summary: 'Set the number of replicas of a workload.',
+    help: helpOf('scale'),
+    load: async () => (await import('./commands/patch.js')).scale,
+    flags: writeFlags('scale'),
+  },
   inspect: {
     group: 'Explore the store',
-    usage: '[PREFIX] [--watch] [--history KEY]',
+    usage: '[PREFIX|KIND/NAME] [--watch] [--history KEY]',
     summary: "Show the store's keys and revisions, or stream changes with --watch.",
     help: helpOf('inspect'),
     load: async () => (await import('./commands/inspect.js')).inspect,

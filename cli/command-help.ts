@@ -10,7 +10,7 @@ MEMBER is leader, follower or a name such as member-1.
   cut-off MEMBER...     Drop the messages between the member and its peers.
   slow-disk MEMBER...   Add 400 ms to each of the member's log writes.
   heal [MEMBER...]      Undo these faults, by default for all members.
-  hold STAGE            Hold kubectl's next write before admission, transaction, disk or followers.
+  hold STAGE            Hold the next write before admission, transaction, disk or followers.
   release               Let a held write continue.
   compact               Discard the history before the current revision.
   restore FILE          Replace the cluster's data with a snapshot.
@@ -71,6 +71,35 @@ export const commandHelp = {
       ['Delete the objects of a manifest.', 'frontdesk delete -f manifests/examples/web.yaml'],
     ],
   },
+  create: {
+    details:
+      'A configmap takes --from-literal and --from-file. A deployment takes --image, --replicas and --port.',
+    examples: [
+      ['Create a ConfigMap.', 'frontdesk create configmap prices --from-literal=apple=1'],
+      [
+        'Print a manifest to start from.',
+        'frontdesk create deployment shop --image=nginx --dry-run=client -o yaml',
+      ],
+    ],
+  },
+  run: { examples: [['Create a Pod.', 'frontdesk run cache --image=redis --port=6379']] },
+  label: {
+    examples: [['Add one label and remove another.', 'frontdesk label pod cache tier=data run-']],
+  },
+  patch: {
+    examples: [
+      ['Change one value.', `frontdesk patch configmap prices -p '{"data":{"apple":"2"}}'`],
+    ],
+  },
+  replace: {
+    examples: [
+      [
+        'Edit an object, unless it changes in the meantime.',
+        `frontdesk get configmap prices -o yaml | sed 's/apple/pear/' | frontdesk replace -f -`,
+      ],
+    ],
+  },
+  scale: { examples: [['Ask for three Pods.', 'frontdesk scale deployment/web --replicas=3']] },
   inspect: {
     examples: [
       [

@@ -5,8 +5,8 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 /** The commands that frontdesk does not have. */
 export const kubectlCommands = words(`
   annotate api-resources api-versions attach auth autoscale certificate cluster-info config cordon
-  cp create debug describe diff drain edit events exec explain expose kuberc kustomize label logs
-  options patch plugin port-forward proxy replace rollout run scale set taint top uncordon wait`);
+  cp debug describe diff drain edit events exec explain expose kuberc kustomize logs options plugin
+  port-forward proxy rollout set taint top uncordon wait`);
 
 /** The flags by command, including those that frontdesk has. A flag with `=` takes a value. */
 export const kubectlFlags = {
@@ -31,6 +31,28 @@ export const kubectlFlags = {
     --all -A --all-namespaces --cascade= --dry-run= --field-selector= -f= --filename= --force
     --grace-period= --ignore-not-found -i --interactive -k= --kustomize= --now -o= --output= --raw=
     -R --recursive -l= --selector= --timeout= --wait`),
+};
+
+const printFlags = '--allow-missing-template-keys --show-managed-fields --template=';
+
+/** The flags that frontdesk lacks, of the commands that it took over from kubectl. */
+export const kubectlOnlyFlags: Readonly<Record<string, readonly string[]>> = {
+  create: words(`
+    ${printFlags} --append-hash --edit --field-manager= --from-env-file= -k= --kustomize= --raw=
+    --save-config -l= --selector= --validate= --windows-line-endings`),
+  run: words(`
+    ${printFlags} --annotations= --attach --cascade= --expose --field-manager= -f= --filename=
+    --force --grace-period= --image-pull-policy= -k= --kustomize= --leave-stdin-open
+    --override-type= --overrides= --pod-running-timeout= --privileged -q --quiet -R --recursive --rm
+    --save-config -i --stdin --timeout= -t --tty --wait`),
+  label: words(`
+    ${printFlags} -A --all-namespaces --field-manager= --field-selector= -k= --kustomize= --list
+    --local --resource-version=`),
+  patch: words(`${printFlags} --field-manager= -k= --kustomize= --local`),
+  replace: words(`
+    ${printFlags} --cascade= --field-manager= --force --grace-period= -k= --kustomize= --raw=
+    --save-config --subresource= --timeout= --wait`),
+  scale: words(`${printFlags} -k= --kustomize= --resource-version= --timeout=`),
 };
 
 /** Returns the flag of an argument without its value: `-n` for `-nshop`, `--as` for `--as=ann`. */

@@ -13,6 +13,8 @@ export interface Flag<T> {
   readonly help: string;
   /** If true, repeated values are joined with commas. Otherwise the last value wins. */
   readonly isRepeated?: boolean;
+  /** What joins repeated values in place of a comma. */
+  readonly separator?: string;
   /** @throws Error that describes why the value is invalid. */
   readonly parse: (text: string) => T;
 }
@@ -96,7 +98,10 @@ function readArguments(
   const setValue = (name: string, text: string): void => {
     const earlier =
       table[name]?.isRepeated === true && seen.has(name) ? rawValues.get(name) : undefined;
-    rawValues.set(name, earlier === undefined ? text : `${earlier},${text}`);
+    rawValues.set(
+      name,
+      earlier === undefined ? text : earlier + (table[name]?.separator ?? ',') + text,
+    );
     seen.add(name);
   };
   for (let i = 0; i < argv.length; i++) {

@@ -3,6 +3,7 @@ import { endOfString } from './json/util.js';
 import { JsonSyntaxError, parseJson } from './json/json.js';
 import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
 import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
+import type { FieldPath } from './yaml/field-line.js';
 import { LineCounter, YamlSyntaxError } from './yaml/syntax-error.js';
 import { parseYamlDocument } from './yaml/yaml.js';
 
@@ -11,6 +12,16 @@ export { decodeText } from './text-encoding.js';
 /** A file cannot be read as manifests. The message names the file, the document and the line. */
 export class ManifestError extends Error {
   override readonly name = 'ManifestError';
+  /** The line that the message names, for an editor to mark. */
+  readonly line: number | undefined;
+
+  constructor(
+    message: string,
+    options: ErrorOptions & { readonly line?: number | undefined } = {},
+  ) {
+    super(message, options);
+    this.line = options.line;
+  }
 }
 
 export interface SourceDocument {
@@ -25,8 +36,8 @@ export interface SourceManifest {
   readonly object: KubeObject;
   /** The location for error messages, such as `app.yaml, document 2, line 14`. */
   readonly source: string;
-  /** Returns the location of a key in the manifest's document, if it is unambiguous. */
-  readonly sourceOfKey?: (key: string) => string | undefined;
+  /** Returns the location of a field, or else of its closest ancestor in the file. */
+  readonly locate?: (path: FieldPath) => { readonly source: string; readonly line: number };
 }
 
 /** Receives a message about input that kubectl accepts although it loses data. */
@@ -58,7 +69,7 @@ export function readDocuments(
   if (invalid !== undefined) {
     const message = `${sourceName}, line ${invalid.line}: ${invalid.reason}`;
     // kubectl replaces invalid bytes unless a BOM declares the file to be UTF-8.
-    if (hasUtf8Bom(bytes)) throw new ManifestError(message);
+    if (hasUtf8Bom(bytes)) throw new ManifestError(message, { line: invalid.line });
     onWarning?.(`${message} (the invalid bytes are read as U+FFFD)`);
   }
   const documents: SourceDocument[] = [];
@@ -68,7 +79,7 @@ export function readDocuments(
   } catch (cause) {
     if (!(cause instanceof YamlSyntaxError)) throw cause;
     const message = `${sourceName}, document ${documents.length + 1}, ${cause.message}`;
-    throw new ManifestError(message, { cause });
+    throw new ManifestError(message, { cause, line: cause.line });
   }
   return documents;
 }

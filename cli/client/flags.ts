@@ -6,7 +6,7 @@ import {
   type Parsed,
 } from '../../runtime/flag-parser.js';
 import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import { flagNameOf, includesFlag, kubectlFlags } from '../kubectl-names.js';
+import { flagNameOf, includesFlag, kubectlFlags, kubectlOnlyFlags } from '../kubectl-names.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 
@@ -19,7 +19,7 @@ const modeOrBoolean =
   };
 
 const templateFormats = /^(?:jsonpath|custom-columns)(?:=|$)/;
-const kubectlOnlyFormats =
+export const kubectlOnlyFormats =
   /^(?:kyaml|(?:go-)?template(?:-?file)?|jsonpath-(?:file|as-json)|custom-columns-file)(?:=|$)/;
 
 function outputFormat(text: string): string {
@@ -115,6 +115,7 @@ export const clientFlags = {
   },
   watch: { ...switchFlag('Watch for changes and print them as they happen.'), shorthand: 'w' },
   'output-watch-events': switchFlag('With --watch, also print the type of each event.'),
+  raw: textFlag('PATH', 'Print the response to a GET request for this path, such as /readyz.'),
   history: textFlag('KEY', 'Show the revisions of this key that have not been compacted.'),
   'keys-only': switchFlag('Print keys without their values.'),
   'show-managed-fields': switchFlag('Include metadata.managedFields in the output.'),
@@ -154,11 +155,12 @@ const readFlags = [
 
 const flagsByCommand = {
   apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
-  get: [...readFlags, 'sort-by', 'watch', 'output-watch-events'],
+  get: [...readFlags, 'sort-by', 'watch', 'output-watch-events', 'raw'],
   watch: [...readFlags, 'resource-version'],
   delete: [...manifestFlags, 'selector', 'field-selector', 'cascade', 'ignore-not-found', 'wait'],
   inspect: [
     ...connectionFlags,
+    'namespace',
     'watch',
     'history',
     'limit',
@@ -209,29 +211,40 @@ export function parseClientArguments(
   command: ClientCommand,
   argv: readonly string[],
 ): ClientArguments {
-  let parsed: ClientArguments;
+  // Safe because the command's flags are a subset of the table, and every value may be undefined.
+  return parseKubectlArguments(flagsForCommand(command), command, argv) as ClientArguments;
+}
+
+/** Throws KubectlOnlyError for a flag or an output format that only kubectl's command has. */
+export function parseKubectlArguments<Table extends FlagTable>(
+  table: Table,
+  command: string,
+  argv: readonly string[],
+): Parsed<Table> {
+  let parsed: Parsed<Table>;
   try {
-    // Safe because the command's flags are a subset of the table, and every value may be undefined.
-    parsed = parseArguments(flagsForCommand(command), splitShorthands(argv)) as ClientArguments;
+    parsed = parseArguments(table, splitShorthands(argv));
   } catch (error) {
     const unknown =
       error instanceof UsageError && /^unknown flag: ([^;]+)/.exec(error.message)?.[1];
     if (!unknown || !kubectlHasFlag(command, flagNameOf(unknown))) throw error;
     throw new KubectlOnlyError(`unknown flag: ${flagNameOf(unknown)}`);
   }
-  const format = kubectlOnlyFormats.exec(parsed.flags.output ?? '')?.[0].replace('=', '');
+  const format = kubectlOnlyFormats.exec(String(parsed.flags['output']))?.[0].replace('=', '');
   if (format !== undefined) throw new KubectlOnlyError(`unknown output format: ${format}`);
   return parsed;
 }
 
-function kubectlHasFlag(command: ClientCommand, name: string): boolean {
-  const counterpart = command === 'watch' ? 'get' : command;
-  if (counterpart !== 'get' && counterpart !== 'apply' && counterpart !== 'delete') return false;
-  return includesFlag([...kubectlFlags.global, ...kubectlFlags[counterpart]], name);
+function kubectlHasFlag(command: string, name: string): boolean {
+  const byCommand: typeof kubectlOnlyFlags = { ...kubectlFlags, ...kubectlOnlyFlags };
+  const flags = byCommand[command === 'watch' ? 'get' : command];
+  return flags !== undefined && includesFlag([...kubectlFlags.global, ...flags], name);
 }
 
 /** Returns the query parameters for -l and --field-selector. */
-export function selectorQuery(flags: ClientArguments['flags']): URLSearchParams {
+export function selectorQuery(
+  flags: Partial<Pick<ClientArguments['flags'], 'selector' | 'field-selector'>>,
+): URLSearchParams {
   const query = new URLSearchParams();
   if (flags.selector !== undefined) query.set('labelSelector', flags.selector);
   if (flags['field-selector'] !== undefined) query.set('fieldSelector', flags['field-selector']);

@@ -12,6 +12,8 @@ export interface ClientHost {
   readonly name: 'frontdesk' | 'kubectl';
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
+  /** Also receives each error and warning that is printed, so that an editor can mark it. */
+  readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
   /** What stdout is connected to. */
   readonly screen: Screen;
   /** Aborts when the user interrupts the command. A process needs none, because it exits. */
@@ -55,10 +57,16 @@ export async function connect(
 export function reportError(host: ClientHost, error: unknown, source?: string): void {
   // An interruption ends the command, and is not the error of one object.
   host.signal?.throwIfAborted();
+  host.onProblem?.('error', error);
   const prefix = source === undefined ? '' : `${source}: `;
   host.stderr(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
 }
 
 export function reportWarning(host: ClientHost, text: string): void {
+  host.onProblem?.('warning', text);
   host.stderr(`Warning: ${text}\n`);
+}
+
+export function reportWatchEnd(host: ClientHost): void {
+  host.stderr('frontdesk: the server ended the watch; it may have stopped\n');
 }

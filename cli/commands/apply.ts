@@ -1,6 +1,7 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
 import { Applier } from '../../cluster/client/applier.js';
-import { readManifestSet, sourceOfError } from '../../cluster/client/manifests.js';
+import { describeManifestError } from '../../cluster/client/manifest-errors.js';
+import { readManifestSet } from '../../cluster/client/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
@@ -35,7 +36,7 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
     try {
       host.stdout(`${await applier.apply(manifest.object)}\n`);
     } catch (error) {
-      reportError(host, error, sourceOfError(error, manifest));
+      reportError(host, describeManifestError(error, manifest));
       exitCode = 1;
     }
   }

@@ -3,7 +3,7 @@ import { withoutManagedFields } from '../../apiserver/apimachinery/without-manag
 import { UsageError } from '../../runtime/flag-parser.js';
 import { ServerError } from '../../cluster/client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { connect, reportError, type ClientHost } from '../client/host.js';
+import { connect, reportError, reportWatchEnd, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
@@ -17,10 +17,14 @@ import {
 import { TablePrinter, type Table } from '../output/table.js';
 import { parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
 import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';
-import { parseFieldPath, parseTemplate, type Template } from '../output/json-path-template.js';
+import {
+  compileFlag,
+  parseFieldPath,
+  parseTemplate,
+  type Template,
+} from '../output/json-path-template.js';
 import { sortByField } from '../output/sort-by-field.js';
 import { parseTrustedJson, toJson } from '../../apiserver/apimachinery/json/json.js';
-import { JsonPathError } from '../../apiserver/crd/json-path.js';
 
 const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
@@ -46,6 +50,7 @@ const parseResponse = (body: string): ObjectOrList => parseTrustedJson(body) as 
 
 export async function get(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('get', argv);
+  if (flags.raw !== undefined) return getRaw(flags.raw, { flags, positionals }, host);
   const output = parseOutput(flags);
   if (flags.watch === true) {
     if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
@@ -70,6 +75,29 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
         targets.push({ client, resource, name, namespace, flags });
     }
     return await printCurrent(targets, output, flags, host);
+  } finally {
+    client.close();
+  }
+}
+
+/** Prints the response as it arrives, so that the path can also be that of a watch. */
+async function getRaw(
+  path: string,
+  { flags, positionals }: ClientArguments,
+  host: ClientHost,
+): Promise<number> {
+  if (positionals.length > 0)
+    throw new UsageError('arguments may not be passed when --raw is specified');
+  if (flags.watch === true || flags.output !== undefined || selectorQuery(flags).size > 0)
+    throw new UsageError('--raw may not be specified with --watch, --output or a selector');
+  if (!path.startsWith('/')) throw new UsageError('--raw must be a valid URL path, such as /api');
+  // The URL parser escapes the characters that a request line cannot contain, such as spaces.
+  const { pathname, search } = new URL(`http://server${path}`);
+  const client = await connect(host, flags);
+  try {
+    const request = { path: pathname + search, accept: 'application/json, */*' };
+    for await (const text of client.stream(request)) host.stdout(text);
+    return 0;
   } finally {
     client.close();
   }
@@ -100,28 +128,20 @@ function parseOutput(flags: Flags): Output {
     if (flags[name] === true && !isTable(format))
       throw new UsageError(`--${name} cannot be used with -o ${format}`);
   const sortBy = flags['sort-by'];
-  const sortPath = sortBy === undefined ? undefined : compile('--sort-by', parseFieldPath, sortBy);
+  const sortPath =
+    sortBy === undefined ? undefined : compileFlag('--sort-by', parseFieldPath, sortBy);
   return {
     format,
-    template: format === 'jsonpath' ? compile('-o jsonpath', parseTemplate, text) : undefined,
+    template: format === 'jsonpath' ? compileFlag('-o jsonpath', parseTemplate, text) : undefined,
     columns:
       format === 'custom-columns'
-        ? compile('-o custom-columns', parseCustomColumns, text)
+        ? compileFlag('-o custom-columns', parseCustomColumns, text)
         : undefined,
     sort: (items, objectOf) =>
       sortPath === undefined
         ? items
         : sortByField(items, (item) => sortPath(toJson(objectOf(item)))[0]),
   };
-}
-
-function compile<T>(flag: string, parse: (text: string) => T, text: string): T {
-  if (text === '') throw new UsageError(`${flag} needs a value: ${flag}=...`);
-  try {
-    return parse(text);
-  } catch (error) {
-    throw error instanceof JsonPathError ? new UsageError(`${flag}: ${error.message}`) : error;
-  }
 }
 
 const objectToPrint = (object: unknown, flags: Flags): unknown =>
@@ -311,6 +331,7 @@ async function listAndWatch(
     if (type === 'ERROR') throw watchError(object);
     show(type, object);
   }
+  reportWatchEnd(host);
 }
 
 function watchError(status: unknown): Error {

@@ -15,8 +15,9 @@ import {
 import { colorize } from '../output/colors.js';
 import { printable } from '../../runtime/sanitize.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import type { ClientHost } from '../client/host.js';
+import { reportWatchEnd, type ClientHost } from '../client/host.js';
 import { fitToLine, remainingColumns, type Screen } from '../output/screen.js';
+import type { KeySelection } from './inspect-selection.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -33,7 +34,7 @@ const maxFields = 8;
 
 export async function watchChanges(
   client: ApiClient,
-  prefix: string,
+  { prefix, isOneKey }: KeySelection,
   flags: Flags,
   host: ClientHost,
 ): Promise<void> {
@@ -44,6 +45,7 @@ export async function watchChanges(
     // Safe because our own endpoint produces these lines.
     const change = parseTrustedJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
+    if (isOneKey && change.kv.key !== prefix) continue;
     const kv = filterKeyFields(change.kv, flags);
     if (format !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;
@@ -52,6 +54,7 @@ export async function watchChanges(
     if (flags.output === 'pretty') host.stdout(describeValue(kv, flags, host.screen));
     if (++count === flags.limit) return;
   }
+  reportWatchEnd(host);
 }
 
 function formatChange(

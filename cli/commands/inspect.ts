@@ -16,6 +16,7 @@ import { summaryText } from '../output/summary-text.js';
 import type { KeySummary } from '../../apiserver/storage/key-summary.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { connect, type ClientHost } from '../client/host.js';
+import { adviseOnPrefix, selectKeys, type KeySelection } from './inspect-selection.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -23,14 +24,17 @@ const defaultKeyLimit = 1000;
 
 export async function inspect(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('inspect', argv);
-  if (positionals.length > 1) throw new UsageError('inspect takes one prefix');
+  if (positionals.length > (positionals[0]?.includes('/') === true ? 1 : 2))
+    throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
   const client = await connect(host, flags);
-  const [prefix = '/registry/'] = positionals;
+  const selection = await selectKeys(client, positionals, flags.namespace);
+  if (flags.namespace !== undefined && !selection.isOneKey)
+    throw new UsageError('--namespace needs RESOURCE/NAME; a prefix contains its namespace');
   if (flags.history !== undefined) await showHistory(client, flags.history, flags, host);
-  else if (flags.watch === true) await watchChanges(client, prefix, flags, host);
+  else if (flags.watch === true) await watchChanges(client, selection, flags, host);
   else if (host.screen.isTerminal && !selectsKeys(argv, positionals))
     await showSummary(client, host);
-  else await showKeys(client, prefix, flags, host);
+  else await showKeys(client, selection, flags, host);
   client.close();
   return 0;
 }
@@ -48,18 +52,21 @@ async function showSummary(client: ApiClient, host: ClientHost): Promise<void> {
 
 async function showKeys(
   client: ApiClient,
-  prefix: string,
+  { prefix, isOneKey }: KeySelection,
   flags: Flags,
   host: ClientHost,
 ): Promise<void> {
-  const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? defaultKeyLimit) });
+  const limit = isOneKey ? 1 : (flags.limit ?? defaultKeyLimit);
+  const query = new URLSearchParams({ prefix, limit: String(limit) });
   const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
   // Safe because this is the response of our own endpoint.
-  const { revision, count, keys } = response as {
+  const { revision, ...found } = response as {
     revision: number;
     count: number;
     keys: readonly InspectedKey[];
   };
+  const keys = found.keys.filter(({ key }) => !isOneKey || key === prefix);
+  const count = isOneKey ? keys.length : found.count;
   const entries = keys.map((key) => filterKeyFields(key, flags));
   const format = documentFormat(flags);
   if (format !== undefined) {
@@ -67,8 +74,8 @@ async function showKeys(
     return;
   }
   const shownSuffix = count > keys.length ? `, ${keys.length} shown` : '';
-  if (count === 0 && !prefix.startsWith('/'))
-    host.stderr(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
+  const advice = count === 0 ? await adviseOnPrefix(client, prefix) : undefined;
+  if (advice !== undefined) host.stderr(`frontdesk: ${printable(advice)}\n`);
   host.stdout(`# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${shownSuffix}\n`);
   for (const key of entries) host.stdout(describeKey(key, flags, host.screen));
 }

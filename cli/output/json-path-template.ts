@@ -3,9 +3,20 @@
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { JsonPathBudget, JsonPathError, parseJsonPath } from '../../apiserver/crd/json-path.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 
 export type FieldPath = (root: Json) => Json[];
 export type Template = (root: Json) => string;
+
+/** Compiles the value of a flag, and reports an invalid one as a UsageError. */
+export function compileFlag<T>(flag: string, parse: (text: string) => T, text: string): T {
+  if (text === '') throw new UsageError(`${flag} needs a value: ${flag}=...`);
+  try {
+    return parse(text);
+  } catch (error) {
+    throw error instanceof JsonPathError ? new UsageError(`${flag}: ${error.message}`) : error;
+  }
+}
 
 /** Compiles `{.a.b}`, in which the braces and the first dot are optional. */
 export function parseFieldPath(text: string): FieldPath {

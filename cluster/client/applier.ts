@@ -5,11 +5,15 @@ import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/a
 import { ServerError, type ApiClient } from './api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from './manifests.js';
-import { HttpEndpoint, type ObjectEndpoint, type WriteOptions } from './object-endpoint.js';
+import {
+  fieldValidations,
+  HttpEndpoint,
+  type ObjectEndpoint,
+  type WriteOptions,
+} from './object-endpoint.js';
 import { formatObjectName, resourcePath, RestMapper, type ServedResource } from './rest-mapper.js';
 import { getObjects, getOptionalString } from '../../apiserver/apimachinery/field-accessors.js';
 
-const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
 const crdTimeoutMs = 30_000;
 const crdPollIntervalMs = 25;
 

@@ -1,6 +1,5 @@
 // Reads the manifests that -f names, and determines which API object each one addresses.
 import { basename, dirname } from 'node:path';
-import { errorMessage } from '../../runtime/error-message.js';
 import { checkName, type ServedResource } from './rest-mapper.js';
 import { inApplyOrder } from '../server/initial-objects/apply-order.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
@@ -12,8 +11,11 @@ import {
   ManifestError,
   readDocuments,
   toManifests,
+  type SourceDocument,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
+import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
+import { findFieldLine } from '../../apiserver/apimachinery/yaml/field-line.js';
 
 export interface ManifestSet {
   /** The objects of all valid files, in the order in which to apply them. */
@@ -74,14 +76,9 @@ function readManifestFile(
   let manifests: SourceManifest[];
   try {
     const documents = readDocuments(bytes, name, onWarning);
-    manifests = documents.flatMap(({ value, document, line }, index) => {
-      const sourceOfKey = (key: string): string | undefined => {
-        const found = findKeyLine(bytes, key, line, documents[index + 1]?.line);
-        return found === undefined ? undefined : describeSource(name, { document, line: found });
-      };
-      const objects = toManifests(value, describeSource(name, { document, line }));
-      return objects.map((manifest) => ({ ...manifest, sourceOfKey }));
-    });
+    manifests = documents.flatMap((document, index) =>
+      locateManifests(document, bytes, name, documents[index + 1]?.line),
+    );
   } catch (cause) {
     // A kustomization does not need to state its apiVersion and kind.
     if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
@@ -92,26 +89,39 @@ function readManifestFile(
   return manifests;
 }
 
-/** Returns the line of a key, unless several lines from `start` to before `end` have it. */
-function findKeyLine(
+/** Returns the objects of the document that ends before `endLine`. */
+function locateManifests(
+  { value, document, line }: SourceDocument,
   bytes: Uint8Array,
-  key: string,
-  start: number,
-  end = Infinity,
-): number | undefined {
-  const pattern = new RegExp(`(?:^|[\\s{,"'])${key}["']?\\s*:`);
-  const lines = decodeText(bytes)
-    .split(/\r{0,2}\n|\r/)
-    .slice(start - 1, end - 1);
-  const found = lines.flatMap((text, index) => (pattern.test(text) ? [start + index] : []));
-  return found.length === 1 ? found[0] : undefined;
-}
-
-/** Returns the position of the first unknown field that the server names, or else of the manifest. */
-export function sourceOfError(error: unknown, { source, sourceOfKey }: SourceManifest): string {
-  const unknownField = /unknown field "(?:[^"]*\.)?([\w-]+)"|\.([\w-]+): field not declared/;
-  const [, strictKey, key = strictKey] = unknownField.exec(errorMessage(error)) ?? [];
-  return (key === undefined ? undefined : sourceOfKey?.(key)) ?? source;
+  name: string,
+  endLine = Infinity,
+): SourceManifest[] {
+  let manifests: SourceManifest[];
+  try {
+    manifests = toManifests(value, describeSource(name, { document, line }));
+  } catch (cause) {
+    throw cause instanceof ManifestError
+      ? new ManifestError(cause.message, { cause, line })
+      : cause;
+  }
+  const items = valueAt(value, ['items']);
+  // In nested lists, the index of an object is not that of an item.
+  if (Array.isArray(items) && items.length !== manifests.length) return manifests;
+  return manifests.map((manifest, index) => ({
+    ...manifest,
+    locate: (path) => {
+      if (path.length === 0) return { source: manifest.source, line };
+      const lines = decodeText(bytes).split(/\r{0,2}\n|\r/);
+      const text = `${lines.slice(line - 1, endLine - 1).join('\n')}\n`;
+      const found = findFieldLine(
+        text,
+        line,
+        items === undefined ? path : ['items', index, ...path],
+      );
+      if (found === undefined) return { source: manifest.source, line };
+      return { source: describeSource(name, { document, line: found }), line: found };
+    },
+  }));
 }
 
 /** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */

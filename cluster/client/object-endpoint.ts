@@ -1,4 +1,4 @@
-// The requests that `frontdesk apply` sends for one object.
+// The requests that the client commands send for one object.
 import { ServerError, type ApiClient } from './api-client.js';
 import { parseTrustedJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -9,6 +9,9 @@ export interface WriteOptions {
   readonly dryRun: 'none' | 'client' | 'server';
   readonly onWarning: (text: string) => void;
 }
+
+/** The `fieldValidation` for each value of --validate. */
+export const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
 
 const patchContentTypes = {
   json: 'application/json-patch+json',
@@ -49,6 +52,10 @@ export class HttpEndpoint {
   create(object: Json): Promise<KubeObject | undefined> {
     const collection = this.#path.slice(0, this.#path.lastIndexOf('/'));
     return this.#write('POST', collection, 'application/json', object);
+  }
+
+  replace(object: Json): Promise<KubeObject | undefined> {
+    return this.#write('PUT', this.#path, 'application/json', object);
   }
 
   patch(

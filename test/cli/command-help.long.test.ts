@@ -10,7 +10,23 @@ import { onTestFinished } from '../support/cleanup.js';
 /** Commands that share one shell, after its set-up. Each other command has a shell of its own. */
 const sessions = [
   {
-    names: ['apply', 'get', 'watch', 'inspect', 'at', 'log', 'blame', 'kubeconfig', 'delete'],
+    names: [
+      'apply',
+      'get',
+      'watch',
+      'inspect',
+      'at',
+      'log',
+      'blame',
+      'kubeconfig',
+      'create',
+      'run',
+      'label',
+      'patch',
+      'replace',
+      'scale',
+      'delete',
+    ],
     // The examples name the revision 100, which must be before their first Pod.
     setup: `start_server
       for i in {1..100}; do echo "--- {apiVersion: v1, kind: Secret, metadata: {name: s$i}}"; done |

@@ -3,9 +3,11 @@
 /** A YAML document cannot be read. The message starts with `line N: `. */
 export class YamlSyntaxError extends Error {
   override readonly name = 'YamlSyntaxError';
+  readonly line: number;
 
   constructor(line: number, reason: string, options?: ErrorOptions) {
     super(`line ${line}: ${reason}`, options);
+    this.line = line;
   }
 }
 

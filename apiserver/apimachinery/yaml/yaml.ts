@@ -22,7 +22,7 @@ const loadJsYaml = (): typeof JsYaml =>
  * later documents; manifest-reader.ts reads files that have several. Throws YamlSyntaxError.
  */
 export function parseYamlDocument(text: string, options: YamlOptions = {}): Json {
-  const json = parseJsonInYaml(text);
+  const json = options.onMember === undefined ? parseJsonInYaml(text) : undefined;
   if (json !== undefined) return json;
   const { firstLine = 1 } = options;
   const source = toYaml12(text, firstLine);

@@ -5,7 +5,8 @@ import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-re
 import { adminName } from '../../../apiserver/pki/pki.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { Applier } from '../../../cluster/client/applier.js';
-import { sourceOfError, type ManifestSet } from '../../../cluster/client/manifests.js';
+import { sourceOfError } from '../../../cluster/client/manifest-errors.js';
+import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { checkManifests, checkSubdirectories } from '../checks/inputs.js';
 import { labelOf } from '../checks/subject.js';

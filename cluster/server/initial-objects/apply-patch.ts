@@ -17,7 +17,7 @@ export interface ApplyPatch {
   readonly patch: JsonObject;
 }
 
-function builtInTypeOf({ apiVersion, kind }: KubeObject): Type | undefined {
+export function builtInTypeOf({ apiVersion, kind }: KubeObject): Type | undefined {
   const name = kubernetesTypes.nameOf({ ...parseApiVersion(apiVersion), kind });
   return name === undefined ? undefined : typeOf(name, kubernetesTypes);
 }

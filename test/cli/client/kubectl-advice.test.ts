@@ -2,7 +2,12 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { commands } from '../../../cli/command-table.js';
-import { includesFlag, kubectlCommands, kubectlFlags } from '../../../cli/kubectl-names.js';
+import {
+  includesFlag,
+  kubectlCommands,
+  kubectlFlags,
+  kubectlOnlyFlags,
+} from '../../../cli/kubectl-names.js';
 import { Kubectl } from '../../support/kubectl.js';
 import { runCli } from '../in-process.js';
 
@@ -13,6 +18,11 @@ it.each([
   ['apply view-last-applied cm/a', 'apply has no subcommands'],
   ['delete pods --all', 'unknown flag: --all'],
   ['delete -f a.yaml -l a=b', '-f does not take a selector'],
+  [
+    'create secret generic a',
+    'create builds a configmap, deployment or namespace, but no "secret"',
+  ],
+  ['run a --image=b --rm', 'unknown flag: --rm'],
   ['get pods -Lapp', 'unknown flag: -L'],
   ['--token secret get pods', 'unknown flag: --token'],
   ['get pods -o go-template={{.kind}}', 'unknown output format: go-template'],
@@ -27,6 +37,13 @@ it.each([
 it("the export line names the server's kubeconfig if KUBECONFIG is empty", async () => {
   process.env['KUBECONFIG'] = '';
   expect((await runCli(['wait'])).stderr).toContain(resolve('frontdesk-data', 'kubeconfig'));
+});
+
+it('there is no export line if KUBECONFIG already names the cluster', async () => {
+  process.env['KUBECONFIG'] = '/a b/config';
+  expect((await runCli(['delete', 'pods', '--all'])).stderr).toBe(
+    'frontdesk: unknown flag: --all; use kubectl for this\n',
+  );
 });
 
 it('a flag that kubectl lacks too gets a suggestion instead', async () => {
@@ -45,5 +62,10 @@ it("the tables have every command and flag of kubectl's help", async () => {
     const args = command === 'global' ? ['options'] : [command, '--help'];
     const names = await listed(/(?<=^ {4}(?:-., )?)--?[\w-]+/gm, ...args);
     expect(names.filter((name) => !includesFlag(flags, name))).toEqual([]);
+  }
+  for (const [command, missing] of Object.entries(kubectlOnlyFlags)) {
+    const own = Object.keys(await commands[command].flags()).map((name) => `--${name}`);
+    const names = await listed(/(?<=^ {4}(?:-., )?)--[\w-]+/gm, command, '--help');
+    expect(names.filter((name) => !includesFlag([...own, ...missing], name))).toEqual([]);
   }
 });

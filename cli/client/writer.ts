@@ -1,0 +1,97 @@
+// What create, run, label, patch, replace and scale share: the connection, the options of their
+// requests, and the line or the object that they print.
+import { toJson } from '../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { dryRunSuffixes } from '../../cluster/client/manifests.js';
+import {
+  fieldValidations,
+  HttpEndpoint,
+  type WriteOptions,
+} from '../../cluster/client/object-endpoint.js';
+import { formatObjectName, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import { formatValue } from '../commands/inspect-format.js';
+import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.js';
+import { connect, reportError, reportWarning, type ClientHost } from './host.js';
+import type { Plan, Target } from './targets.js';
+import type { WriteFlags } from './write-flags.js';
+
+type Flags = WriteFlags & { readonly validate?: keyof typeof fieldValidations | undefined };
+type ResourceName = Pick<ServedResource, 'groupVersion' | 'singular'>;
+
+export class Writer {
+  readonly #host: ClientHost;
+  readonly #flags: Flags;
+  readonly #options: WriteOptions;
+  readonly #format: string | undefined;
+  readonly #template: Template | undefined;
+  #printedCount = 0;
+
+  /** Checks -o, so that an invalid template is reported before anything is written. */
+  constructor(verb: string, flags: Flags, host: ClientHost) {
+    const [format, text = ''] = flags.output?.split(/=(.*)/s) ?? [];
+    this.#host = host;
+    this.#flags = flags;
+    this.#format = format;
+    this.#template =
+      format === 'jsonpath' ? compileFlag('-o jsonpath', parseTemplate, text) : undefined;
+    this.#options = {
+      fieldManager: `${host.name}-${verb}`,
+      fieldValidation: fieldValidations[flags.validate ?? 'warn'],
+      dryRun: flags['dry-run'] ?? 'none',
+      onWarning: (warning) => {
+        reportWarning(host, warning);
+      },
+    };
+  }
+
+  async withClient<T>(action: (client: ApiClient) => Promise<T>): Promise<T> {
+    const client = await connect(this.#host, this.#flags);
+    try {
+      return await action(client);
+    } finally {
+      client.close();
+    }
+  }
+
+  /** Resolves to the exit code. As in kubectl, a target that fails does not stop the others. */
+  forEachTarget(
+    plan: (client: ApiClient) => Promise<Plan>,
+    write: (target: Target, client: ApiClient) => Promise<void>,
+  ): Promise<number> {
+    return this.withClient(async (client) => {
+      const { targets, isComplete } = await plan(client);
+      let exitCode = isComplete ? 0 : 1;
+      for (const target of targets) {
+        try {
+          await write(target, client);
+        } catch (error) {
+          reportError(this.#host, error, target.source);
+          exitCode = 1;
+        }
+      }
+      return exitCode;
+    });
+  }
+
+  endpoint(client: ApiClient, path: string): HttpEndpoint {
+    return new HttpEndpoint(client, path, this.#options);
+  }
+
+  /** Prints a line such as `pod/web created`, or the object in the format of -o. */
+  print(resource: ResourceName, object: KubeObject, result: string): void {
+    const name = formatObjectName(resource, object.metadata.name ?? '');
+    const format = this.#format;
+    const { stdout } = this.#host;
+    if (format === 'yaml' && this.#printedCount++ > 0) stdout('---\n');
+    if (format === undefined) stdout(`${name} ${result}${dryRunSuffixes[this.#options.dryRun]}\n`);
+    else if (format === 'name') stdout(`${name}\n`);
+    else if (this.#template !== undefined) stdout(this.#template(toJson(object)));
+    else stdout(formatValue(withoutManagedFields(object), format, true));
+  }
+}
+
+// Safe because the server responds to a GET with the object.
+export const readObject = async (client: ApiClient, path: string): Promise<KubeObject> =>
+  (await client.json({ path })) as KubeObject;

@@ -1,0 +1,156 @@
+// frontdesk create and run, which build an object from flags. `create -f` is in replace.ts.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { readConfigMapData } from '../client/config-map-data.js';
+import { parseKubectlArguments } from '../client/flags.js';
+import type { ClientHost } from '../client/host.js';
+import { KubectlOnlyError } from '../client/kubectl-advice.js';
+import { createFlags, writeFlags, type WriteFlags } from '../client/write-flags.js';
+import { Writer } from '../client/writer.js';
+import { createFromManifests } from './replace.js';
+
+export async function create(argv: readonly string[], host: ClientHost): Promise<number> {
+  const kind = kindOf(argv);
+  switch (kind) {
+    case undefined:
+      return createFromManifests(argv, host);
+    case 'configmap':
+    case 'cm':
+      return createConfigMap(argv, host);
+    case 'deployment':
+    case 'deploy':
+      return createDeployment(argv, host);
+    case 'namespace':
+    case 'ns':
+      return createNamespace(argv, host);
+    default:
+      throw new KubectlOnlyError(
+        `create builds a configmap, deployment or namespace, but no ${JSON.stringify(kind)}`,
+      );
+  }
+}
+
+/** The kind usually comes first. Its flags may be unknown here, as those of a Secret are. */
+function kindOf(argv: readonly string[]): string | undefined {
+  const [first] = argv;
+  if (first?.startsWith('-') !== true) return first;
+  return parseKubectlArguments(writeFlags.create, 'create', argv).positionals[0];
+}
+
+async function createConfigMap(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(createFlags.configmap, 'create', argv);
+  const metadata = { name: onlyName(positionals.slice(1)) };
+  const data = await readConfigMapData(flags['from-literal'], flags['from-file'], host);
+  return send({ apiVersion: 'v1', kind: 'ConfigMap', metadata, ...data }, 'create', flags, host);
+}
+
+function createNamespace(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(createFlags.namespace, 'create', argv);
+  const metadata = { name: onlyName(positionals.slice(1)) };
+  const object = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: {}, status: {} };
+  return send(object, 'create', { ...flags, namespace: undefined }, host);
+}
+
+function createDeployment(argv: readonly string[], host: ClientHost): Promise<number> {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const [args, command] = [argv.slice(0, end), argv.slice(end + 1)];
+  const { flags, positionals } = parseKubectlArguments(createFlags.deployment, 'create', args);
+  const name = onlyName(positionals.slice(1));
+  const { image: images = [], replicas, port } = flags;
+  if (images.length === 0) throw new UsageError('required flag "image" not set');
+  if (images.length > 1 && command.length > 0)
+    throw new UsageError('cannot specify multiple --image options and command');
+  const containers = images.map((image, index) => ({
+    name: containerNameOf(image),
+    image,
+    ...(command.length > 0 && { command }),
+    ...(index === 0 && port !== undefined && { ports: [{ containerPort: port }] }),
+    resources: {},
+  }));
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: { containers } };
+  const deployment = {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name, labels },
+    spec: { replicas, selector: { matchLabels: labels }, strategy: {}, template },
+    status: {},
+  };
+  return send(deployment, 'create', flags, host);
+}
+
+/** `registry.example:5000/team/my_app:1` gives `my-app`. */
+const containerNameOf = (image: string): string =>
+  image
+    .replace(/^.*\//, '')
+    .replace(/[:@].*/, '')
+    .replace(/[_.]/g, '-')
+    .toLowerCase();
+
+export function run(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(writeFlags.run, 'run', argv);
+  const [name, ...words] = positionals;
+  if (name === undefined) throw new UsageError('NAME is required for run');
+  const { image, port, env } = flags;
+  if (image === undefined) throw new UsageError('required flag "image" not set');
+  const container = {
+    name,
+    image,
+    ...(words.length > 0 && { [flags.command === true ? 'command' : 'args']: words }),
+    ...(env !== undefined && { env: env.map(toEnvVar) }),
+    ...(port !== undefined && { ports: [{ containerPort: port }] }),
+    resources: {},
+  };
+  const labels = flags.labels?.map((pair) => splitPair(pair, 'label'));
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, labels: labels === undefined ? { run: name } : Object.fromEntries(labels) },
+    spec: { containers: [container], dnsPolicy: 'ClusterFirst', restartPolicy: flags.restart },
+    status: {},
+  };
+  return send(pod, 'run', flags, host);
+}
+
+function toEnvVar(pair: string): { name: string; value?: string } {
+  const [name, value] = splitPair(pair, 'env');
+  return value === '' ? { name } : { name, value };
+}
+
+function splitPair(pair: string, subject: string): [key: string, value: string] {
+  const [key = '', value] = pair.split(/=(.*)/s);
+  if (key === '' || value === undefined) throw new UsageError(`invalid ${subject}: ${pair}`);
+  return [key, value];
+}
+
+function onlyName(words: readonly string[]): string {
+  const [name] = words;
+  if (name === undefined || words.length > 1)
+    throw new UsageError(`exactly one NAME is required, got ${words.length}`);
+  return name;
+}
+
+async function send(
+  built: KubeObject,
+  verb: string,
+  flags: WriteFlags,
+  host: ClientHost,
+): Promise<number> {
+  const writer = new Writer(verb, flags, host);
+  const { apiVersion, kind } = built;
+  const { namespace } = flags;
+  const object = { ...built, metadata: { ...built.metadata, ...(namespace && { namespace }) } };
+  // A client dry run is the usual way to write a first manifest, so it needs no server.
+  if (flags['dry-run'] === 'client') {
+    writer.print({ groupVersion: apiVersion, singular: kind.toLowerCase() }, object, 'created');
+    return 0;
+  }
+  await writer.withClient(async (client) => {
+    const resource = await new RestMapper(client).resolveKind(apiVersion, kind);
+    const path = resourcePath(resource, namespace ?? client.namespace, object.metadata.name);
+    const created = await writer.endpoint(client, path).create(object);
+    writer.print(resource, created ?? object, 'created');
+  });
+  return 0;
+}

@@ -1,0 +1,73 @@
+// Turns the arguments of `frontdesk inspect` into the keys to show.
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
+import { RestMapper, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { inspectKeysPath } from './inspect-format.js';
+
+export interface KeySelection {
+  readonly prefix: string;
+  /** True if the prefix is the key of one object, so that longer keys are left out. */
+  readonly isOneKey: boolean;
+}
+
+/** The resources that kube-apiserver's layout does not store under their name. */
+const kubernetesPaths: Readonly<Record<string, string>> = {
+  nodes: 'minions',
+  services: 'services/specs',
+  endpoints: 'services/endpoints',
+  ingresses: 'ingress',
+  replicationcontrollers: 'controllers',
+};
+
+/** Accepts `RESOURCE/NAME` and `RESOURCE NAME`. Any other argument is a prefix. */
+export async function selectKeys(
+  client: ApiClient,
+  words: readonly string[],
+  namespace = client.namespace,
+): Promise<KeySelection> {
+  const [first = '/registry/'] = words;
+  const [word = '', name = '', extra] = words.length === 2 ? words : first.split('/');
+  const isObject = word !== '' && name !== '' && extra === undefined;
+  const resource = isObject ? await findResource(client, word) : undefined;
+  if (resource === undefined) {
+    if (words.length > 1) throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
+    return { prefix: first, isOneKey: false };
+  }
+  const path = resource.namespaced ? `${namespace}/${name}` : name;
+  return { prefix: (await prefixOf(client, resource)) + path, isOneKey: true };
+}
+
+/** Says what was probably meant by a prefix that has no keys. */
+export async function adviseOnPrefix(
+  client: ApiClient,
+  prefix: string,
+): Promise<string | undefined> {
+  const [word = ''] = prefix.replace(/^\/?registry\//, '').split('/');
+  const resource = word === '' ? undefined : await findResource(client, word);
+  const stored = resource && (await prefixOf(client, resource));
+  if (!prefix.startsWith('/'))
+    return `keys begin with /registry/, such as ${stored ?? '/registry/pods/'}`;
+  if (stored === undefined || `${prefix}/`.startsWith(stored)) return undefined;
+  return `the keys of ${word} begin with ${stored}`;
+}
+
+const findResource = (client: ApiClient, word: string): Promise<ServedResource | undefined> =>
+  new RestMapper(client).resolveName(word).catch((error: unknown) => {
+    if (error instanceof UsageError || error instanceof ServerError) return undefined;
+    throw error;
+  });
+
+/** Discovery does not tell the storage layout, so this looks for the prefix that has keys. */
+async function prefixOf(client: ApiClient, resource: ServedResource): Promise<string> {
+  const { plural, groupVersion } = resource;
+  const { group } = parseApiVersion(groupVersion);
+  const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
+  for (const path of [`${group}/${plural}`, kubernetesPaths[plural] ?? plural]) {
+    const query = new URLSearchParams({ prefix: `/registry/${path}/`, limit: '1' });
+    const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
+    // Safe because this is the response of our own endpoint.
+    if (isCustom || (response as { count: number }).count > 0) return `/registry/${path}/`;
+  }
+  return `/registry/${plural}/`;
+}

@@ -1,0 +1,67 @@
+// frontdesk replace and create -f, which send each manifest as a whole. As in kubectl, an object
+// that fails does not stop the others.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { describeManifestError } from '../../cluster/client/manifest-errors.js';
+import { nameOf, namespaceOf, readManifestSet } from '../../cluster/client/manifests.js';
+import type { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
+import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { parseKubectlArguments } from '../client/flags.js';
+import { reportError, type ClientHost } from '../client/host.js';
+import { manifestFlags } from '../client/write-flags.js';
+import { Writer } from '../client/writer.js';
+
+export const replace = (argv: readonly string[], host: ClientHost): Promise<number> =>
+  sendManifests('replace', argv, host);
+
+export const createFromManifests = (argv: readonly string[], host: ClientHost): Promise<number> =>
+  sendManifests('create', argv, host);
+
+async function sendManifests(
+  verb: 'create' | 'replace',
+  argv: readonly string[],
+  host: ClientHost,
+): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(manifestFlags, verb, argv);
+  if (positionals.length > 0) throw new UsageError(`name the manifests with -f: ${verb} -f FILE`);
+  if (verb === 'create' && flags.filename === undefined)
+    throw new UsageError('specify what to create: configmap, deployment, namespace or -f FILE');
+  const writer = new Writer(verb, flags, host);
+  const { manifests, errors } = await readManifestSet(flags, host.manifests);
+  for (const error of errors) reportError(host, error);
+  return writer.withClient(async (client) => {
+    const resources = new RestMapper(client);
+    const namespaces = { flag: flags.namespace, context: client.namespace };
+    let exitCode = errors.length === 0 ? 0 : 1;
+    for (const manifest of manifests) {
+      const { object } = manifest;
+      try {
+        const resource = await resources.resolveKind(object.apiVersion, object.kind);
+        const namespace = namespaceOf(object, resource, namespaces);
+        // With generateName, an object that is created has no name yet.
+        const path =
+          verb === 'create'
+            ? `${resourcePath(resource, namespace)}/`
+            : resourcePath(resource, namespace, nameOf(object));
+        const endpoint = writer.endpoint(client, path);
+        const stored = await (verb === 'create' ? post(endpoint, object) : put(endpoint, object));
+        writer.print(resource, stored ?? object, `${verb}d`);
+      } catch (error) {
+        reportError(host, describeManifestError(error, manifest));
+        exitCode = 1;
+      }
+    }
+    return exitCode;
+  });
+}
+
+/** An exported object has a resourceVersion, which the server rejects in a new object. */
+const post = (endpoint: HttpEndpoint, object: KubeObject): Promise<KubeObject | undefined> =>
+  endpoint.create({ ...object, metadata: { ...object.metadata, resourceVersion: undefined } });
+
+/** A manifest without a resourceVersion replaces the current version, also of a custom resource. */
+async function put(endpoint: HttpEndpoint, object: KubeObject): Promise<KubeObject | undefined> {
+  const resourceVersion =
+    object.metadata.resourceVersion ?? (await endpoint.get())?.metadata.resourceVersion;
+  return endpoint.replace({ ...object, metadata: { ...object.metadata, resourceVersion } });
+}

@@ -1,0 +1,30 @@
+import { beforeEach, expect, it } from '@jest/globals';
+import { useCli } from '../in-process.js';
+
+const cli = useCli();
+beforeEach(async () => {
+  for (const name of ['web', 'web-2']) await cli.run('create', 'deploy', name, '--image=nginx');
+});
+
+it.each([
+  ['deploy/web', ['/registry/deployments/default/web']],
+  ['deployment web', ['/registry/deployments/default/web']],
+  ['ns/default', ['/registry/namespaces/default']],
+  ['deploy/we', []],
+  ['deploy/web -n kube-system', []],
+])('inspect %s shows only the key of that object', async (line, keys) => {
+  const { stdout } = await cli.run('inspect', ...line.split(' '), '-o', 'json');
+  expect(JSON.parse(stdout)).toMatchObject({
+    count: keys.length,
+    keys: keys.map((key) => ({ key })),
+  });
+});
+
+it.each([
+  ['/registry/deploy/web', 'frontdesk: the keys of deploy begin with /registry/deployments/\n'],
+  ['/registry/pod/', 'frontdesk: the keys of pod begin with /registry/pods/\n'],
+  ['deploy', 'frontdesk: keys begin with /registry/, such as /registry/deployments/\n'],
+  ['/registry/pods/', ''],
+])('inspect %s finds no key, and says which prefix has them', async (prefix, stderr) => {
+  expect(await cli.run('inspect', prefix)).toMatchObject({ code: 0, stderr });
+});

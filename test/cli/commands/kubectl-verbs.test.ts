@@ -1,0 +1,182 @@
+// Runs each command line with the real kubectl and with frontdesk, each in a namespace of its own,
+// and compares the output, the errors and the stored objects.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { Kubectl } from '../../support/kubectl.js';
+import { until } from '../../support/until.js';
+import { runCli, useCli } from '../in-process.js';
+
+const cli = useCli();
+const timeoutMs = 120_000;
+let home: string;
+let kubectl: Kubectl;
+beforeAll(async () => {
+  home = await mkdtemp(join(tmpdir(), 'frontdesk-kubectl-'));
+  kubectl = await Kubectl.newest(cli.kubeconfigPath(), home);
+});
+afterAll(() => rm(home, { recursive: true }));
+
+/** A line whose commands succeed with the same output, or a line and a part of both errors. */
+type Step = string | readonly [line: string, error: string];
+
+async function compare(steps: readonly Step[]): Promise<void> {
+  for (const name of ['ours', 'theirs']) {
+    await cli.run('create', 'namespace', name);
+    await until(async () => (await cli.run('get', 'sa', 'default', '-n', name)).code === 0);
+  }
+  for (const step of steps) {
+    const [line, error] = [step].flat();
+    const [verb, ...args] = line.split(' ');
+    const theirs = await kubectl.run([verb, '-n', 'theirs', ...args]);
+    const ours = await runCli([verb, '-n', 'ours', '--kubeconfig', cli.kubeconfigPath(), ...args]);
+    const stderr = error === undefined ? '' : expect.stringContaining(error);
+    const stdout = theirs.stdout.replaceAll('theirs', 'ours');
+    for (const { code, ...output } of [{ ...theirs, stdout }, ours])
+      expect({ line, ...output, fails: code !== 0 }).toEqual({
+        line,
+        stdout,
+        stderr,
+        fails: error !== undefined,
+      });
+  }
+  expect(await contentOf('ours')).toEqual(await contentOf('theirs'));
+}
+
+async function contentOf(namespace: string) {
+  const { stdout } = await cli.run('get', 'cm,pods,deploy', '-n', namespace, '-o', 'json');
+  return JSON.parse(stdout.replace(/kube-api-access-\w+/g, 'token')).items.map(
+    ({ metadata: { name, labels }, data, binaryData, spec }) => ({
+      name,
+      labels,
+      data,
+      binaryData,
+      spec,
+    }),
+  );
+}
+
+const preview = '--dry-run=client -o yaml';
+
+it(
+  'create configmap and create namespace do what kubectl does',
+  async () => {
+    const text = await cli.write('files/notes.txt', 'ü\n');
+    const directory = dirname(text);
+    await writeFile(join(directory, 'binary'), Buffer.from([0xff, 0]));
+    await compare([
+      `create cm a --from-literal=x=1,y=2 --from-literal z= --from-file=${directory},k=${text}`,
+      `create configmap b --from-literal=x=1 ${preview}`,
+      'create cm b --dry-run=server',
+      'create cm b -o name',
+      'create cm c -o jsonpath={.metadata.name}',
+      `create ns shop ${preview}`,
+      ['create ns ours', 'namespaces "ours" already exists'],
+      ['create cm a', 'configmaps "a" already exists'],
+      ['create cm A_', 'a lowercase RFC 1123 subdomain'],
+      ['create cm d e', 'exactly one NAME is required, got 2'],
+      ['create cm d --from-literal=x', 'invalid literal source x, expected key=value'],
+      ['create cm d --from-literal=x=1 --from-literal=x=2', 'cannot add key "x"'],
+      ['create cm d --from-literal=a/b=1', 'a valid config key must consist of'],
+      [`create cm d --from-file=k=${directory}`, 'cannot give a key name for a directory path'],
+      ['create cm d --from-file=missing.txt', 'missing.txt'],
+    ]);
+  },
+  timeoutMs,
+);
+
+it(
+  'create deployment, run and scale do what kubectl does',
+  async () => {
+    await compare([
+      `create deploy a --image=example.com:5000/a/web:1 --image=redis --port=80 ${preview}`,
+      'create deployment a --image=busybox -r 2 -- sleep 1',
+      ['create deploy b', '"image" not set'],
+      ['create deploy b --image=a,b -- x', 'cannot specify multiple --image options and command'],
+      `run p --image=nginx --port=80 --env=A=1,2 --env B= -l a=b,c=d --restart=Never ${preview} -- a b`,
+      'run p --image=nginx --command -- sleep 1',
+      ['run p --image=nginx', '(AlreadyExists): pods "p" already exists'],
+      ['run q --image=nginx --env=x', 'invalid env: x'],
+      'scale deploy a --replicas=3',
+      'scale deploy/a --replicas=0 --current-replicas=3',
+      'scale deploy --all --replicas=4 -o name',
+      'scale deploy -l app=a --replicas=5 --dry-run=server',
+      ['scale deploy/a --replicas=3 --current-replicas=1', 'Expected replicas to be 1, was 4'],
+      ['scale deploy/a', '"replicas" not set'],
+      ['scale deploy -l a=b --replicas=1', 'no objects passed to scale'],
+      ['scale deploy b --replicas=1', '(NotFound): deployments.apps "b" not found'],
+      ['scale pod p --replicas=1', 'the server could not find the requested resource'],
+    ]);
+  },
+  timeoutMs,
+);
+
+it(
+  'label and patch do what kubectl does',
+  async () => {
+    const patchFile = await cli.write('patch.yaml', 'data:\n  c: "3"');
+    await compare([
+      'create cm a',
+      'run p --image=nginx',
+      'label pod p a=b',
+      'label pod p a=b',
+      ['label pod p a=c', "'a' already has a value (b), and --overwrite is false"],
+      'label pod p a=c --overwrite',
+      'label pod/p cm/a x=y run-',
+      'label pods --all z=1 --dry-run=client',
+      'label pods -l x=y a- -o jsonpath={.metadata.labels}',
+      ['label pod p', 'at least one label update is required'],
+      ['label pod p a=b a-', 'can not both modify and remove a label'],
+      ['label pod p b=+', 'a valid label must be an empty string or consist of'],
+      ['label pod p q c=d', 'pods "q" not found'],
+      'patch cm a -p {"data":{"a":"1"}}',
+      'patch cm/a --type=merge -p {"data":{"a":"1"}}',
+      'patch cm a --type=json -p [{"op":"move","from":"/data/a","path":"/data/b"}]',
+      `patch cm a --patch-file ${patchFile}`,
+      'patch pod p --subresource=status -p {"status":{"reason":"A"}} -o jsonpath={.status.reason}',
+      ['patch cm a -p {"data":{"a":1}}', 'cannot convert int64 to string'],
+      ['patch cm a', 'must specify --patch or --patch-file'],
+      ['patch cm b -p {}', '(NotFound): configmaps "b" not found'],
+    ]);
+  },
+  timeoutMs,
+);
+
+it(
+  'create -f, replace and get --raw do what kubectl does',
+  async () => {
+    const write = (file: string, metadata: object, rest: object) =>
+      cli.write(file, { apiVersion: 'v1', kind: 'ConfigMap', metadata, ...rest });
+    const first = await write('first.json', { name: 'a' }, { data: { a: '1' } });
+    const second = await write('second.json', { name: 'a' }, { data: { b: '2' } });
+    const stale = await write('stale.json', { name: 'a', resourceVersion: '1' }, {});
+    const misspelled = await write('misspelled.json', { name: 'a' }, { date: {} });
+    await compare([
+      [`replace -f ${first}`, 'configmaps "a" not found'],
+      `create -f ${first}`,
+      [`create -f ${first}`, 'configmaps "a" already exists'],
+      `replace -f ${second}`,
+      `replace -f ${first} --dry-run=server`,
+      [`replace -f ${stale}`, 'the object has been modified'],
+      [`replace -f ${misspelled}`, 'unknown field "date"'],
+      'get --raw /readyz',
+      'get --raw /api/v1/namespaces/default',
+      ['get --raw /api/v1/namespaces/none', '(NotFound): namespaces "none" not found'],
+      ['get --raw api', '--raw must be a valid URL path'],
+      ['get pods --raw /api', 'arguments may not be passed when --raw is specified'],
+    ]);
+  },
+  timeoutMs,
+);
+
+it('create -f accepts generateName', async () => {
+  const manifest = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'a-' } };
+  const { stdout } = await cli.run('create', '-f', await cli.write('a.json', manifest));
+  expect(stdout).toMatch(/^configmap\/a-\w{5} created\n$/);
+});
+
+it('an invalid -o template is reported before the object is created', async () => {
+  expect((await cli.run('create', 'cm', 'a', '-o', 'jsonpath={')).code).toBe(2);
+  expect((await cli.run('get', 'cm', 'a')).stderr).toContain('not found');
+});

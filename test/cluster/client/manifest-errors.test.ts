@@ -1,0 +1,76 @@
+import { expect, it } from '@jest/globals';
+import { useCli } from '../../cli/in-process.js';
+
+const cli = useCli();
+
+const valid = `apiVersion: v1
+kind: ConfigMap
+metadata: { name: first }
+---
+# The second document.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  replicas: 1
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      containers:
+        - name: first
+          image: nginx
+          env: [{ name: A, value: a }]
+        - name: second
+          image: redis
+          env:
+            - name: PORT
+              value: '80'
+          ports:
+            - containerPort: 80
+`;
+
+async function apply(text: string, ...flags: string[]) {
+  const { stderr } = await cli.run('apply', '-f', await cli.write('a.yaml', text), ...flags);
+  return stderr.replace(/^.*a\.yaml, /, '');
+}
+
+const container = 'spec.template.spec.containers[1]';
+
+it.each([
+  [
+    "value: '80'",
+    'value: 80',
+    24,
+    `${container}.env[0].value must be a string, so put its value in quotes`,
+  ],
+  ['replicas: 1', 'replicas: one', 11, 'spec.replicas must be a number'],
+  ['- containerPort: 80', 'containerPort: 80', 25, `${container}.ports must be a list`],
+  ["value: '80'", "valu: '80'", 24, 'env[0].valu'],
+  ['containerPort: 80', 'containerPort: 80000', 26, 'must be between 1 and 65535'],
+  ['image: redis', "image: ''", 21, 'image: Required value'],
+  ['image: redis', '', 20, 'image: Required value'],
+])(
+  'apply reports %j changed to %j at line %i, also in an update',
+  async (from, to, line, reason) => {
+    const invalid = valid.replace(from, to);
+    const errors = [await apply(invalid)];
+    expect(await apply(invalid, '--server-side')).toContain(`document 2, line ${line}: `);
+    expect(await apply(valid)).toBe('');
+    errors.push(await apply(invalid));
+    for (const error of errors) {
+      expect(error).toContain(`document 2, line ${line}: `);
+      expect(error).toContain(reason);
+      expect(error).not.toContain('map[');
+    }
+  },
+);
+
+it('apply finds the line of a field in an item of a JSON list', async () => {
+  const item = (name, data) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data });
+  const list = { apiVersion: 'v1', kind: 'List', items: [item('a', {}), item('b', { on: true })] };
+  const text = JSON.stringify(list, undefined, 2);
+  const line = text.split('\n').findIndex((each) => each.includes('"on"')) + 1;
+  expect(await apply(text)).toMatch(new RegExp(`line ${line}: .*data.on must be a string`));
+});
