@@ -276,6 +276,15 @@ export const mayImport = {
     'apiserver/storage',
     'store/index',
   ],
+  // The shell runs the client commands in a browser.
+  'playground/shell': [
+    ...apiBase,
+    'cli',
+    'cluster/client',
+    'cluster/describe-failure',
+    'console/events',
+    'apiserver/http/endpoints/version',
+  ],
   scripts: [],
   test: sourceDirectories,
 };

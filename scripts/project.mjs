@@ -8,6 +8,7 @@ export const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The layers, from top to bottom. A file may import only its own layer and those below it. */
 export const sourceDirectories = [
+  'playground',
   'cli',
   'checkers',
   'cluster',

@@ -12,7 +12,7 @@ export interface ShellHost {
   control(command: ControlCommand): Promise<string>;
   saveSnapshot(): Promise<Uint8Array>;
   /** Resolves to a confirmation when the members serve reads again. */
-  restoreSnapshot(snapshot: Uint8Array): Promise<string>;
+  restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string>;
 }
 
 /** A terminal emulator, such as xterm.js. */

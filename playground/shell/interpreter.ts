@@ -1,0 +1,210 @@
+// Runs parsed command lines for one terminal.
+import { setTimeout as delay } from 'node:timers/promises';
+import { plainScreen } from '../../cli/output/screen.js';
+import { errorMessage } from '../../runtime/error-message.js';
+import { expandText, expandWords, type ExpansionDeps } from './expansion.js';
+import { Pipe, readAll } from './pipe.js';
+import type { Program, ProgramContext } from './program.js';
+import {
+  parseLine,
+  ShellError,
+  type Chain,
+  type Command,
+  type ForLoop,
+  type List,
+  type Redirection,
+  type SimpleCommand,
+} from './syntax.js';
+
+/** The exit code after Ctrl-C: 128 plus the number of SIGINT. */
+export const interruptedCode = 130;
+
+export const builtinNames = ['eval', 'export', 'wait'];
+
+/** Limits the recursion of `eval`, which would otherwise freeze the page. */
+const maxEvalDepth = 50;
+const iterationsPerPause = 20;
+
+interface Context extends ProgramContext {
+  /** The jobs that `&` has started and that still run. */
+  readonly jobs: Set<Promise<unknown>>;
+  readonly evalDepth: number;
+}
+
+export class Interpreter {
+  readonly #findProgram: (name: string) => Program;
+
+  constructor(findProgram: (name: string) => Program) {
+    this.#findProgram = findProgram;
+  }
+
+  /**
+   * Resolves to the exit code, and never rejects. There is no job control, so the line also waits
+   * for the jobs that it has started, and Ctrl-C ends them.
+   */
+  async run(line: string, programContext: ProgramContext): Promise<number> {
+    const context: Context = { ...programContext, jobs: new Set(), evalDepth: 0 };
+    const code = await guard('shell', context, () => this.#list(parseLine(line), context));
+    await waitForJobs(context);
+    const result = context.signal.aborted ? interruptedCode : code;
+    context.variables.set('?', String(result));
+    return result;
+  }
+
+  async #list(list: List, context: Context): Promise<number> {
+    let code = 0;
+    for (const chain of list) {
+      if (chain.isBackground) {
+        const job = this.#chain(chain, subshell(context, { stdin: [] })).finally(() =>
+          context.jobs.delete(job),
+        );
+        context.jobs.add(job);
+      }
+      code = chain.isBackground ? 0 : await this.#chain(chain, context);
+    }
+    return code;
+  }
+
+  async #chain({ links }: Chain, context: Context): Promise<number> {
+    let code = 0;
+    for (const { condition, pipeline } of links) {
+      if (context.signal.aborted) return interruptedCode;
+      if (condition === (code === 0 ? '||' : '&&')) continue;
+      code = await this.#pipeline(pipeline, context);
+      context.variables.set('?', String(code));
+    }
+    return code;
+  }
+
+  /** The commands run at the same time. When one ends, those before it are stopped, as by SIGPIPE. */
+  async #pipeline(commands: readonly Command[], context: Context): Promise<number> {
+    const [first, ...rest] = commands;
+    if (first === undefined) return 0;
+    if (rest.length === 0) return this.#command(first, context);
+    const pipe = new Pipe();
+    const readerEnded = new AbortController();
+    const signal = AbortSignal.any([context.signal, readerEnded.signal]);
+    const writer = subshell(context, { stdout: pipe.write, screen: plainScreen, signal });
+    const writing = this.#command(first, writer).finally(() => {
+      pipe.close();
+    });
+    const code = await this.#pipeline(rest, subshell(context, { stdin: pipe }));
+    readerEnded.abort();
+    await writing;
+    return code;
+  }
+
+  #command(command: Command, context: Context): Promise<number> {
+    return guard('shell', context, () =>
+      command.type === 'for' ? this.#forLoop(command, context) : this.#simple(command, context),
+    );
+  }
+
+  async #forLoop({ variable, values, body }: ForLoop, context: Context): Promise<number> {
+    let code = 0;
+    for (const [index, value] of (await expandWords(values, this.#expansion(context))).entries()) {
+      // A loop that never waits would keep the page from drawing and from receiving Ctrl-C.
+      if (index % iterationsPerPause === 0) await delay(0);
+      context.signal.throwIfAborted();
+      context.variables.set(variable, value);
+      code = await this.#list(body, context);
+    }
+    return code;
+  }
+
+  async #simple(command: SimpleCommand, outer: Context): Promise<number> {
+    let substitutionCode = 0;
+    const deps = this.#expansion(outer, (code) => (substitutionCode = code));
+    const [name, ...args] = await expandWords(command.words, deps);
+    // An assignment before a command lasts only for that command.
+    const isTemporary = name !== undefined && command.assignments.length > 0;
+    let context = isTemporary ? subshell(outer, {}) : outer;
+    for (const [variable, word] of command.assignments)
+      context.variables.set(variable, await expandText(word, deps));
+    // An interrupted $(…) gave only a part of its output.
+    context.signal.throwIfAborted();
+    for (const redirection of command.redirections)
+      context = await redirect(redirection, context, deps);
+    if (name === undefined) return substitutionCode;
+    return guard(name, context, () => this.#execute(name, args, context));
+  }
+
+  async #execute(name: string, args: readonly string[], context: Context): Promise<number> {
+    switch (name) {
+      case 'eval':
+        if (context.evalDepth === maxEvalDepth) throw new ShellError('nested too deeply');
+        return this.#list(parseLine(args.join(' ')), {
+          ...context,
+          evalDepth: context.evalDepth + 1,
+        });
+      case 'export':
+        for (const [variable = '', value] of args.map((word) => word.split(/=(.*)/s))) {
+          if (!/^[A-Za-z_]\w*$/.test(variable)) throw new ShellError('expected NAME=VALUE');
+          if (value !== undefined) context.variables.set(variable, value);
+        }
+        return 0;
+      case 'wait':
+        await waitForJobs(context);
+        return 0;
+      default:
+        return this.#findProgram(name)(args, context);
+    }
+  }
+
+  #expansion(context: Context, onExit?: (code: number) => void): ExpansionDeps {
+    return {
+      valueOf: (variable) => context.variables.get(variable) ?? '',
+      outputOf: async (list) => {
+        const pipe = new Pipe();
+        const inner = subshell(context, { stdout: pipe.write, screen: plainScreen });
+        const code = await this.#list(list, inner);
+        await waitForJobs(inner);
+        onExit?.(code);
+        pipe.close();
+        return readAll(pipe);
+      },
+    };
+  }
+}
+
+/** A subshell has its own variables and jobs. */
+const subshell = (context: Context, changes: Partial<ProgramContext>): Context => ({
+  ...context,
+  variables: new Map(context.variables),
+  jobs: new Set(),
+  ...changes,
+});
+
+async function waitForJobs({ jobs }: Context): Promise<void> {
+  await Promise.all(jobs);
+}
+
+/** Prints the error of an action, unless it was interrupted, and turns it into an exit code. */
+async function guard(
+  name: string,
+  context: Context,
+  action: () => Promise<number>,
+): Promise<number> {
+  try {
+    return await action();
+  } catch (error) {
+    if (context.signal.aborted) return interruptedCode;
+    context.stderr(`${name}: ${errorMessage(error)}\n`);
+    return 2;
+  }
+}
+
+async function redirect(
+  redirection: Redirection,
+  context: Context,
+  deps: ExpansionDeps,
+): Promise<Context> {
+  const { operator } = redirection;
+  if (operator === '2>&1') return { ...context, stderr: context.stdout };
+  const path = await expandText(redirection.file, deps);
+  if (operator === '<') return { ...context, stdin: [context.files.read(path).toString()] };
+  const write = context.files.open(path, { appends: operator === '>>' });
+  return operator === '2>'
+    ? { ...context, stderr: write }
+    : { ...context, stdout: write, screen: plainScreen };
+}

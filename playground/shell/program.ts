@@ -1,0 +1,33 @@
+// What a command of the shell is given when it runs.
+import type { ClientHost } from '../../cli/client/host.js';
+import type { Screen } from '../../cli/output/screen.js';
+import type { Files } from './files.js';
+import { ShellError } from './syntax.js';
+
+export type Input = AsyncIterable<string> | Iterable<string>;
+
+export interface ProgramContext {
+  /** Undefined for the terminal, which no command reads. */
+  readonly stdin: Input | undefined;
+  readonly stdout: (text: string) => void;
+  readonly stderr: (text: string) => void;
+  /** What stdout is connected to. */
+  readonly screen: Screen;
+  /** Aborts on Ctrl-C, or when the next command of a pipeline has ended. */
+  readonly signal: AbortSignal;
+  readonly files: Files;
+  /** Every variable is exported. */
+  readonly variables: Map<string, string>;
+  readonly onProblem?: ClientHost['onProblem'];
+}
+
+/** Returns the exit code. An error that it throws is printed after the program's name. */
+export type Program = (
+  args: readonly string[],
+  context: ProgramContext,
+) => Promise<number> | number;
+
+export function requireStdin({ stdin }: ProgramContext): Input {
+  if (stdin !== undefined) return stdin;
+  throw new ShellError('commands cannot read from this terminal; use a file or a pipe');
+}

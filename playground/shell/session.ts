@@ -1,0 +1,133 @@
+// Connects one terminal to the line editor and the interpreter.
+import type { Screen } from '../../cli/output/screen.js';
+import { interruptedCode } from './interpreter.js';
+import { LineEditor, splitKeys } from './line-editor.js';
+import type { ProgramContext } from './program.js';
+import type { ApplyResult, Session, Terminal } from './types.js';
+
+/** The part of a command's context that belongs to its terminal. */
+export type TerminalContext = Omit<ProgramContext, 'files' | 'stdin'>;
+
+export interface SessionDeps {
+  readonly run: (line: string, context: TerminalContext) => Promise<number>;
+  readonly apply: (text: string, context: TerminalContext) => Promise<ApplyResult>;
+}
+
+export const manifestFile = 'manifest.yaml';
+export const applyLine = `frontdesk apply -f ${manifestFile}`;
+
+const ctrlC = '\u0003';
+
+export class TerminalSession implements Session {
+  readonly #terminal: Terminal;
+  readonly #deps: SessionDeps;
+  readonly #editor: LineEditor;
+  readonly #variables = new Map<string, string>();
+  /** Keys that wait for the running command to end. */
+  #pendingKeys: string[] = [];
+  /** The commands that were entered and have not ended. The first one runs. */
+  readonly #commands: AbortController[] = [];
+  #lastCommand: Promise<unknown> = Promise.resolve();
+  #isAtRowStart = true;
+  #isClosed = false;
+
+  constructor(terminal: Terminal, deps: SessionDeps) {
+    this.#terminal = terminal;
+    this.#deps = deps;
+    this.#editor = new LineEditor(terminal);
+    this.#editor.start();
+  }
+
+  get isBusy(): boolean {
+    return this.#commands.length > 0;
+  }
+
+  input(data: string): void {
+    for (const key of splitKeys(data)) {
+      if (key === ctrlC && this.isBusy) this.interrupt();
+      else this.#pendingKeys.push(key);
+      this.#handleKeys();
+    }
+  }
+
+  run(line: string): Promise<number> {
+    return this.#enqueue((context) => {
+      if (context.signal.aborted) return Promise.resolve(interruptedCode);
+      this.#editor.enter(line);
+      return this.#deps.run(line, context);
+    });
+  }
+
+  apply(text: string): Promise<ApplyResult> {
+    return this.#enqueue((context) => {
+      if (context.signal.aborted)
+        return Promise.resolve({ exitCode: interruptedCode, output: '', problems: [] });
+      this.#editor.enter(applyLine);
+      return this.#deps.apply(text, context);
+    });
+  }
+
+  /** Also drops what was entered ahead, as a terminal driver does. */
+  interrupt(): void {
+    if (this.#commands[0]?.signal.aborted === false) this.#write('^C\n');
+    this.#pendingKeys = [];
+    for (const command of this.#commands) command.abort();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.interrupt();
+  }
+
+  #handleKeys(): void {
+    while (!this.isBusy && !this.#isClosed) {
+      const key = this.#pendingKeys.shift();
+      if (key === undefined) return;
+      const line = this.#editor.handleKey(key);
+      if (line !== undefined) void this.#enqueue((context) => this.#deps.run(line, context));
+    }
+  }
+
+  #enqueue<T>(execute: (context: TerminalContext) => Promise<T>): Promise<T> {
+    const command = new AbortController();
+    if (this.#isClosed) command.abort();
+    if (this.#commands.push(command) === 1) this.#terminal.onBusyChange?.(true);
+    const result = this.#lastCommand
+      .then(() => execute(this.#contextOf(command.signal)))
+      .finally(() => {
+        this.#onCommandEnd();
+      });
+    this.#lastCommand = result.catch(() => undefined);
+    return result;
+  }
+
+  #onCommandEnd(): void {
+    this.#commands.shift();
+    if (this.#isClosed) return;
+    if (!this.#isAtRowStart) this.#write('\n');
+    this.#editor.start();
+    if (!this.isBusy) this.#terminal.onBusyChange?.(false);
+    this.#handleKeys();
+  }
+
+  #contextOf(signal: AbortSignal): TerminalContext {
+    const screen: Screen = { isTerminal: true, columns: this.#terminal.columns, hasColors: true };
+    const write = (text: string): void => {
+      if (!signal.aborted) this.#write(text);
+    };
+    return { stdout: write, stderr: write, screen, signal, variables: this.#variables };
+  }
+
+  #write(text: string): void {
+    if (text === '' || this.#isClosed) return;
+    // Colors and the sequence of `clear` pass. Other control characters in an object's data could
+    // change the terminal's state, or make it answer as if the user had typed.
+    // eslint-disable-next-line no-control-regex -- The pattern selects escape sequences.
+    const safe = text.replace(
+      /(\u001b\[(?:[\d;]*m|H|[23]J)|[\n\t])|\p{Cc}/gu,
+      (_all, kept?: string) => kept ?? '\ufffd',
+    );
+    this.#isAtRowStart = safe.endsWith('\n') || safe.endsWith('\u001b[3J');
+    this.#terminal.write(safe.replaceAll('\n', '\r\n'));
+  }
+}

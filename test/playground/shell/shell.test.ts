@@ -1,0 +1,216 @@
+// Runs the playground's shell in Node.js, against a real server.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { HttpTransport } from '../../../cluster/client/http-transport.js';
+import { readClientConfig } from '../../../cluster/client/kubeconfig-loader.js';
+import { lessons } from '../../../console/lessons/lessons.js';
+import { Shell } from '../../../playground/shell/shell.js';
+import { parseLine } from '../../../playground/shell/syntax.js';
+import { maxManifestBytes } from '../../../playground/shell/types.js';
+import { useCli } from '../../cli/in-process.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { until } from '../../support/until.js';
+
+const cli = useCli();
+let transport: HttpTransport;
+let shell: Shell;
+let calls: unknown[];
+beforeAll(async () => {
+  transport = await HttpTransport.open(await readClientConfig(cli.kubeconfigPath()));
+});
+afterAll(() => transport.close());
+beforeEach(() => {
+  calls = [];
+  const record = (...call) => Promise.resolve(`Call ${calls.push(call)}.`);
+  shell = new Shell({
+    request: (request) => transport.request(request),
+    control: record,
+    saveSnapshot: () => Promise.resolve(Uint8Array.of(0xff, 0)),
+    restoreSnapshot: (bytes) => record([...bytes]),
+  });
+});
+
+function openTerminal() {
+  let written = '';
+  const session = shell.openSession({ columns: 1000, write: (text) => (written += text) });
+  onTestFinished(() => session.close());
+  /** The lines that were completed since the last call, without those of the line editor. */
+  const takeOutput = (): string => {
+    const lines = written.split('\r\n');
+    written = lines.pop();
+    return lines.flatMap((line) => (line.includes('\u001b[J$ ') ? [] : `${line}\n`)).join('');
+  };
+  const run = async (line: string) => ({ code: await session.run(line), output: takeOutput() });
+  const waitFor = (text: string) => until(() => written.includes(text));
+  return { session, run, takeOutput, waitFor };
+}
+
+describe('the language', () => {
+  it.each([
+    `echo a  'b  c' "d 'e' \\"f\\" \\$g \\h" i\\ j \\' '' "" '\\' # comment`,
+    'a="1  2"; b=$(echo $a; echo); echo $a "$a" x${b}y "$none" $none $',
+    'for i in x{1..3}-{a,b} {3..2} "{a,b}" {a} "y z"; do echo "<$i>"; done',
+    'false && echo a || echo b; true || echo c && echo d; false; echo $?',
+    'a=$(false) || echo failed; a=1; echo $(a=2; echo "$(echo $a)") $a; a=3 true; echo $a',
+    'echo a > f; echo b >> f; cat f < /dev/null; cat < f | tee g | wc -l; rm f; ls; cat g',
+    'seq 12 | grep -v 1 | head -n 3; seq 3 5 | head -1; seq 20 | grep -c "^1.\\?$"; seq 2 | grep -q 3',
+    `echo 'a+ "2" b' | sed 's/"2"/"3"/' | sed 's|\\(a\\)+|<\\1&$>|g' | sed -E 's/ +b$//'`,
+    `echo 'version: "12"' | tr -dc 0-9; echo; eval "export a='b c'; echo \\$a"`,
+    'for i in 1 2; do sleep 0.0$i && echo $i > f$i & done; wait; cat f1 f2',
+    'cat none 2> /dev/null || cat none 2>&1 | wc -l',
+  ])('runs %s as bash does', async (line) => {
+    const cwd = mkdtempSync(join(tmpdir(), 'frontdesk-shell-'));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const { status, stdout } = spawnSync('bash', ['-c', line], { cwd, encoding: 'utf8' });
+    // The wc of macOS pads its number.
+    const output = stdout.replace(/^ +(?=\d)/gm, '');
+    expect(await openTerminal().run(line)).toEqual({ code: status, output });
+  });
+
+  it.each([
+    ['echo "a', 'the quote " is not closed'],
+    ['echo a |', 'expected a command, but the line ends'],
+    ['for i in 1; do echo $i', 'expected "done"'],
+    ['echo a; while true; do echo b; done', '"while" is not supported'],
+    ['echo $((1 + 1))', '"$((" is not supported'],
+    ['kubectl apply -f - <<EOF', 'paste a manifest into the editor'],
+    ['echo {1..99999}', 'at most 10000 words'],
+    ['echo a > dir/file', 'no directories'],
+    ['cat', 'cannot read from this terminal'],
+    ['grep -A 3 a f', 'supports only: grep [-cEiqv] PATTERN [FILE]'],
+    [`a='eval $a'; eval $a`, 'nested too deeply'],
+  ])('rejects %s in one line', async (line, message) => {
+    const { code, output } = await openTerminal().run(line);
+    expect({ code, lines: output.trimEnd().split('\n') }).toEqual({
+      code: 2,
+      lines: [expect.stringContaining(message)],
+    });
+  });
+
+  it('parses every command of the lessons, as bash does', () => {
+    const lines = lessons.flatMap(({ steps, cleanup = 'true' }) => [
+      ...steps.map(({ command }) => command),
+      cleanup,
+    ]);
+    execFileSync('bash', ['-n'], { input: lines.join('\n') });
+    expect(lines.filter((line) => parseLine(line).length === 0)).toEqual([]);
+  });
+});
+
+describe('the commands', () => {
+  it.each([
+    ['vim a', 127, /^vim: not supported in the playground\.[^]*apply, get[^]*grep/],
+    ['etcdctl get a', 127, /^etcdctl: needs a local cluster/],
+    ['kubectl describe pod a', 2, /no command "describe"\. It has: apply, get/],
+    ['kubectl get pods -L a', 2, /unknown flag: -L; the playground has only a part of kubectl/],
+    ['kubectl version', 0, /not the real kubectl/],
+    ['kubectl scale --help', 0, /--current-replicas/],
+    ['kubectl get pods --as bob', 1, /User "bob" cannot list/],
+  ])('%s says what works', async (line, code, pattern) => {
+    expect(await openTerminal().run(line)).toEqual({
+      code,
+      output: expect.stringMatching(pattern),
+    });
+  });
+
+  it('a watch streams into a file that another terminal reads, until Ctrl-C', async () => {
+    const [watcher, writer] = [openTerminal(), openTerminal()];
+    await writer.run('kubectl run a --image=nginx');
+    const watching = watcher.session.run('kubectl get pods -w -o name | tee pods; echo next');
+    await watcher.waitFor('pod/a');
+    await writer.run('kubectl run b --image=nginx');
+    await watcher.waitFor('pod/b');
+    expect((await writer.run('cat pods')).output).toBe('pod/a\npod/b\n');
+    watcher.session.input('\u0003');
+    expect(await watching).toBe(130);
+    expect(watcher.takeOutput()).toBe('pod/a\npod/b\n^C\n');
+  });
+
+  it('a watch ends when the command after it does', async () => {
+    const result = await openTerminal().run('frontdesk watch ns default -o name | head -n 1');
+    expect(result).toEqual({ code: 0, output: 'namespace/default\n' });
+  });
+
+  it('at switches only its own terminal, and log names kubectl as the manager', async () => {
+    const { run } = openTerminal();
+    const read = 'kubectl get cm a -o jsonpath={.data.x}';
+    await run(
+      'rv=$(kubectl create cm a --from-literal=x=1 -o jsonpath={.metadata.resourceVersion})',
+    );
+    await run('kubectl get cm a -o yaml | sed s/\\"1\\"/two/ | kubectl replace -f -');
+    expect((await run(`eval "$(frontdesk at $rv)" && ${read}`)).output).toMatch(/\n1\n$/);
+    expect((await openTerminal().run(read)).output).toBe('two\n');
+    expect((await run(`eval "$(frontdesk at now)" && ${read}`)).output).toMatch(/\ntwo\n$/);
+    expect((await run('frontdesk log cm/a | cat')).output).toContain('with kubectl-replace');
+  });
+
+  it('learn and snapshot reach the host, and a snapshot keeps its bytes', async () => {
+    await openTerminal().run(
+      'frontdesk learn kill leader; frontdesk snapshot save a; frontdesk learn restore a',
+    );
+    expect(calls).toEqual([[{ type: 'fault', member: 'leader', fault: 'kill' }], [[0xff, 0]]]);
+  });
+
+  it("an object's data cannot send the terminal a command", async () => {
+    const { run } = openTerminal();
+    await run(`kubectl create cm a; kubectl patch cm a -p '{"data":{"x":"\\u001b]0;a\\u0007"}}'`);
+    expect((await run('kubectl get cm a -o jsonpath={.data.x}')).output).toBe('\ufffd]0;a\ufffd\n');
+  });
+});
+
+describe('the line editor', () => {
+  it.each([
+    ['echo ac\u001b[Db\r', 'abc\n'],
+    ['cho a\u0001e\u0005b😀\u007f\r', 'ab\n'],
+    ['echo a b\u0017c\r', 'a c\n'],
+    ['nothing\u0003echo a\r', 'a\n'],
+    ['echo a\recho b\r\u001b[A\u001b[Ac\r', 'a\nb\nac\n'],
+    ['echo a \\\r b\r', 'a b\n'],
+  ])('runs what the keys %j leave', async (keys, output) => {
+    const { session, takeOutput } = openTerminal();
+    session.input(keys);
+    await until(() => !session.isBusy);
+    expect(takeOutput()).toBe(output);
+  });
+
+  it('Ctrl-C also drops the commands that wait for the running one', async () => {
+    const { session, takeOutput, waitFor } = openTerminal();
+    const codes = Promise.all([session.run('echo a | tr -d a; sleep 1000'), session.run('echo b')]);
+    await waitFor('\r\n\r\n');
+    session.interrupt();
+    expect(await codes).toEqual([130, 130]);
+    expect(takeOutput()).toBe('\n^C\n');
+  });
+});
+
+describe('apply', () => {
+  const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  x: y1\n';
+
+  it('applies the text, and leaves it as a file', async () => {
+    const { session, run } = openTerminal();
+    expect(await session.apply(manifest)).toEqual({
+      exitCode: 0,
+      output: 'configmap/a created\n',
+      problems: [],
+    });
+    expect((await run('cat manifest.yaml')).output).toBe(`configmap/a created\n${manifest}`);
+  });
+
+  it.each([
+    [manifest.replace('y1', '1'), 6, 'data.x must be a string'],
+    [manifest.replace('name: a', 'name: A'), 4, 'RFC 1123'],
+    [manifest.replace('y1', 'a: b'), 6, 'mapping'],
+    [`${manifest}---\nkind: Pod\n`, 8, 'apiVersion not set'],
+    ['', undefined, 'no objects'],
+    ['#'.repeat(maxManifestBytes + 1), undefined, 'at most 1 MiB'],
+  ])('reports the problem of text %# at its line', async (text, line, message) => {
+    const { exitCode, problems } = await shell.apply(text);
+    expect(problems).toEqual([
+      { severity: 'error', line, message: expect.stringContaining(message) },
+    ]);
+    expect(exitCode).not.toBe(0);
+  });
+});
