@@ -52,7 +52,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('watch'),
   },
   create: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: 'configmap|deployment|namespace NAME [FLAGS] | -f FILE|DIR|-',
     summary: 'Create an object from flags, or objects from manifests.',
     help: helpOf('create'),
@@ -60,7 +60,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: writeFlags('create'),
   },
   run: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: 'NAME --image IMAGE [FLAGS] [-- ARGUMENT...]',
     summary: 'Create a Pod with one container.',
     help: helpOf('run'),
@@ -68,7 +68,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: writeFlags('run'),
   },
   label: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
     summary: 'Add, change or remove labels.',
     help: helpOf('label'),
@@ -76,7 +76,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: writeFlags('label'),
   },
   patch: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: 'RESOURCE NAME -p PATCH [--type strategic|merge|json]',
     summary: 'Change some fields of an object.',
     help: helpOf('patch'),
@@ -84,7 +84,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: writeFlags('patch'),
   },
   replace: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: '-f FILE|DIR|-',
     summary: 'Replace objects with their manifests.',
     help: helpOf('replace'),
@@ -92,7 +92,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: writeFlags('replace'),
   },
   scale: {
-    group: 'Work with objects',
+    group: 'As in kubectl',
     usage: 'RESOURCE NAME... --replicas COUNT',
     summary: 'Set the number of replicas of a workload.',
     help: helpOf('scale'),

@@ -20,6 +20,7 @@ export interface Command<Run = RunCommand> {
     | 'Run a cluster'
     | 'Find bugs'
     | 'Work with objects'
+    | 'As in kubectl'
     | 'Explore the store'
     | 'Run one component'
     | 'Set up other tools';

@@ -38,9 +38,10 @@ function overview(): string {
   const entries = Object.entries(commands);
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
   const sections = [...new Set(entries.map(([, { group }]) => group))].map((title) => {
-    const rows = entries
-      .filter(([, { group }]) => group === title)
-      .map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
+    const members = entries.filter(([, { group }]) => group === title);
+    // These verbs are well known, so they share a line, and the list fits on one screen.
+    if (title === 'As in kubectl') return `${title}: ${members.map(([name]) => name).join(', ')}`;
+    const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
     return [`${title}:`, ...rows].join('\n');
   });
   return [

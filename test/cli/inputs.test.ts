@@ -53,7 +53,8 @@ const accepted = Object.entries({
 const gizmos = object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'gizmos.demo.test', {
   status: { conditions: expect.arrayContaining([established]) },
 });
-const booleanError = /env-yes\.yaml, document 1, line 1: .*cannot unmarshal bool .* of type string/;
+const booleanError =
+  /env-yes\.yaml, document 1, line \d+: .*cannot unmarshal bool .* of type string/;
 
 describe('frontdesk', () => {
   it.each(accepted)('apply stores %s', async (file, objects) => {

@@ -18,6 +18,20 @@ export const skippedFiles: Record<string, string> = {
 };
 
 export const exceptions: Record<string, Exception[]> = {
+  '6a4228fd': [
+    {
+      file: 'test/cli/inputs.test.ts',
+      title: /apply rejects a boolean where a string is required/,
+      message: /env-yes\.yaml, document 1, line 11: /,
+      reason: 'the error names the line of the value, where it named the first line',
+    },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /completes commands, subcommands and flags in bash/,
+      message: /\+ +"--output-watch-events"/,
+      reason: 'get has another flag that starts with --out',
+    },
+  ],
   c5eb6fc0: [
     {
       file: 'test/cli/commands/apply.test.ts',

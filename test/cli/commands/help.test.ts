@@ -14,7 +14,9 @@ describe('help', () => {
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(stdout).toMatch(/\nFind bugs:\n {2}try .*\n {2}test-controller /);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
-    for (const name of Object.keys(commands)) expect(stdout).toContain(`\n  ${name} `);
+    expect(stdout).toContain('\nAs in kubectl: create, run, label, patch, replace, scale\n');
+    for (const [name, { group }] of Object.entries(commands))
+      if (group !== 'As in kubectl') expect(stdout).toContain(`\n  ${name} `);
   });
 
   it('shows the description and flags of each command', async () => {
