@@ -1,9 +1,9 @@
-// Lint rules and import boundaries. `sourceDirectories` gives the order of the layers that
+// Lint rules and import boundaries. `layers` gives the order of the layers that
 // docs/internals/architecture.md shows, and the `mayImport` table restricts the imports within that order.
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import tseslint from 'typescript-eslint';
-import { sourceDirectories } from './scripts/project.mjs';
+import { layers } from './scripts/project.mjs';
 
 const root = dirname(fileURLToPath(import.meta.url));
 
@@ -285,8 +285,27 @@ export const mayImport = {
     'console/events',
     'apiserver/http/endpoints/version',
   ],
+  'playground/node': [],
+  'playground/cluster': [
+    'playground/node/unavailable',
+    'cluster',
+    'console',
+    'apiserver',
+    'store',
+    'runtime',
+  ],
+  'playground/page': [
+    'playground/shell',
+    'playground/cluster/channel',
+    'playground/cluster/protocol',
+    'console/ui',
+    'console/lessons',
+    'console/events',
+    'apiserver/paths',
+    'runtime',
+  ],
   scripts: [],
-  test: sourceDirectories,
+  test: layers,
 };
 
 /** Maps each npm package to the only path prefixes that may import it. */
@@ -311,8 +330,12 @@ const packageImporters = {
     'apiserver/auth/authorization/webhook/webhook-metrics',
   ],
   ws: ['apiserver/http/transport/websocket', 'apiserver/http/exec/websocket'],
-  'js-yaml': ['apiserver/apimachinery/yaml/yaml', 'apiserver/apimachinery/yaml/builder'],
-  re2js: ['apiserver/schema/regex/re2'],
+  'js-yaml': [
+    'apiserver/apimachinery/yaml/yaml',
+    'apiserver/apimachinery/yaml/builder',
+    'playground/node/module',
+  ],
+  re2js: ['apiserver/schema/regex/re2', 'playground/node/module'],
   '@peculiar/asn1-csr': ['apiserver/pki/'],
   '@peculiar/asn1-x509': ['apiserver/pki/'],
   '@peculiar/asn1-schema': ['apiserver/pki/'],
@@ -324,8 +347,8 @@ const packageImporters = {
   bcryptjs: ['store/auth/'],
   '@noble/ciphers/salsa.js': ['apiserver/encryption/ciphers'],
   jose: ['runtime/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
-  preact: ['console/ui/'],
-  '@preact/signals': ['console/ui/'],
+  preact: ['console/ui/', 'playground/page/'],
+  '@preact/signals': ['console/ui/', 'playground/page/'],
 };
 
 /** These may not use I/O, npm packages, timers, clocks, randomness or async. Assertions are allowed. */
@@ -342,7 +365,7 @@ const unitOf = (path) =>
 
 /** Whether an import goes from one layer to a higher one. No row of `mayImport` can permit that. */
 function pointsUpward(file, target) {
-  const [from, to] = [file, target].map((path) => sourceDirectories.indexOf(path.split('/')[0]));
+  const [from, to] = [file, target].map((path) => layers.indexOf(path.split('/')[0]));
   return to !== -1 && to < from;
 }
 
@@ -466,6 +489,7 @@ export default tseslint.config(
   {
     files: [
       'runtime/clock.ts',
+      'playground/node/timers.ts',
       'cluster/server/server.ts',
       'cluster/server/time-travel/backup-server.ts',
       'cli/**/*.ts',

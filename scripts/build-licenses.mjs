@@ -18,13 +18,22 @@ const packageDirectory = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
  * @param {string[]} dataPackages The directories of packages that ship as extracted data.
  */
 export function buildLicenses(metafiles, dataPackages) {
-  const bundled = metafiles
-    .flatMap(({ outputs }) => Object.values(outputs))
-    .flatMap(({ inputs }) => Object.keys(inputs))
-    .flatMap((path) => packageDirectory.exec(path)?.[0] ?? []);
-  const sections = formatPackageLicenses([...bundled, ...dataPackages]);
+  const sections = formatPackageLicenses([...bundledPackages(metafiles), ...dataPackages]);
   writeFileSync(fromRoot('THIRD_PARTY_LICENSES'), [header, ...sections].join('\n'));
 }
+
+/**
+ * Returns the directories of the packages that the bundles contain.
+ *
+ * @param {Metafile[]} metafiles
+ */
+export const bundledPackages = (metafiles) =>
+  metafiles
+    .flatMap(({ outputs }) => Object.values(outputs))
+    .flatMap(({ inputs }) => Object.keys(inputs))
+    // esbuild marks a file that a package's `browser` field leaves out.
+    .filter((path) => !path.startsWith('(disabled):'))
+    .flatMap((path) => packageDirectory.exec(path)?.[0] ?? []);
 
 /** @param {string[]} directories */
 export function formatPackageLicenses(directories) {

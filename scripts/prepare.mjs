@@ -3,6 +3,7 @@
 //
 //   --tests         Also transpile the sources and tests to dist/, where Jest loads them.
 //   --assets-only   Build only the files in dist/bundle that the transpiled sources read.
+//   --playground    Also install the packages of playground/, which nothing else needs.
 //   --clean         Rebuild dist/bundle from scratch, for `npm pack`.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
@@ -11,7 +12,13 @@ import { fromRoot, readJson, root, sourceDirectories } from './project.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, optional?: true }> }} Lockfile */
 
-const transpiledDirectories = [...sourceDirectories, 'test'];
+/** The rest of the playground runs only in a browser. */
+const transpiledDirectories = [
+  ...sourceDirectories,
+  'playground/shell',
+  'playground/cluster',
+  'test',
+];
 
 /**
  * Returns the newest modification time of a file or a tree. A directory's own time counts, because
@@ -74,29 +81,38 @@ function runStep(title, ...commands) {
 function isInstalled() {
   // The `prepare` script follows an install by any package manager. That install is accepted,
   // unless it omitted the development dependencies.
-  if (process.env['npm_lifecycle_event'] === 'prepare')
-    return existsSync(fromRoot('node_modules/esbuild'));
-  const installedFile = 'node_modules/.package-lock.json';
+  return process.env['npm_lifecycle_event'] === 'prepare'
+    ? existsSync(fromRoot('node_modules/esbuild'))
+    : matchesLockfile('.');
+}
+
+/** @param {string} directory */
+function matchesLockfile(directory) {
+  const installedFile = join(directory, 'node_modules/.package-lock.json');
   if (!existsSync(fromRoot(installedFile))) return false;
   const installed = /** @type {Lockfile} */ (readJson(installedFile)).packages;
-  const locked = /** @type {Lockfile} */ (readJson('package-lock.json')).packages;
+  const locked = /** @type {Lockfile} */ (readJson(join(directory, 'package-lock.json'))).packages;
   return Object.entries(locked).every(
     ([path, { version, optional }]) =>
       path === '' || optional === true || installed[path]?.version === version,
   );
 }
 
-function install() {
+/** @param {string} [directory] The directory of a package other than frontdesk itself. */
+function install(directory) {
   // The flags override NODE_ENV=production and settings inherited from an outer npm command, such
   // as `npm install --global` of a git URL or `npm pack --dry-run`.
   const flags = ['--include=dev', '--global=false', '--dry-run=false', '--prefer-offline'];
+  if (directory !== undefined) flags.push(`--prefix=${directory}`);
+  const packages = directory === undefined ? 'packages' : `packages of ${directory}/`;
   /** @type {[string, ...string[]]} */
   const update = ['npm', 'install', '--no-save', ...flags];
   // `npm install` also follows the lockfile, and replaces only the packages that differ. It is the
   // fallback because some versions of `npm ci` reject a lockfile that lacks the optional packages
   // of other platforms.
-  if (existsSync(fromRoot('node_modules'))) runStep('updating packages', update);
-  else runStep('installing packages', ['npm', 'ci', ...flags], update);
+  if (existsSync(fromRoot(directory ?? '.', 'node_modules')))
+    runStep(`updating ${packages}`, update);
+  else runStep(`installing ${packages}`, ['npm', 'ci', ...flags], update);
 }
 
 /**
@@ -128,6 +144,7 @@ function buildIfOutdated(stamp, inputs, build) {
 if (process.env['FRONTDESK_PREPARING'] !== undefined) process.exit(0);
 
 if (!isInstalled()) install();
+if (process.argv.includes('--playground') && !matchesLockfile('playground')) install('playground');
 
 const bundleStamp = 'dist/bundle/.built';
 const bundleFlags = process.argv.includes('--clean') ? ['--clean'] : [];

@@ -6,9 +6,8 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The layers, from top to bottom. A file may import only its own layer and those below it. */
+/** The layers of the package, from top to bottom. */
 export const sourceDirectories = [
-  'playground',
   'cli',
   'checkers',
   'cluster',
@@ -19,6 +18,9 @@ export const sourceDirectories = [
   'store',
   'runtime',
 ];
+
+/** All layers. A file may import only its own layer and those below it. */
+export const layers = ['playground', ...sourceDirectories];
 
 /** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
 export const entryPoints = {

@@ -6,14 +6,14 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const { sourceDirectories } = await import(join(root, 'scripts/project.mjs'));
+const { layers } = await import(join(root, 'scripts/project.mjs'));
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 
 function readImports(): Imports {
-  const files = sourceDirectories.flatMap((dir) =>
+  const files = layers.flatMap((dir) =>
     readdirSync(join(root, dir), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.ts'))
+      .filter((name) => name.endsWith('.ts') && !name.startsWith('node_modules'))
       .map((name) => join(dir, name)),
   );
   return new Map(

@@ -1,0 +1,42 @@
+// Restores all members from one etcd snapshot, as `frontdesk learn restore` does.
+import type { RestoreResult } from '../../console/member-link.js';
+import { systemClock } from '../../runtime/clock.js';
+import type { ByteSource } from '../../store/backup/byte-source.js';
+import { restoreInto } from '../../store/backup/restore.js';
+import { statusOfSource } from '../../store/backup/status.js';
+import { applyChange, emptyDisk } from './disk-image.js';
+import { diskStorage } from './disk-storage.js';
+import type { Members } from './members.js';
+
+/** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
+const revisionMargin = 1000;
+
+/** Resolves when the members serve again. An invalid snapshot stops none of them. */
+export async function restoreMembers(members: Members, source: ByteSource): Promise<RestoreResult> {
+  const snapshot = await statusOfSource(source);
+  const { revision } = await members.store.status();
+  const bumpRevision = Math.max(0, revision - snapshot.revision) + revisionMargin;
+  const initialCluster = members.all.map(({ name, peerUrl }) => ({ name, peerUrls: [peerUrl] }));
+  const disks = new Map(members.all.map((member) => [member, emptyDisk()]));
+  for (const [{ name }, disk] of disks) {
+    const storage = diskStorage(emptyDisk(), {
+      write: (change) => {
+        applyChange(disk, change);
+      },
+      sync: () => Promise.resolve(),
+    });
+    const target = {
+      openBackend: () => storage.backendStorage.open(),
+      openWalDisk: () => storage.openWalDisk((sync) => sync()),
+    };
+    const settings = { name, initialCluster, bumpRevision, clusterToken: 'etcd-cluster' };
+    await restoreInto(target, source, settings);
+  }
+  for (const [member, disk] of disks) {
+    member.kill();
+    member.disk = disk;
+  }
+  const at = systemClock.now();
+  await members.startAll();
+  return { snapshotRevision: snapshot.revision, revision: snapshot.revision + bumpRevision, at };
+}

@@ -1,0 +1,37 @@
+// The program of the supervisor's worker, which serves the page.
+import assert from 'node:assert/strict';
+import { providePackageFiles } from '../../apiserver/paths.js';
+import { Channel, type ChannelMessage } from './channel.js';
+import type { ClusterApi } from './protocol.js';
+import { Supervisor } from './supervisor.js';
+
+let starting: Promise<Supervisor> | undefined;
+
+/** A call that arrives during startup waits for it. */
+function started(): Promise<Supervisor> {
+  assert(starting, 'the cluster has not been started');
+  return starting;
+}
+
+const api: ClusterApi = {
+  async start(assets) {
+    providePackageFiles(assets.packageFiles);
+    const supervisor = new Supervisor(assets);
+    starting = supervisor.start().then(() => supervisor);
+    await starting;
+  },
+  apiRequest: async (sink, request) =>
+    (await started()).members.serving.stream('apiRequest', sink, request),
+  consoleRequest: async (sink, request) => (await started()).serveConsole(sink, request),
+  control: async (command) => (await started()).control(command),
+  saveSnapshot: async () => (await started()).members.serving.call('saveSnapshot'),
+  restoreSnapshot: async (snapshot, fileName) => (await started()).restore(snapshot, fileName),
+};
+
+const page = new Channel<object>((message) => {
+  self.postMessage(message);
+}, api);
+
+export function onMessage(message: ChannelMessage): void {
+  page.receive(message);
+}

@@ -1,0 +1,120 @@
+// Runs the members and the console's backend, as `frontdesk learn` does for processes.
+import { ConsoleBackend } from '../../console/console-backend.js';
+import { ConsoleRequestError } from '../../console/control-commands.js';
+import type { ControlCommand } from '../../console/events.js';
+import type { MemberProcesses, RestoreResult } from '../../console/member-link.js';
+import {
+  controlHandler,
+  routes,
+  sendError,
+  type RouteHandler,
+  type RouteResponse,
+} from '../../console/routes.js';
+import { systemClock } from '../../runtime/clock.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import { openBytes } from '../../store/backup/byte-source.js';
+import type { Sink } from './channel.js';
+import type { MemberWorker } from './member-worker.js';
+import { Members } from './members.js';
+import type { Assets, PlainRequest, ResponsePart } from './protocol.js';
+import { restoreMembers } from './restore.js';
+import { SinkResponse } from './sink-response.js';
+
+/** The page's user owns the cluster, so there is no login. */
+const owner = { user: undefined, isStillValid: () => Promise.resolve(true) };
+
+export class Supervisor {
+  readonly members: Members;
+  readonly #console: ConsoleBackend;
+  readonly #routes: ReadonlyMap<string, RouteHandler>;
+  /** The snapshot that is being restored. */
+  #restoring: Uint8Array | undefined;
+  #hasStarted = false;
+
+  constructor(assets: Assets) {
+    this.members = new Members(assets, (member, state) => {
+      if (this.#hasStarted)
+        this.#console.publish({ type: 'state', at: systemClock.now(), member, state });
+    });
+    const options = {
+      store: this.members.store,
+      keyRoot: '/registry',
+      links: this.members.all,
+      clock: systemClock,
+      mayControl: true,
+      processes: this.#processes(),
+      hasLog: true,
+      hasSimulation: true,
+      alwaysRecord: true,
+    };
+    this.#console = new ConsoleBackend(options, () => {
+      throw new ConsoleRequestError('the playground needs no login link');
+    });
+    const handlers = Object.entries({ ...routes, '/commands': controlHandler });
+    this.#routes = new Map(
+      handlers.map(([path, create]) => [path, create(this.#console.routeDeps)]),
+    );
+  }
+
+  async start(): Promise<void> {
+    // The lessons start the controllers when they need them.
+    for (const member of this.members.all)
+      member.sendCommand({ type: 'controllers', isRunning: false });
+    await this.members.startAll();
+    this.#hasStarted = true;
+    this.#console.start();
+  }
+
+  control(command: ControlCommand): Promise<string> {
+    return this.#console.execute(command);
+  }
+
+  async restore(snapshot: Uint8Array, fileName: string): Promise<string> {
+    this.#rejectWhileRestoring();
+    this.#restoring = snapshot;
+    try {
+      return await this.control({ type: 'restore', file: fileName });
+    } finally {
+      this.#restoring = undefined;
+    }
+  }
+
+  async serveConsole(sink: Sink<ResponsePart>, { path: url, body }: PlainRequest): Promise<void> {
+    const { pathname: path, searchParams } = new URL(url, 'http://console/');
+    const sinkResponse = new SinkResponse(sink);
+    // Safe because the routes call only the methods that SinkResponse has.
+    const response = sinkResponse as unknown as RouteResponse;
+    const serve = async (): Promise<void> => {
+      const route = this.#routes.get(path);
+      if (route === undefined) throw new ConsoleRequestError('page not found');
+      const parsed: unknown = body && JSON.parse(decodeUtf8(body));
+      await route({ path, query: Object.fromEntries(searchParams), body: parsed }, response, owner);
+    };
+    serve()
+      .catch((error: unknown) => sendError(error, response, this.#console.routeDeps.keyBrowser))
+      .catch(() => response.destroy());
+    await sinkResponse.finished;
+  }
+
+  #processes(): MemberProcesses {
+    const find = (name: string): MemberWorker | undefined => {
+      this.#rejectWhileRestoring();
+      return this.members.all.find((member) => member.name === name);
+    };
+    return {
+      kill: (name) => find(name)?.kill(),
+      pause: (name) => find(name)?.pause(),
+      // A member may be killed again before it is ready. Its state shows the result.
+      start: (name) => void find(name)?.start().catch(console.info),
+      restore: async (file): Promise<RestoreResult> => {
+        if (this.#restoring === undefined) throw new ConsoleRequestError(`${file} does not exist`);
+        return restoreMembers(this.members, openBytes(file, this.#restoring));
+      },
+    };
+  }
+
+  #rejectWhileRestoring(): void {
+    if (this.#restoring)
+      throw new ConsoleRequestError('a restore is in progress; try again shortly');
+  }
+}

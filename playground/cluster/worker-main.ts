@@ -1,0 +1,14 @@
+// The entry point of all workers. The supervisor and the members share most of their code, so the
+// page carries one script, and each worker evaluates only the modules of its own program.
+import type { ChannelMessage } from './channel.js';
+import { supervisorName } from './protocol.js';
+
+const program =
+  self.name === supervisorName ? import('./supervisor-main.js') : import('./member-main.js');
+
+// Both programs are bundled, so they have loaded before the first message is delivered.
+program.then(({ onMessage }) => {
+  self.onmessage = ({ data }: MessageEvent<ChannelMessage>) => {
+    onMessage(data);
+  };
+}, reportError);

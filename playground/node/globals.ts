@@ -1,0 +1,12 @@
+// The globals of Node.js. The build injects them into each module that names one.
+export { Buffer } from './buffer.js';
+export { setImmediate } from './timers.js';
+
+export const process = {
+  env: {},
+  platform: 'browser',
+  arch: 'js',
+  versions: { node: '', v8: '' },
+  cwd: () => '/',
+  emitWarning: console.warn,
+};

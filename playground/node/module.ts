@@ -1,0 +1,16 @@
+// node:module for a browser, where the packages that Node.js loads on first use are bundled.
+import * as jsYaml from 'js-yaml';
+import * as re2js from 're2js';
+import { unavailableError } from './unavailable.js';
+
+const packages = new Map<string, unknown>([
+  ['js-yaml', jsYaml],
+  ['re2js', re2js],
+]);
+
+export const createRequire =
+  () =>
+  (name: string): unknown => {
+    if (!packages.has(name)) throw unavailableError(name);
+    return packages.get(name);
+  };

@@ -1,0 +1,2 @@
+// node:perf_hooks for a browser.
+export const { performance } = globalThis;

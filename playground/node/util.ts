@@ -1,0 +1,22 @@
+// The parts of node:util that the server uses, for a browser.
+import isEqual from 'fast-deep-equal';
+import objectInspect from 'object-inspect';
+
+export const isDeepStrictEqual = isEqual;
+
+export const inspect = (value: unknown, options?: { readonly depth?: number }): string =>
+  objectInspect(value, { depth: (options?.depth ?? 2) + 1 });
+
+export const types = { isNativeError: (value: unknown): boolean => value instanceof Error };
+
+type Callback = (error: Error | null, result: unknown) => void;
+
+export const promisify =
+  (start: (argument: unknown, onDone: Callback) => void) =>
+  (argument: unknown): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      start(argument, (error, result) => {
+        if (error) reject(error);
+        else resolve(result);
+      });
+    });

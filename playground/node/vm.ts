@@ -1,0 +1,6 @@
+// node:vm for a browser. The server evaluates only the validators that the build has generated.
+
+export const runInThisContext = (code: string): unknown => globalThis.eval(code);
+
+export const compileFunction = (body: string, parameters: readonly string[]): unknown =>
+  runInThisContext(`(function (${parameters.join()}) {${body}\n})`);

@@ -1,0 +1,77 @@
+// The page's side of one cluster. It starts the supervisor's worker, and is the shell's host.
+import type { ControlCommand } from '../../console/events.js';
+import { Channel, iterate, type ChannelMessage } from '../cluster/channel.js';
+import {
+  supervisorName,
+  type Assets,
+  type ClusterApi,
+  type ResponsePart,
+} from '../cluster/protocol.js';
+import type { HttpRequest, HttpResponse, ShellHost } from '../shell/types.js';
+
+export class ClusterConnection implements ShellHost {
+  /** Resolves when all members serve requests. Earlier requests wait for that. */
+  readonly ready: Promise<void>;
+  readonly #scriptUrl: string;
+  readonly #worker: Worker;
+  readonly #supervisor: Channel<ClusterApi>;
+
+  constructor(assets: Assets) {
+    this.#scriptUrl = URL.createObjectURL(assets.workerScript);
+    this.#worker = new Worker(this.#scriptUrl, { name: supervisorName });
+    this.#supervisor = new Channel<ClusterApi>((message) => {
+      this.#worker.postMessage(message);
+    }, {});
+    this.#worker.onmessage = ({ data }: MessageEvent<ChannelMessage>) => {
+      this.#supervisor.receive(data);
+    };
+    const failed = new Promise<never>((_resolve, reject) => {
+      this.#worker.onerror = ({ message }) => {
+        reject(new Error(message || 'the browser did not start a Web Worker'));
+      };
+    });
+    this.ready = Promise.race([this.#supervisor.call('start', assets), failed]);
+  }
+
+  request(request: HttpRequest): Promise<HttpResponse> {
+    return this.#send('apiRequest', request);
+  }
+
+  /** Sends a request to one of the console's routes. */
+  consoleRequest(request: HttpRequest): Promise<HttpResponse> {
+    return this.#send('consoleRequest', request);
+  }
+
+  control(command: ControlCommand): Promise<string> {
+    return this.#supervisor.call('control', command);
+  }
+
+  saveSnapshot(): Promise<Uint8Array> {
+    return this.#supervisor.call('saveSnapshot');
+  }
+
+  restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string> {
+    return this.#supervisor.call('restoreSnapshot', snapshot, fileName);
+  }
+
+  /** The members' workers end with the supervisor's. */
+  stop(): void {
+    this.#worker.terminate();
+    this.#supervisor.close(new Error('the cluster was reset'));
+    URL.revokeObjectURL(this.#scriptUrl);
+  }
+
+  async #send(
+    method: 'apiRequest' | 'consoleRequest',
+    { signal, ...request }: HttpRequest,
+  ): Promise<HttpResponse> {
+    const parts = iterate<ResponsePart>(
+      (sink) => this.#supervisor.stream(method, sink, request),
+      signal,
+    );
+    const { value: head } = await parts.next();
+    if (head === undefined || !('code' in head)) throw new Error('the server sent no response');
+    // Safe because only the first part is a head.
+    return { ...head, body: parts as AsyncIterable<Uint8Array> };
+  }
+}

@@ -1,0 +1,27 @@
+// The URL fragment, which opens a lesson or fills the editor. A link never runs anything.
+import { lessons } from '../../console/lessons/lessons.js';
+
+export type Link =
+  | { readonly type: 'none' }
+  | { readonly type: 'lesson'; readonly lesson: number }
+  | { readonly type: 'manifest'; readonly text: string }
+  | { readonly type: 'invalid'; readonly reason: string };
+
+/** Chat and mail programs cut longer links. */
+export const maxLinkLength = 64 * 1024;
+
+export function parseLink(fragment: string): Link {
+  const query = new URLSearchParams(fragment.replace(/^#/, ''));
+  const [text, number] = [query.get('manifest'), query.get('lesson')];
+  if (text !== null) return { type: 'manifest', text };
+  if (number === null) return { type: 'none' };
+  const lesson = Number(number);
+  return lessons[lesson - 1] === undefined
+    ? { type: 'invalid', reason: `The link names no lesson: there are 1 to ${lessons.length}.` }
+    : { type: 'lesson', lesson };
+}
+
+export const lessonFragment = (lesson: number): string => `#lesson=${lesson}`;
+
+export const manifestFragment = (text: string): string =>
+  `#${new URLSearchParams({ manifest: text }).toString()}`;

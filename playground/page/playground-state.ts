@@ -1,0 +1,150 @@
+// The state of the page, and what its buttons do.
+import { signal, type Signal } from '@preact/signals';
+import { lessons as allLessons } from '../../console/lessons/lessons.js';
+import { startConsole, type ConsoleState } from '../../console/ui/start-console.js';
+import { embedder, requestedLesson } from '../../console/ui/state/embedder.js';
+import { setServerConnection } from '../../console/ui/state/server-connection.js';
+import { errorMessage } from '../../runtime/error-message.js';
+import type { Assets } from '../cluster/protocol.js';
+import { Shell } from '../shell/shell.js';
+import type { ApplyResult } from '../shell/types.js';
+import { ClusterConnection } from './cluster-connection.js';
+import { consoleConnection } from './console-connection.js';
+import { Editor } from './editor.js';
+import { exampleManifest } from './example-manifest.js';
+import { lessonFragment, manifestFragment, maxLinkLength, parseLink } from './link.js';
+import { Terminals } from './terminals.js';
+
+export type ClusterStatus =
+  { readonly type: 'starting' | 'ready' } | { readonly type: 'failed'; readonly reason: string };
+
+const watchCommand = 'frontdesk inspect --watch /registry/';
+
+export class PlaygroundState {
+  readonly console: ConsoleState;
+  readonly editor = new Editor(exampleManifest, () => void this.apply());
+  readonly terminals: Signal<Terminals>;
+  readonly status = signal<ClusterStatus>({ type: 'starting' });
+  readonly isApplying = signal(false);
+  readonly applyResult = signal<ApplyResult | undefined>(undefined);
+  /** A message about the last action, such as a copied link. */
+  readonly notice = signal('');
+  readonly #assets: Assets;
+  readonly #cluster: Signal<ClusterConnection>;
+
+  constructor(assets: Assets, cluster: ClusterConnection) {
+    this.#assets = assets;
+    this.#cluster = signal(cluster);
+    setServerConnection(consoleConnection(this.#cluster));
+    embedder.value = {
+      runCommand: (command, terminal) => {
+        const terminals = this.terminals.value;
+        const tab = terminals[terminal];
+        terminals.show(tab);
+        if (terminal === 'second') tab.session.interrupt();
+        void tab.session.run(command);
+      },
+      interruptSecondTerminal: () => {
+        this.terminals.value.second.session.interrupt();
+      },
+    };
+    // The URL belongs to the playground, so the console has no permalinks here.
+    this.console = startConsole({ readLink: () => '' });
+    const { app, lessons } = this.console;
+    // A lesson that an earlier visit left open belongs to a cluster that no longer exists.
+    lessons.select(undefined);
+    this.terminals = signal(new Terminals(new Shell(cluster)));
+    // The buttons that fail a member are there from the start. A lesson introduces the others.
+    lessons.introduced.value = new Set([...lessons.introduced.value, 'fault']);
+    app.isDark.subscribe(() => {
+      for (const tab of this.terminals.peek().tabs.peek()) tab.updateTheme();
+    });
+    this.followLink();
+    void this.#waitForCluster(cluster);
+  }
+
+  async apply(): Promise<void> {
+    if (this.isApplying.value || this.status.value.type !== 'ready') return;
+    const terminals = this.terminals.value;
+    this.isApplying.value = true;
+    this.#showResult(undefined);
+    this.console.app.closeSelection();
+    this.console.app.goLive();
+    // The watch ends when its member is killed.
+    if (!terminals.second.session.isBusy) void terminals.second.session.run(watchCommand);
+    terminals.show(terminals.first);
+    // The command would otherwise wait behind one that never ends.
+    if (terminals.first.session.isBusy) terminals.first.session.interrupt();
+    const result = await terminals.first.session.apply(this.editor.text);
+    if (terminals !== this.terminals.value) return;
+    this.isApplying.value = false;
+    this.#showResult(result);
+  }
+
+  /** Replaces the cluster, the terminals and their files. The editor keeps its text. */
+  reset(): void {
+    const [oldCluster, oldTerminals] = [this.#cluster.value, this.terminals.value];
+    const cluster = new ClusterConnection(this.#assets);
+    this.#cluster.value = cluster;
+    this.terminals.value = new Terminals(new Shell(cluster));
+    oldTerminals.close();
+    oldCluster.stop();
+    this.isApplying.value = false;
+    this.#showResult(undefined);
+    this.console.app.closeSelection();
+    void this.#waitForCluster(cluster);
+  }
+
+  /** Opens the lesson or shows the text that the URL's fragment has. */
+  followLink(): void {
+    const link = parseLink(location.hash);
+    const { lessons } = this.console;
+    if (link.type === 'invalid') this.notice.value = link.reason;
+    if (link.type === 'lesson') {
+      requestedLesson.value = link.lesson;
+      lessons.isOpen.value = true;
+    }
+    if (link.type === 'manifest') {
+      this.editor.text = link.text;
+      this.#showResult(undefined);
+      lessons.isOpen.value = false;
+    }
+  }
+
+  /** Puts a link to the open lesson, or else to the editor's text, in the address bar too. */
+  async copyLink(): Promise<void> {
+    const { isOpen, current } = this.console.lessons;
+    const lesson = isOpen.value ? current.value?.progress.lesson : undefined;
+    const fragment = lesson
+      ? lessonFragment(allLessons.indexOf(lesson) + 1)
+      : manifestFragment(this.editor.text);
+    if (fragment.length > maxLinkLength) {
+      this.notice.value = `The manifest is too long for a link, which holds ${maxLinkLength / 1024} KiB.`;
+      return;
+    }
+    history.replaceState(undefined, '', fragment);
+    const subject = lesson ? 'this lesson' : 'this manifest';
+    try {
+      await navigator.clipboard.writeText(location.href);
+      this.notice.value = `Copied a link to ${subject}.`;
+    } catch {
+      this.notice.value = `The address bar now has a link to ${subject}.`;
+    }
+  }
+
+  #showResult(result: ApplyResult | undefined): void {
+    this.applyResult.value = result;
+    this.editor.showProblems(result?.problems ?? []);
+  }
+
+  async #waitForCluster(cluster: ClusterConnection): Promise<void> {
+    this.status.value = { type: 'starting' };
+    const status = await cluster.ready.then(
+      (): ClusterStatus => ({ type: 'ready' }),
+      (error: unknown): ClusterStatus => ({ type: 'failed', reason: errorMessage(error) }),
+    );
+    if (cluster !== this.#cluster.value) return;
+    this.status.value = status;
+    if (status.type === 'ready') void this.terminals.value.second.session.run(watchCommand);
+  }
+}

@@ -1,0 +1,142 @@
+// The page's layout: the header, the panels on the left, and the console on the right.
+import { useSignal } from '@preact/signals';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { Page } from '../../console/ui/start-console.js';
+import { server } from '../../console/ui/state/server-connection.js';
+import { TerminalPanel, WorkPanel, type StateProps } from './panels.js';
+import { Splitter } from './splitter.js';
+
+const noticeMs = 5000;
+
+/** The console's shortcuts are single keys, which must not fire from the rest of the page. */
+function hideFromConsole(event: KeyboardEvent): void {
+  event.stopPropagation();
+}
+
+export function Playground({ state }: StateProps) {
+  const leftPercent = useSignal(36);
+  const topPercent = useSignal(54);
+  return (
+    <div id="playground">
+      <Header state={state} />
+      <SmallScreenNotice />
+      <div
+        id="panes"
+        style={{ '--left': `${leftPercent.value}%`, '--top': `${topPercent.value}%` }}
+      >
+        <div id="left" onKeyDown={hideFromConsole}>
+          <WorkPanel state={state} />
+          <Splitter label="Height of the editor" orientation="horizontal" percent={topPercent} />
+          <TerminalPanel terminals={state.terminals.value} />
+        </div>
+        <Splitter label="Width of the editor" orientation="vertical" percent={leftPercent} />
+        <ConsolePane state={state} />
+      </div>
+      <Notice state={state} />
+    </div>
+  );
+}
+
+function Header({ state }: StateProps) {
+  const { isDark } = state.console.app;
+  return (
+    <header onKeyDown={hideFromConsole}>
+      <strong>
+        frontdesk <span>playground</span>
+      </strong>
+      <p>A real Kubernetes API server and its three-member Raft store, running in this tab.</p>
+      <small>A reload resets the cluster too.</small>
+      <button type="button" title="Start a new cluster" onClick={state.reset.bind(state)}>
+        Reset
+      </button>
+      <button
+        type="button"
+        title="Copy a link to the open lesson or to the manifest"
+        onClick={() => void state.copyLink()}
+      >
+        Copy link
+      </button>
+      <button
+        type="button"
+        aria-label={isDark.value ? 'Use the light theme' : 'Use the dark theme'}
+        onClick={() => (isDark.value = !isDark.value)}
+      >
+        {isDark.value ? 'Light' : 'Dark'}
+      </button>
+    </header>
+  );
+}
+
+/** The style sheet decides when it is shown. */
+function SmallScreenNotice() {
+  const isDismissed = useSignal(false);
+  return (
+    <p id="small-screen" role="note" hidden={isDismissed.value}>
+      The playground is made for a screen of at least 1280 × 720. On this one, you have to scroll.
+      <button type="button" onClick={() => (isDismissed.value = true)}>
+        Dismiss
+      </button>
+    </p>
+  );
+}
+
+function Notice({ state: { notice } }: StateProps) {
+  useEffect(() => {
+    const timer = window.setTimeout(() => (notice.value = ''), noticeMs);
+    return () => {
+      window.clearTimeout(timer);
+    };
+  }, [notice.value]);
+  return (
+    <p id="notice" role="status">
+      {notice.value}
+    </p>
+  );
+}
+
+/** Below this width, the console would switch to its layout for phones. */
+const minConsoleWidth = 760;
+
+function ConsolePane({ state }: StateProps) {
+  const pane = useRef<HTMLElement>(null);
+  const { app } = state.console;
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => {
+      if (entry === undefined) return;
+      const { width, height } = entry.contentRect;
+      // A narrower pane shows the same layout at a smaller scale.
+      const zoom = Math.min(1, width / minConsoleWidth);
+      pane.current?.style.setProperty('--zoom', String(zoom));
+      app.window.value = { width: Math.max(width, minConsoleWidth), height: height / zoom };
+    });
+    if (pane.current) observer.observe(pane.current);
+    return () => {
+      observer.disconnect();
+    };
+  }, [app]);
+  const status = state.status.value;
+  return (
+    <section id="console" aria-label="Console" ref={pane} onClick={downloadFromWorker}>
+      <Page {...state.console} />
+      {status.type === 'starting' && <p id="cluster-status">Starting three members…</p>}
+      {status.type === 'failed' && (
+        <p id="cluster-status" role="alert">
+          The cluster did not start: {status.reason}. Press Reset, or try a current version of
+          Chrome or Firefox.
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** The console's link to a trace names a route, which the browser cannot request here. */
+function downloadFromWorker(event: MouseEvent): void {
+  const link = event.target instanceof Element ? event.target.closest('a[download]') : null;
+  if (link === null) return;
+  event.preventDefault();
+  void server.fetch(link.getAttribute('href') ?? '').then(async (response) => {
+    const href = URL.createObjectURL(await response.blob());
+    Object.assign(document.createElement('a'), { href, download: 'frontdesk-trace.json' }).click();
+    URL.revokeObjectURL(href);
+  });
+}

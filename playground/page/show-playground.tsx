@@ -1,0 +1,14 @@
+// Renders the page for a cluster that is starting.
+import { render } from 'preact';
+import type { Assets } from '../cluster/protocol.js';
+import type { ClusterConnection } from './cluster-connection.js';
+import { PlaygroundState } from './playground-state.js';
+import { Playground } from './playground.js';
+
+export function showPlayground(assets: Assets, cluster: ClusterConnection): void {
+  const state = new PlaygroundState(assets, cluster);
+  addEventListener('hashchange', () => {
+    state.followLink();
+  });
+  render(<Playground state={state} />, document.body);
+}

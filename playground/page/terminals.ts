@@ -1,0 +1,131 @@
+// The terminals. Each tab has an emulator and a session of the one shell, so all share their files.
+import { computed, signal } from '@preact/signals';
+import { FitAddon } from '@xterm/addon-fit';
+import { Terminal, type ITheme } from '@xterm/xterm';
+import type { Shell } from '../shell/shell.js';
+import type { Session } from '../shell/types.js';
+
+const maxTabs = 4;
+
+/** Reads the colors of the current theme, because the emulator cannot use CSS variables. */
+function readTheme(): ITheme {
+  const style = getComputedStyle(document.documentElement);
+  const color = (name: string): string => style.getPropertyValue(`--${name}`);
+  return {
+    background: color('panel'),
+    foreground: color('ink'),
+    cursor: color('ink'),
+    cursorAccent: color('panel'),
+    selectionBackground: color('active-soft'),
+    red: color('error'),
+    green: color('success'),
+    yellow: color('warning'),
+    blue: color('active'),
+    cyan: color('active'),
+    brightBlack: color('muted'),
+  };
+}
+
+export class TerminalTab {
+  readonly number: number;
+  readonly session: Session;
+  readonly isBusy = signal(false);
+  readonly element = document.createElement('div');
+  readonly #emulator: Terminal;
+  readonly #resizes: ResizeObserver;
+
+  constructor(number: number, shell: Shell) {
+    const emulator = new Terminal({
+      // The usual size is a better guess than none until the tab is shown.
+      cols: 60,
+      fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono'),
+      fontSize: innerWidth < 1600 ? 12 : 14,
+      lineHeight: 1.1,
+      scrollback: 5000,
+      theme: readTheme(),
+    });
+    const fit = new FitAddon();
+    emulator.loadAddon(fit);
+    // The browser handles Tab, paste, and Ctrl+C while text is selected.
+    emulator.attachCustomKeyEventHandler(
+      ({ key, ctrlKey }) =>
+        key !== 'Tab' && !(ctrlKey && (key === 'v' || (key === 'c' && emulator.hasSelection()))),
+    );
+    this.#resizes = new ResizeObserver(() => {
+      if (this.element.clientHeight === 0) return;
+      if (emulator.element === undefined) emulator.open(this.element);
+      emulator.textarea?.setAttribute('aria-label', `Terminal ${number}`);
+      fit.fit();
+    });
+    this.#resizes.observe(this.element);
+    this.number = number;
+    this.#emulator = emulator;
+    this.session = shell.openSession({
+      write: (text) => {
+        emulator.write(text);
+      },
+      get columns() {
+        return emulator.cols;
+      },
+      onBusyChange: (isBusy) => (this.isBusy.value = isBusy),
+    });
+    emulator.onData((data) => {
+      this.session.input(data);
+    });
+  }
+
+  focus(): void {
+    this.#emulator.focus();
+  }
+
+  scrollToBottom(): void {
+    this.#emulator.scrollToBottom();
+  }
+
+  updateTheme(): void {
+    this.#emulator.options.theme = readTheme();
+  }
+
+  close(): void {
+    this.session.close();
+    this.#resizes.disconnect();
+    this.#emulator.dispose();
+  }
+}
+
+export class Terminals {
+  readonly first: TerminalTab;
+  /** For commands that keep running, such as a watch. */
+  readonly second: TerminalTab;
+  readonly tabs = signal<readonly TerminalTab[]>([]);
+  /** Shows the two tabs that were used last, one above the other. */
+  readonly isSplit = signal(true);
+  readonly #shell: Shell;
+  /** The tabs, starting with the one that was used last. */
+  readonly #recent = signal<readonly TerminalTab[]>([]);
+  readonly shown = computed(() => this.#recent.value.slice(0, this.isSplit.value ? 2 : 1));
+  readonly canAdd = computed(() => this.tabs.value.length < maxTabs);
+
+  constructor(shell: Shell) {
+    this.#shell = shell;
+    this.first = this.add();
+    this.second = this.add();
+    this.show(this.first);
+  }
+
+  add(): TerminalTab {
+    const tab = new TerminalTab(this.tabs.value.length + 1, this.#shell);
+    this.tabs.value = [...this.tabs.value, tab];
+    this.show(tab);
+    return tab;
+  }
+
+  show(tab: TerminalTab): void {
+    this.#recent.value = [tab, ...this.#recent.value.filter((other) => other !== tab)];
+    tab.scrollToBottom();
+  }
+
+  close(): void {
+    for (const tab of this.tabs.value) tab.close();
+  }
+}

@@ -1,0 +1,113 @@
+// The esbuild plugin that resolves Node's modules for the playground. playground/node/ has a stand-in
+// for each module that a browser can provide. Any other import of Node's API fails the build and
+// names its importer, unless that file is listed here as one that the playground never runs.
+import { existsSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { relative } from 'node:path';
+import { fromRoot, root } from './project.mjs';
+
+/** These packages need sockets or files. */
+const nodeOnlyPackages = /^(?:@grpc\/|@opentelemetry\/|prom-client|(?:jose|lmdb|ws)$)/;
+
+/**
+ * The path prefixes of the code that needs sockets, files or certificates. It is bundled because
+ * the server imports it, and throws a clear error if a request reaches it.
+ */
+const nodeOnlyFiles = [
+  // Sockets and TLS.
+  'runtime/net/',
+  'apiserver/http/transport/',
+  'apiserver/http/proxy/backend-request',
+  'apiserver/http/exec/',
+  'apiserver/http/response/http1-chunk',
+  'apiserver/rest/subresources/proxy-targets',
+  'apiserver/webhook-client/',
+  'cluster/aggregator/',
+  'console/app',
+  'console/console-server',
+  'console/session-auth',
+  'store/consensus/peers/',
+  'store/etcd-client/',
+  'store/etcd-server/',
+  // Certificates and keys.
+  'apiserver/auth/authentication/',
+  'apiserver/encryption/',
+  'apiserver/pki/',
+  'apiserver/kinds/certificates/',
+  'controllers/certificates/',
+  'controllers/cluster-authentication-trust',
+  'cluster/server/certs/',
+  'store/auth/token-option',
+  'runtime/jose',
+  'apiserver/kinds/validation/certificate-data',
+  // The etcd API's passwords and tokens.
+  'node_modules/bcryptjs/',
+  'store/member/member-auth',
+  // The data directory.
+  'runtime/sync-path',
+  'store/backend/',
+  'store/backup/',
+  'store/consensus/lmdb-backend-storage',
+  'store/consensus/wal/disk',
+  'store/data-dir',
+  'store/import-etcd/',
+  'store/member/member-storage',
+  // The package's files, and those that flags name.
+  'apiserver/paths',
+  'apiserver/kubeconfig/',
+  'cluster/server/admission/config-file',
+  'cluster/server/auth/authorizers',
+  'cluster/server/file-watcher',
+  'cluster/server/flag-files',
+  'cluster/server/initial-objects/',
+  'cluster/server/serving/audit-file',
+  'cluster/server/serving/rotating-log-file',
+  'cluster/server/storage-backend/external-etcd',
+  'console/report/',
+  // The process: its metrics, descriptors, threads and children.
+  'runtime/event-loop-monitor',
+  'runtime/file-descriptors',
+  'runtime/prometheus',
+  'apiserver/http/metrics/',
+  'apiserver/auth/authorization/webhook/webhook-metrics',
+  'apiserver/rest/yaml-worker-client',
+  'cluster/test-controls/run-command',
+  // Compression, which the page never asks for.
+  'apiserver/http/response/cached-document',
+  'apiserver/http/response/write-response',
+];
+
+/** Returns the path of a module's stand-in, which may not exist. */
+const standInOf = (/** @type {string} */ name) =>
+  fromRoot('playground/node', `${name.replace(/^node:/, '')}.ts`);
+
+/** @type {import('esbuild').Plugin} */
+export const nodeStandIns = {
+  name: 'node-stand-ins',
+  setup(build) {
+    build.onResolve({ filter: /^[^.]/ }, ({ path: name, importer: importerPath, kind }) => {
+      const importer = relative(root, importerPath).replaceAll('\\', '/');
+      // A stand-in imports the npm package that has the name of its module.
+      if (importer.startsWith('playground/node/') && !name.startsWith('node:')) return undefined;
+      if (kind === 'entry-point') return undefined;
+      if (!isBuiltin(name) && !nodeOnlyPackages.test(name) && name !== 'express') return undefined;
+      if (nodeOnlyFiles.some((prefix) => importer.startsWith(prefix)) && !isComplete(name))
+        return { path: name, namespace: 'node-only' };
+      // esbuild reports an export that the stand-in lacks, with the importer's file and line.
+      if (existsSync(standInOf(name))) return { path: standInOf(name) };
+      const text = `${importer} imports ${name}, which a browser does not have. Pass it in through the host, add a stand-in to playground/node/, or list the file in scripts/node-stand-ins.mjs if the playground never runs it.`;
+      return { errors: [{ text }] };
+    });
+    build.onLoad({ filter: /./, namespace: 'node-only' }, ({ path: name }) => {
+      const standIn = standInOf(name);
+      const available = existsSync(standIn) ? `require(${JSON.stringify(standIn)})` : '{}';
+      return {
+        contents: `module.exports = require('./unavailable.ts').withUnavailableExports('${name}', ${available});`,
+        resolveDir: fromRoot('playground/node'),
+      };
+    });
+  },
+};
+
+/** These stand-ins have a default export, which a wrapper would hide. */
+const isComplete = (/** @type {string} */ name) => name === 'node:assert/strict';
